@@ -7,6 +7,8 @@ import java.util.Collections;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
@@ -23,6 +25,7 @@ public final class Traffic implements LinkReceiver.Meter {
   private final LongAdder stalls = new LongAdder();
   private final LongAdder slowConsumers = new LongAdder();
   private final LongAdder staleConnections = new LongAdder();
+  private final AtomicLong nextWarning = new AtomicLong(System.nanoTime());
 
   /** The counts of links of a kind. Both ends of a leaf node's connection count alike. */
   public Traffic over(LinkRole role) {
@@ -43,6 +46,13 @@ public final class Traffic implements LinkReceiver.Meter {
         slowConsumers.sum(),
         staleConnections.sum(),
         Collections.unmodifiableMap(ofLinks));
+  }
+
+  /** True once in ten seconds at most, so that dropped messages cannot flood the log. */
+  public boolean mayWarnOfDrop() {
+    long now = System.nanoTime();
+    long next = nextWarning.get();
+    return now - next >= 0 && nextWarning.compareAndSet(next, now + TimeUnit.SECONDS.toNanos(10));
   }
 
   public void received(long messages, long bytes) {

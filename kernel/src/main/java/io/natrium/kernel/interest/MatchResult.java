@@ -1,6 +1,7 @@
 package io.natrium.kernel.interest;
 
 import io.natrium.kernel.outbound.OutboundBuffer;
+import io.natrium.kernel.subject.Origin;
 import io.natrium.spi.link.LinkRole;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -79,7 +80,8 @@ public final class MatchResult {
     this.named = groups;
     this.collectsLinks = hasLinks(groups);
     this.rules = rules;
-    this.formsRuns = this.groups.length == 0 && plain.length > 0 && eachOnce;
+    this.formsRuns =
+        this.groups.length == 0 && plain.length > 0 && eachOnce && !dependsOnOrigin(plain);
     int frames = formsRuns ? countWires(plain) : 0;
     this.wires = frames == plain.length ? plain : Arrays.copyOf(plain, frames);
     this.sinks =
@@ -294,6 +296,17 @@ public final class MatchResult {
       }
     }
     return true;
+  }
+
+  /** True if a stream import gives messages a subject that not every origin reaches. */
+  private static boolean dependsOnOrigin(Target[] targets) {
+    for (Target target : targets) {
+      byte[] told = target.subject();
+      if (told != null && !Origin.ON_BEHALF.reaches(told, 0, told.length)) {
+        return true;
+      }
+    }
+    return false;
   }
 
   private static int countWires(Target[] targets) {

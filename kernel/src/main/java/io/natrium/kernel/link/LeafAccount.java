@@ -9,6 +9,7 @@ import io.natrium.kernel.interest.SubscriptionEntry;
 import io.natrium.kernel.route.Publication;
 import io.natrium.kernel.session.Session;
 import io.natrium.kernel.session.Shadows;
+import io.natrium.kernel.subject.Origin;
 import io.natrium.spi.link.LeafTerms;
 import io.natrium.spi.link.LinkAccount;
 import io.natrium.spi.session.Message;
@@ -104,6 +105,7 @@ final class LeafAccount implements LinkAccount {
       return PublishResult.NO_INTEREST;
     }
     Predicate<SubscriptionEntry> receivers = guard == null ? null : guard.receivers();
+    Origin origin = guard == null ? Origin.ofPeer(message) : guard.origin(message);
     MappingTable mappings = account.mappings();
     byte[] subject =
         mappings == null
@@ -111,7 +113,7 @@ final class LeafAccount implements LinkAccount {
             : mappings.map(
                 message.buffer(), message.subjectOffset(), message.subjectLength(), probe);
     if (subject == null) {
-      return linked.publish(message, queues, receivers);
+      return linked.publish(message, origin, queues, receivers);
     }
     if (subject == MappingTable.DROPPED) {
       return PublishResult.NO_INTEREST;
@@ -124,7 +126,7 @@ final class LeafAccount implements LinkAccount {
         message);
     // The other server knows no queue groups of the new subject.
     PublishResult result =
-        linked.publish(mapped.message(), queues.isEmpty() ? null : queues, receivers);
+        linked.publish(mapped.message(), origin, queues.isEmpty() ? null : queues, receivers);
     mapped.letGo();
     return result;
   }

@@ -6,6 +6,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.natrium.kernel.interest.SubscriptionEntry;
 import io.natrium.kernel.permission.PublishGuard;
 import io.natrium.kernel.session.Session;
+import io.natrium.kernel.subject.Origin;
 import io.natrium.kernel.trace.TraceRequest;
 import io.natrium.spi.session.Message;
 import io.natrium.spi.subject.Subjects;
@@ -32,7 +33,7 @@ final class LeafGuard {
   private final PublishGuard permissions;
   private final boolean checksStreamSubjects;
   private final Predicate<SubscriptionEntry> limited = this::reaches;
-  private boolean passesAsReply;
+  private int verdict;
   private boolean warned;
 
   /** Holds the shown subject if the user may not publish to it; null otherwise. */
@@ -56,8 +57,19 @@ final class LeafGuard {
     byte[] buffer = message.buffer();
     int end = message.subjectOffset() + message.subjectLength();
     int start = behindPrefixes(buffer, message.subjectOffset(), end);
-    passesAsReply = permissions.judge(buffer, start, end - start) == PublishGuard.DENIED;
-    return !passesAsReply || begins(buffer, start, end, SERVICE_REPLY);
+    verdict = permissions.judge(buffer, start, end - start);
+    return !passesAsReply() || begins(buffer, start, end, SERVICE_REPLY);
+  }
+
+  private boolean passesAsReply() {
+    return verdict == PublishGuard.DENIED;
+  }
+
+  /** The origin of the message that was judged last. */
+  Origin origin(Message message) {
+    return verdict == PublishGuard.ALLOWED
+        ? Origin.ofPeer(message)
+        : Origin.ofResponse(message.buffer(), message.subjectOffset(), message.subjectLength());
   }
 
   /**
@@ -66,7 +78,7 @@ final class LeafGuard {
    * learn.
    */
   boolean passes(Message message) {
-    return (!passesAsReply || permissions.permits() != null)
+    return (!passesAsReply() || permissions.permits() != null)
         && mayTrace(message)
         && mayShow(message);
   }
@@ -112,7 +124,7 @@ final class LeafGuard {
 
   /** Who may get the message that was judged last; null for all subscribers. */
   Predicate<SubscriptionEntry> receivers() {
-    return passesAsReply || shown != null ? limited : null;
+    return passesAsReply() || shown != null ? limited : null;
   }
 
   /** A subscriber of the shown subject would take the message for one that was published there. */
@@ -121,7 +133,7 @@ final class LeafGuard {
     boolean awaitsReplies =
         begins(subject, 0, subject.length, SERVICE_REPLY)
             || begins(subject, 0, subject.length, GATEWAY_REPLY);
-    return (awaitsReplies || !passesAsReply)
+    return (awaitsReplies || !passesAsReply())
         && (shown == null || !Subjects.matches(subject, shown, shownOffset, shownLength));
   }
 

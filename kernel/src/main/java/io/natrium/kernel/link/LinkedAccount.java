@@ -15,6 +15,7 @@ import io.natrium.kernel.permission.LimitedReads;
 import io.natrium.kernel.route.FanOut;
 import io.natrium.kernel.route.Publication;
 import io.natrium.kernel.route.Publisher;
+import io.natrium.kernel.subject.Origin;
 import io.natrium.kernel.trace.MessageTrace;
 import io.natrium.spi.account.ReadLimit;
 import io.natrium.spi.link.InterestListener;
@@ -212,11 +213,12 @@ final class LinkedAccount implements LinkAccount, Publisher {
 
   @Override
   public PublishResult publish(Message message, List<byte[]> queues) {
-    return publish(message, queues, null);
+    return publish(message, Origin.ofPeer(message), queues, null);
   }
 
   /** Publishes to some queue groups and some subscriptions; null stands for all of either. */
-  PublishResult publish(Message sent, List<byte[]> queues, Predicate<SubscriptionEntry> receivers) {
+  PublishResult publish(
+      Message sent, Origin origin, List<byte[]> queues, Predicate<SubscriptionEntry> receivers) {
     if (account == null) {
       return relay(sent, queues);
     }
@@ -240,6 +242,7 @@ final class LinkedAccount implements LinkAccount, Publisher {
     byte[] prefix = mapped ? prefixed().takePrefix(message) : NO_PREFIX;
     mapped &= link.role() != LinkRole.LEAF; // a leaf node shall not divert the messages of others
     publication.replyPrefix(mapped ? prefix : NO_PREFIX);
+    publication.origin(origin);
     if (StreamDelivery.is(message)) {
       delivery.add(message, publication);
     } else {
@@ -361,6 +364,7 @@ final class LinkedAccount implements LinkAccount, Publisher {
         .headers(payload, 0)
         .payload(payload, size);
     row.tail(tail, payload + size + 2 - tail);
+    row.origin(Origin.ofPeer(first));
     FanOut fanOut = link.context().fanOut();
     for (int left = times; left > 0; row.advance(stride)) {
       left -= fanOut.route(this, match, row, left, stride);

@@ -19,6 +19,7 @@ import io.natrium.kernel.outbound.Backlog;
 import io.natrium.kernel.outbound.Frame;
 import io.natrium.kernel.outbound.MessageRun;
 import io.natrium.kernel.outbound.OutboundBuffer;
+import io.natrium.kernel.subject.Origin;
 import io.natrium.kernel.trace.MessageTrace;
 import io.natrium.spi.account.ReadLimit;
 import io.natrium.spi.link.LinkRole;
@@ -52,6 +53,7 @@ public final class FanOut {
 
   private final Traffic traffic;
   private final SentCounts sent;
+  private final OriginGuard origins;
   private final LoopContext context;
   private final ImportRoute[] imports = new ImportRoute[MOST_IMPORTS];
   private final Publication[] rooms = new Publication[MOST_IMPORTS];
@@ -80,6 +82,7 @@ public final class FanOut {
   FanOut(Traffic traffic, LoopContext context) {
     this.traffic = traffic;
     this.sent = new SentCounts(traffic);
+    this.origins = new OriginGuard(traffic);
     this.context = context;
     this.traced = new TracedDelivery(this, context);
   }
@@ -153,6 +156,7 @@ public final class FanOut {
     byte[] source = publication.message().buffer();
     boolean alone =
         publication.isReaddressed()
+            || publication.exceedsOrigin()
             || (match.reachesGateway() && publication.message().replyLength() > 0);
     if (match.run() == runMatch
         && headers == runHeaders
@@ -325,7 +329,7 @@ public final class FanOut {
   boolean deliverTo(Publisher publisher, Target target, Publication publication) {
     SubscriptionEntry entry = target.entry();
     OutboundBuffer outbound = entry.outbound();
-    if (isEcho(publisher, entry)) {
+    if (isEcho(publisher, entry) || origins.stops(publication, target)) {
       return false;
     }
     if (!entry.isWire()) {
@@ -348,11 +352,12 @@ public final class FanOut {
    */
   boolean deliverTo(
       Publisher publisher, Target link, Publication publication, byte[] names, int namesLength) {
-    return append(
-        publisher,
-        link.entry(),
-        publication,
-        frames.write(link, publication, origin(publisher, link.entry()), names, namesLength));
+    return !origins.stops(publication, link)
+        && append(
+            publisher,
+            link.entry(),
+            publication,
+            frames.write(link, publication, origin(publisher, link.entry()), names, namesLength));
   }
 
   private boolean append(
@@ -422,7 +427,7 @@ public final class FanOut {
     }
     imports[depth] = route;
     importDepth = depth + 1;
-    rooms[depth].showAs(publication);
+    rooms[depth].inherit(publication);
     try {
       return route.cross(this, publisher, publication.message(), rooms[depth]);
     } finally {
@@ -471,6 +476,7 @@ public final class FanOut {
 
   /** Delivers a message of the server in an account at once; true if it has receivers. */
   public boolean deliverIn(Account account, Publisher publisher, Publication publication) {
+    publication.origin(Origin.ON_BEHALF);
     MessageTrace former = traced.swap(null);
     try {
       return deliver(publisher, match(account, publication.message()), publication);

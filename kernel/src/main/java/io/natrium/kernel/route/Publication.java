@@ -1,5 +1,6 @@
 package io.natrium.kernel.route;
 
+import io.natrium.kernel.subject.Origin;
 import io.natrium.spi.account.ReadLimit;
 import io.natrium.spi.session.Message;
 import io.natrium.spi.wire.Wire;
@@ -29,6 +30,7 @@ public final class Publication {
   private byte[] own = NONE;
   private int used;
   private byte[] replyPrefix = NONE;
+  private Origin origin = Origin.SENDER;
 
   public Message message() {
     return message;
@@ -59,6 +61,21 @@ public final class Publication {
 
   public void replyPrefix(byte[] prefix) {
     replyPrefix = prefix;
+  }
+
+  Origin origin() {
+    return origin;
+  }
+
+  /** Sets the origin of this message and the following ones. */
+  public void origin(Origin made) {
+    origin = made;
+  }
+
+  /** True if the origin of the message does not reach its subject. */
+  boolean exceedsOrigin() {
+    return origin != Origin.SENDER
+        && !origin.reaches(message.buffer(), message.subjectOffset(), message.subjectLength());
   }
 
   public int tailOffset() {
@@ -103,8 +120,9 @@ public final class Publication {
     return isReaddressed() ? shownLength : message.subjectLength();
   }
 
-  /** Shows the subject that another publication shows. */
-  void showAs(Publication other) {
+  /** Takes the origin and the shown subject of the publication that it continues. */
+  void inherit(Publication other) {
+    origin = other.origin;
     shown = other.shown;
     shownOffset = other.shownOffset;
     shownLength = other.shownLength;

@@ -154,7 +154,7 @@ final class TracedDelivery {
     Message message = publication.message();
     Publication marked = new Publication();
     marked.replyPrefix(publication.replyPrefix());
-    marked.showAs(publication);
+    marked.inherit(publication);
     marked.compose(
         message.subject().getBytes(UTF_8),
         message.replyLength() == 0 ? new byte[0] : message.reply().getBytes(UTF_8),

@@ -10,6 +10,7 @@ import io.natrium.kernel.route.FanOut;
 import io.natrium.kernel.route.ImportRoute;
 import io.natrium.kernel.route.Publication;
 import io.natrium.kernel.route.Publisher;
+import io.natrium.kernel.subject.Origin;
 import io.natrium.kernel.trace.MessageTrace;
 import io.natrium.spi.account.AccountExport.ResponseType;
 import io.natrium.spi.session.Message;
@@ -79,6 +80,7 @@ final class ServiceReplyRoute extends ImportRoute {
     if (reply == null) {
       return false;
     }
+    room.origin(Origin.ofResponse(route.subject(), 0, route.subject().length));
     byte[] subject = ServiceImportRoute.mapped(route.requester(), route.subject());
     boolean delivered;
     if (subject == MappingTable.DROPPED) {

@@ -2,6 +2,7 @@ package io.natrium.kernel.session;
 
 import io.natrium.kernel.intercept.InterceptorRule;
 import io.natrium.kernel.interest.SubjectRule;
+import io.natrium.kernel.subject.Origin;
 import io.natrium.kernel.trace.MessageTrace;
 import io.natrium.spi.session.Message;
 import io.natrium.spi.session.PublishResult;
@@ -17,7 +18,8 @@ import java.util.concurrent.TimeUnit;
 final class InterceptedPublishes {
 
   /** A message that is not judged before {@code due}, a reading of {@link System#nanoTime}. */
-  private record Held(Message message, SubjectRule[] rules, MessageTrace trace, long due) {}
+  private record Held(
+      Message message, Origin origin, SubjectRule[] rules, MessageTrace trace, long due) {}
 
   private final Session session;
   private final PublishPipeline pipeline;
@@ -37,16 +39,18 @@ final class InterceptedPublishes {
   /**
    * Has a message judged after a delay and after all that are held. The message is not borrowed.
    */
-  PublishResult judge(Message message, SubjectRule[] rules, MessageTrace trace, Duration delay) {
+  PublishResult judge(
+      Message message, Origin origin, SubjectRule[] rules, MessageTrace trace, Duration delay) {
     Held held =
-        new Held(message, rules, trace, System.nanoTime() + TimeUnit.NANOSECONDS.convert(delay));
+        new Held(
+            message, origin, rules, trace, System.nanoTime() + TimeUnit.NANOSECONDS.convert(delay));
     if (!waiting.isEmpty()) {
       hold(held);
       return PublishResult.HELD;
     }
     CompletableFuture<Message> verdict = verdict(held);
     if (verdict.isDone() && !verdict.isCompletedExceptionally()) {
-      return pipeline.settle(message, verdict.join(), trace);
+      return pipeline.settle(message, verdict.join(), origin, trace);
     }
     hold(held);
     session.pause();
@@ -89,7 +93,7 @@ final class InterceptedPublishes {
       }
       return;
     }
-    peer.judged(pipeline.settle(held.message(), judged, held.trace()));
+    peer.judged(pipeline.settle(held.message(), judged, held.origin(), held.trace()));
     Held next = waiting.peek();
     if (next == null) {
       session.resume();

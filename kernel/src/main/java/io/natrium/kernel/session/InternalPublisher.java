@@ -14,6 +14,7 @@ import io.natrium.kernel.route.FanOut;
 import io.natrium.kernel.route.LoopContext;
 import io.natrium.kernel.route.Publication;
 import io.natrium.kernel.route.Publisher;
+import io.natrium.kernel.subject.Origin;
 import io.natrium.kernel.trace.MessageTrace;
 import io.natrium.kernel.trace.PeerKind;
 import io.natrium.kernel.trace.TracePeer;
@@ -23,6 +24,7 @@ import io.natrium.spi.session.MessagePublisher;
 import io.natrium.spi.session.PublishResult;
 import io.natrium.spi.subject.Subjects;
 import java.util.Arrays;
+import java.util.function.Function;
 
 /**
  * Publishes for a client inside the server. Owned by one thread; {@link #close} may come from any.
@@ -35,6 +37,7 @@ final class InternalPublisher implements MessagePublisher, Publisher {
   private final LoopContext context;
   private final MatchCache cache;
   private final MappedSubjects mapped;
+  private final Function<Message, Origin> origins;
   private final Publication publication = new Publication();
   private final ByteKey probe = ByteKey.probe();
   private byte[] latest;
@@ -50,7 +53,9 @@ final class InternalPublisher implements MessagePublisher, Publisher {
       Accounts accounts,
       Account account,
       TracePeer peer,
-      OutboundBuffer gate) {
+      OutboundBuffer gate,
+      Function<Message, Origin> origins) {
+    this.origins = origins;
     this.accounts = accounts;
     this.account = account;
     this.gate = gate;
@@ -87,7 +92,9 @@ final class InternalPublisher implements MessagePublisher, Publisher {
       traceConsumed(message, reply, replyOffset, replyLength);
     }
     FanOut fanOut = context.fanOut();
-    if (to != null && (mapped == null || account.mappings() == null)) {
+    if (to != null
+        && (mapped == null || account.mappings() == null)
+        && Origin.ON_BEHALF.reaches(to, 0, to.length)) {
       MatchResult match = match(to);
       if (match.isEmpty()) {
         return PublishResult.NO_INTEREST;
@@ -107,6 +114,7 @@ final class InternalPublisher implements MessagePublisher, Publisher {
       return PublishResult.OVER_LIMIT;
     }
     Publication routed = mapped == null ? publication : mapped.of(account, publication);
+    routed.origin(origins.apply(copy));
     Message named = routed.message();
     MatchResult match = cache.match(named.buffer(), named.subjectOffset(), named.subjectLength());
     int withheld = fanOut.withheld();

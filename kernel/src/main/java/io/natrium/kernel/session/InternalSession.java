@@ -6,6 +6,7 @@ import io.natrium.kernel.account.Account;
 import io.natrium.kernel.interest.SubscriptionEntry;
 import io.natrium.kernel.interest.SubscriptionOwner;
 import io.natrium.kernel.outbound.OutboundBuffer;
+import io.natrium.kernel.subject.Origin;
 import io.natrium.kernel.trace.PeerKind;
 import io.natrium.kernel.trace.TracePeer;
 import io.natrium.spi.Registration;
@@ -30,6 +31,7 @@ import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * A client inside the server. Thread: any. Publishes take one lock, which is held while outbound
@@ -41,6 +43,7 @@ final class InternalSession implements InternalClient, SubscriptionOwner {
   private final Account account;
   private final OutboundBuffer gate;
   private final TracePeer peer;
+  private final Function<Message, Origin> origins;
   private final List<InternalPublisher> publishers = new CopyOnWriteArrayList<>();
   private final Set<SubscriptionEntry> subscriptions = ConcurrentHashMap.newKeySet();
 
@@ -56,7 +59,12 @@ final class InternalSession implements InternalClient, SubscriptionOwner {
   private boolean closed;
 
   /** Makes a client; one without a name is the server's: no mappings apply, no trace shows it. */
-  InternalSession(SessionEnvironment environment, Account account, String name) {
+  InternalSession(
+      SessionEnvironment environment,
+      Account account,
+      String name,
+      Function<Message, Origin> origins) {
+    this.origins = origins;
     this.environment = environment;
     this.account = account;
     account.internalClients().incrementAndGet();
@@ -108,7 +116,7 @@ final class InternalSession implements InternalClient, SubscriptionOwner {
   private InternalPublisher open() {
     InternalPublisher publisher =
         new InternalPublisher(
-            environment.loops().inside(), environment.accounts(), account, peer, gate);
+            environment.loops().inside(), environment.accounts(), account, peer, gate, origins);
     publishers.removeIf(InternalPublisher::isClosed);
     publishers.add(publisher);
     if (closed) {

@@ -341,7 +341,8 @@ final class ProtocolSession implements ClientSession, PeerInput, PublishPipeline
 
     @Override
     public boolean mayPublish(byte[] bytes, int offset, int length) {
-      return session.authorization().mayPublish(Arrays.copyOfRange(bytes, offset, offset + length));
+      return !ReservedSubjects.refusesPublish(bytes, offset, length, session.binding().isInSystem())
+          && session.authorization().mayPublish(Arrays.copyOfRange(bytes, offset, offset + length));
     }
 
     @Override

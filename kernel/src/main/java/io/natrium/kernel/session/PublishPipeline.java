@@ -9,6 +9,7 @@ import io.natrium.kernel.permission.LimitedReads;
 import io.natrium.kernel.permission.PublishGuard;
 import io.natrium.kernel.permission.ReservedSubjects;
 import io.natrium.kernel.route.Publication;
+import io.natrium.kernel.subject.Origin;
 import io.natrium.kernel.trace.MessageTrace;
 import io.natrium.spi.account.ReadLimit;
 import io.natrium.spi.intercept.PublishLimiter;
@@ -112,11 +113,15 @@ public final class PublishPipeline {
         message = routed.message();
       }
     }
+    Origin origin =
+        verdict == PublishGuard.ALLOWED
+            ? Origin.SENDER
+            : Origin.ofResponse(message.buffer(), message.subjectOffset(), message.subjectLength());
     boolean limited = isLimited();
     if (limited) {
       PublishLimiter.Verdict admitted = limit.admit(message);
       if (admitted != PublishLimiter.Verdict.PASS) {
-        return restrain(message, admitted, traced);
+        return restrain(message, origin, admitted, traced);
       }
     }
     peer.accepted();
@@ -124,9 +129,11 @@ public final class PublishPipeline {
         session.match(message.buffer(), message.subjectOffset(), message.subjectLength());
     if (match.rules().length > 0 || !held.isEmpty()) {
       session.endRun();
-      return held.judge(message.copy(), match.rules(), traced, Duration.ZERO);
+      return held.judge(message.copy(), origin, match.rules(), traced, Duration.ZERO);
     }
+    routed.origin(origin);
     PublishResult result = route(match, routed, traced);
+    routed.origin(Origin.SENDER); // publishAgain gets the same flyweight
     if (routed != given) {
       session.endRun();
     } else if (verdict == PublishGuard.ALLOWED && traced == null && match.isLasting() && !limited) {
@@ -147,7 +154,7 @@ public final class PublishPipeline {
   }
 
   private PublishResult restrain(
-      Message message, PublishLimiter.Verdict verdict, MessageTrace traced) {
+      Message message, Origin origin, PublishLimiter.Verdict verdict, MessageTrace traced) {
     if (!verdict.refusal().isEmpty()) {
       // Clients close their connection for good at an error that begins otherwise.
       byte[] reason = verdict.refusal().getBytes(UTF_8);
@@ -163,7 +170,7 @@ public final class PublishPipeline {
     MatchResult match =
         session.match(message.buffer(), message.subjectOffset(), message.subjectLength());
     session.endRun();
-    return held.judge(message.copy(), match.rules(), traced, verdict.delay());
+    return held.judge(message.copy(), origin, match.rules(), traced, verdict.delay());
   }
 
   private int judge(Message message, MessageTrace traced) {
@@ -214,7 +221,7 @@ public final class PublishPipeline {
   }
 
   /** Routes a judged message in place of the published one; null if interceptors rejected it. */
-  PublishResult settle(Message published, Message judged, MessageTrace traced) {
+  PublishResult settle(Message published, Message judged, Origin origin, MessageTrace traced) {
     if (judged == null) {
       deny(VIOLATION + Quoted.of(published.subject()), traced);
       return PublishResult.DENIED;
@@ -232,6 +239,7 @@ public final class PublishPipeline {
     }
     Publication released = new Publication();
     released.encode(judged);
+    released.origin(origin);
     Message message = released.message();
     PublishResult result =
         route(session.match(message.buffer(), 0, message.subjectLength()), released, traced);

@@ -1,6 +1,7 @@
 package io.natrium.kernel.session;
 
 import io.natrium.kernel.account.Account;
+import io.natrium.kernel.subject.Origin;
 import io.natrium.spi.session.ClientSession;
 import io.natrium.spi.session.InternalClient;
 import io.natrium.spi.session.SessionSpec;
@@ -17,7 +18,20 @@ public record ServerSessions(SessionEnvironment environment) implements Sessions
 
   @Override
   public InternalClient internal(String account, String name) {
-    return new InternalSession(environment, owner(account), Objects.requireNonNull(name, "name"));
+    return new InternalSession(
+        environment,
+        owner(account),
+        Objects.requireNonNull(name, "name"),
+        message -> Origin.SENDER);
+  }
+
+  @Override
+  public InternalClient onBehalf(String account, String name) {
+    return new InternalSession(
+        environment,
+        owner(account),
+        Objects.requireNonNull(name, "name"),
+        message -> Origin.ofServer(message, Origin.SOURCE));
   }
 
   private Account owner(String account) {
@@ -29,11 +43,15 @@ public record ServerSessions(SessionEnvironment environment) implements Sessions
 
   /** The server itself in an account, whose mappings do not apply to it. It need not be loaded. */
   public InternalClient server(String account) {
+    return server(environment.accounts().held(account).orElseGet(() -> owner(account)));
+  }
+
+  private InternalClient server(Account account) {
     return new InternalSession(
-        environment, environment.accounts().held(account).orElseGet(() -> owner(account)), null);
+        environment, account, null, message -> Origin.ofServer(message, Origin.SENDER));
   }
 
   public InternalClient system() {
-    return new InternalSession(environment, environment.accounts().system(), null);
+    return server(environment.accounts().system());
   }
 }

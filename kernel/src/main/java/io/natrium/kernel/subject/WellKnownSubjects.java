@@ -27,6 +27,15 @@ public final class WellKnownSubjects {
   /** Replies to flow control. */
   public static final byte[] JS_FLOW_CONTROL = "$JS.FC.".getBytes(US_ASCII);
 
+  /** The chunks of restores, and the acknowledgements of those of backups. */
+  public static final byte[] JS_SNAPSHOT = "$JS.SNAPSHOT.".getBytes(US_ASCII);
+
+  /** Advisories and metrics. */
+  public static final byte[] JS_EVENT = "$JS.EVENT.".getBytes(US_ASCII);
+
+  /** Answers to the requests of mirrors and sources. */
+  public static final byte[] JS_SOURCE_REPLY = "$JSC.R.".getBytes(US_ASCII);
+
   /** Deliveries to a mirror. */
   public static final byte[] JS_MIRROR = "$JS.M.".getBytes(US_ASCII);
 
@@ -54,6 +63,12 @@ public final class WellKnownSubjects {
   /** A domain's prefix may also stand before the subjects of buckets, which are no requests. */
   public static final Pattern JS_API_OF_ANY_DOMAIN =
       Pattern.compile("\\$JS\\.(API\\.|[^.]+\\.API\\.(?!\\$KV\\.|\\$OBJ\\.))");
+
+  /** How the requests of mirrors and sources begin. An import's prefix may lie within the API. */
+  public static final Pattern JS_SOURCE_REQUEST =
+      Pattern.compile(
+          "\\$JS\\.([^.]+\\.)?API\\.((?!(STREAM|CONSUMER|DIRECT|STANDBY)\\.).+\\.)?"
+              + "CONSUMER\\.(CREATE|DELETE|RESET)\\.");
 
   private WellKnownSubjects() {}
 }

@@ -1,4 +1,4 @@
-/** The subjects of plugins that the kernel has to recognize. */
+/** The subjects of plugins that the kernel has to recognize, and which messages reach them. */
 @NullMarked
 package io.natrium.kernel.subject;
 

@@ -22,4 +22,16 @@ public interface Sessions {
    * @throws IllegalArgumentException if there is no such account
    */
   InternalClient internal(String account, String name);
+
+  /**
+   * Opens a client like {@link #internal} for messages whose subjects users choose, such as
+   * replies. They are dropped where they would be an acknowledgement or a request to the JetStream
+   * or system API, also behind mappings and imports. Only the requests of mirrors and sources pass:
+   * those with a reply subject that create, reset or delete a consumer. Thread: any.
+   *
+   * @throws IllegalArgumentException if there is no such account
+   */
+  default InternalClient onBehalf(String account, String name) {
+    throw new UnsupportedOperationException("only the server's sessions act for users");
+  }
 }

@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 
 /**
  * The ways into the router as one plugin sees them. Clients inside the server are entries of the
@@ -34,6 +35,15 @@ record SessionsView(Sessions sessions, StartScope scope) implements Sessions {
 
   @Override
   public InternalClient internal(String account, String name) {
+    return enter(name, () -> sessions.internal(account, name));
+  }
+
+  @Override
+  public InternalClient onBehalf(String account, String name) {
+    return enter(name, () -> sessions.onBehalf(account, name));
+  }
+
+  private InternalClient enter(String name, Supplier<InternalClient> opening) {
     Client[] made = new Client[1];
     Registration entry =
         scope
@@ -42,7 +52,7 @@ record SessionsView(Sessions sessions, StartScope scope) implements Sessions {
                 Kind.CLIENT,
                 name,
                 () -> {
-                  made[0] = new Client(sessions.internal(account, name), scope);
+                  made[0] = new Client(opening.get(), scope);
                   return made[0].entrance();
                 });
     made[0].entry = entry;

@@ -47,11 +47,14 @@ final class ClaimsRequests {
   }
 
   private final InternalClient client;
+  private final InternalClient replies;
   private final ServerIdentity server;
   private final Executor executor;
 
-  ClaimsRequests(InternalClient client, ServerIdentity server, Executor executor) {
+  ClaimsRequests(
+      InternalClient client, InternalClient replies, ServerIdentity server, Executor executor) {
     this.client = client;
+    this.replies = replies;
     this.server = server;
     this.executor = executor;
   }
@@ -127,7 +130,7 @@ final class ClaimsRequests {
   /** Answers with bytes. */
   void answer(Message request, byte[] bytes) {
     if (request.replyLength() > 0) {
-      client.publish(request.reply(), bytes);
+      replies.publish(request.reply(), bytes);
     }
   }
 

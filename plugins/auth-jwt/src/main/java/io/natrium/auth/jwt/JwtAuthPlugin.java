@@ -261,6 +261,7 @@ public final class JwtAuthPlugin implements ServerPlugin {
   private static ClaimsRequests requests(PluginContext context) {
     return new ClaimsRequests(
         context.sessions().internal(context.accounts().system(), "account resolver"),
+        context.sessions().onBehalf(context.accounts().system(), "account resolver"),
         context.server(),
         context.executors().serial("claims"));
   }

@@ -4,12 +4,12 @@ import io.natrium.jetstream.advisory.Advisories;
 import io.natrium.jetstream.cluster.ApiCounts;
 import io.natrium.jetstream.host.AccountClient;
 import io.natrium.spi.session.InternalClient;
+import io.natrium.spi.session.Sessions;
 import io.natrium.spi.wire.Quoted;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -20,25 +20,26 @@ final class ApiAccount implements AutoCloseable {
 
   private final String name;
   private final String domain;
-  private final Supplier<InternalClient> clients;
+  private final Sessions sessions;
   private final Changes changes;
   private final LongAdder requests = new LongAdder();
   private final LongAdder errors = new LongAdder();
   private final AtomicLong noted = new AtomicLong(System.nanoTime() - TimeUnit.SECONDS.toNanos(1));
   private InternalClient client;
+  private InternalClient requester;
   private boolean closed;
 
   /**
    * Makes an account.
    *
    * @param domain JetStream domain of the server, empty for none
-   * @param clients opens the client that sends answers, once it is needed
+   * @param sessions opens its clients, once they are needed
    * @param executor runs changes of streams
    */
-  ApiAccount(String name, String domain, Supplier<InternalClient> clients, Executor executor) {
+  ApiAccount(String name, String domain, Sessions sessions, Executor executor) {
     this.name = name;
     this.domain = domain;
-    this.clients = clients;
+    this.sessions = sessions;
     this.changes = new Changes(executor);
   }
 
@@ -52,16 +53,31 @@ final class ApiAccount implements AutoCloseable {
       throw new IllegalStateException("account " + name + " is gone");
     }
     if (client == null) {
-      client = clients.get();
+      client = sessions.onBehalf(name, "JetStream API");
     }
     return client;
   }
 
-  /** Frees the client of an account that was removed. Late answers are dropped. */
+  /** Sends the server's own requests, and passes on those that have reached the API. */
+  synchronized InternalClient requester() {
+    if (closed) {
+      throw new IllegalStateException("account " + name + " is gone");
+    }
+    if (requester == null) {
+      requester = sessions.internal(name, "JetStream API");
+    }
+    return requester;
+  }
+
+  /** Frees the clients of an account that was removed. Late answers are dropped. */
   synchronized void leave() {
     if (client != null && !(client instanceof AccountClient)) {
       client.close();
       client = new AccountClient();
+    }
+    if (requester != null) {
+      requester.close();
+      requester = new AccountClient();
     }
   }
 
@@ -100,6 +116,9 @@ final class ApiAccount implements AutoCloseable {
   @Override
   public synchronized void close() {
     closed = true;
+    if (requester != null) {
+      requester.close();
+    }
     if (client != null) {
       client.close();
     }

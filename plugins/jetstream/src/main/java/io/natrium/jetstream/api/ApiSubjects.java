@@ -66,16 +66,16 @@ final class ApiSubjects {
    * Offers the API with the domain in its subjects. What is not for the API goes on without the
    * domain, in the same account.
    *
-   * @param clients gives the client of an account that publishes it
+   * @param byName gives the account that publishes it
    */
-  void offer(String domain, Sinks api, Function<String, InternalClient> clients) {
+  void offer(String domain, Sinks api, Function<String, ApiAccount> byName) {
     String prefix = "$JS." + domain + ".API.";
     List<String> others = Stream.of(ANSWERED_BY_OTHERS, BUCKETS).flatMap(List::stream).toList();
     offer(prefix, others, api);
     for (String subject : others) {
       offer(
           new Accounts.Offer(prefix + subject, List.of(), false),
-          name -> message -> forward(clients.apply(name), message, prefix.length()));
+          name -> message -> forward(byName.apply(name), message, prefix.length()));
     }
   }
 
@@ -111,13 +111,15 @@ final class ApiSubjects {
                 one instanceof AccountImport.Service && Subjects.covers(one.to(), PREFIX + "INFO"));
   }
 
-  private static void forward(InternalClient client, Message message, int prefix) {
+  private static void forward(ApiAccount account, Message message, int prefix) {
     String rest = message.subject().substring(prefix);
-    String subject = rest.startsWith("$") ? rest : PREFIX + rest;
+    boolean isOfBucket = rest.startsWith("$");
+    String subject = isOfBucket ? rest : PREFIX + rest;
+    InternalClient client = isOfBucket ? account.client() : account.requester();
     Message forwarded = Message.of(subject, message.reply(), message.headers(), message.payload());
     if (client.publish(forwarded) == PublishResult.NO_INTEREST && message.replyLength() > 0) {
       byte[] nobody = ("NATS/1.0 503\r\nNats-Subject: " + subject + "\r\n\r\n").getBytes(UTF_8);
-      client.publish(Message.of(message.reply(), null, nobody, new byte[0]));
+      account.client().publish(Message.of(message.reply(), null, nobody, new byte[0]));
     }
   }
 }

@@ -169,11 +169,11 @@ public final class JetStreamApi {
     subjects.offer(this::sink);
     String domain = options.get().domain();
     if (!domain.isEmpty()) {
-      subjects.offer(domain, this::sinkOfDomain, name -> accounts.get(name).client());
+      subjects.offer(domain, this::sinkOfDomain, accounts::get);
     }
     if (responder instanceof ClusterResponder clustered) {
       ApiAccount system = accounts.system().orElseThrow();
-      systemRequests = new SystemRequests(system.client(), clustered.control());
+      systemRequests = new SystemRequests(system.requester(), clustered.control());
       serveLent(clustered, system, ApiSubjects.PREFIX);
       if (!domain.isEmpty()) {
         serveLent(clustered, system, "$JS." + domain + ".API.");
@@ -251,12 +251,7 @@ public final class JetStreamApi {
 
   /** What takes the requests of an account that has just been added. */
   MessageSink sink(String name, int prefix) {
-    accounts.add(
-        new ApiAccount(
-            name,
-            options.get().domain(),
-            () -> sessions.internal(name, "JetStream API"),
-            executor));
+    accounts.add(new ApiAccount(name, options.get().domain(), sessions, executor));
     return sinkOfDomain(name, prefix);
   }
 

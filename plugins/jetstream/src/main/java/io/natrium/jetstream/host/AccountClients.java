@@ -64,7 +64,7 @@ final class AccountClients {
   }
 
   private InternalClient connect(String account) {
-    return sessions.internal(account, "JetStream");
+    return sessions.onBehalf(account, "JetStream");
   }
 
   /** Suspends or resumes the clients of an account that has changed. */

@@ -461,6 +461,8 @@ final class OriginConsumer {
     if (isLast && cleanups > 0 && (isDurable || name.isEmpty())) {
       cleanUp();
     }
-    return delete(name.isEmpty() || isDurable ? wantedName : name);
+    // A user may have forged the answer that gave the name, to have another consumer deleted.
+    boolean isOwn = name.startsWith(wantedName) || name.startsWith(formerName);
+    return delete(isOwn && !isDurable ? name : wantedName);
   }
 }

@@ -11,6 +11,7 @@ import io.natrium.mqtt.stream.Requests;
 import io.natrium.mqtt.stream.StreamApi;
 import io.natrium.spi.memory.HeapMeter;
 import io.natrium.spi.session.InternalClient;
+import io.natrium.spi.session.Sessions;
 import io.natrium.spi.subject.AccountHash;
 import io.natrium.spi.transport.IoLoop;
 import java.time.Duration;
@@ -31,6 +32,7 @@ public final class MqttAccount {
 
   private final String name;
   private final InternalClient client;
+  private final InternalClient onBehalf;
   private final Supplier<MqttOptions> options;
   private final Executor thread;
   private final Requests requests;
@@ -52,22 +54,23 @@ public final class MqttAccount {
   MqttAccount(
       String name,
       String server,
-      InternalClient client,
+      Sessions sessions,
       Supplier<MqttOptions> options,
       HeapMeter willsHeap,
       ScheduledExecutorService thread) {
     this.name = name;
-    this.client = client;
+    client = sessions.internal(name, "mqtt");
+    onBehalf = sessions.onBehalf(name, "mqtt");
     this.options = options;
     this.thread = thread;
     String domain = options.get().sessions().domain();
     requests = new Requests(client, newInbox(), thread);
     api = new StreamApi(requests, domain, this::timeout);
-    retained = new RetainedMessages(client, api, server, thread);
+    retained = new RetainedMessages(onBehalf, api, server, thread);
     applicationStreams = new ApplicationStreams(api);
     groups = new SharedGroups(api, options);
-    wills = new Wills(client, api, retained, willsHeap, thread);
-    identifiers = new ClientIdentifiers(client, requests, wills, server, thread);
+    wills = new Wills(client, onBehalf, api, retained, willsHeap, thread);
+    identifiers = new ClientIdentifiers(onBehalf, requests, wills, server, thread);
     orphans = new OrphanedSessions(this, options, thread);
     for (String event : List.of("CREATED.", "UPDATED.", "DELETED.", "RESTORE_COMPLETE.")) {
       String prefix = ADVISORY + event;
@@ -203,6 +206,7 @@ public final class MqttAccount {
   /** The account is gone. */
   void abandon() {
     client.close();
+    onBehalf.close();
     identifiers.evictAll(ReasonCode.NOT_AUTHORIZED);
   }
 }

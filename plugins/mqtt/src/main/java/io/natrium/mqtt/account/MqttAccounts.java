@@ -170,8 +170,6 @@ public final class MqttAccounts {
   /** An account by its name, from its first client on. */
   public MqttAccount of(String name) {
     return byName.computeIfAbsent(
-        name,
-        first ->
-            new MqttAccount(name, server, sessions.internal(name, "mqtt"), options, wills, thread));
+        name, first -> new MqttAccount(name, server, sessions, options, wills, thread));
   }
 }

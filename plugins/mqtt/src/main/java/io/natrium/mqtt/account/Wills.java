@@ -31,6 +31,7 @@ public final class Wills {
   private static final int BYTES_PER_WILL = 400;
 
   private final InternalClient client;
+  private final InternalClient onBehalf;
   private final StreamApi api;
   private final RetainedMessages retained;
   private final ScheduledExecutorService timer;
@@ -44,11 +45,13 @@ public final class Wills {
 
   Wills(
       InternalClient client,
+      InternalClient onBehalf,
       StreamApi api,
       RetainedMessages retained,
       HeapMeter heap,
       ScheduledExecutorService timer) {
     this.client = client;
+    this.onBehalf = onBehalf;
     this.heap = heap;
     this.api = api;
     this.retained = retained;
@@ -104,7 +107,7 @@ public final class Wills {
           api.store(PublishedMessage.STORED + will.mapped(), message.headers(), message.payload())
               .toCompletableFuture());
     }
-    client.publish(message);
+    (will.isRecovered() ? onBehalf : client).publish(message);
     return CompletableFuture.allOf(steps.toArray(CompletableFuture<?>[]::new))
         .exceptionally(
             failure -> {

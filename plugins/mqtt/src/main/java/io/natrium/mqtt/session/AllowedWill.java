@@ -15,8 +15,10 @@ import java.util.Optional;
  *
  * @param mapped its subject after the mappings of the account
  * @param delay seconds that it waits while the session lasts
+ * @param isRecovered whether it comes from a record, which proves no permission
  */
-public record AllowedWill(Message message, String mapped, String user, long delay) {
+public record AllowedWill(
+    Message message, String mapped, String user, long delay, boolean isRecovered) {
   /** Each change of a session writes its will again. */
   private static final int LARGEST_STORED = 16 << 10;
 
@@ -29,7 +31,7 @@ public record AllowedWill(Message message, String mapped, String user, long dela
             && rights.mayPublish(subject, 0, subject.length)
             && will.headerLength() + will.payloadLength() <= rights.maxPayload();
     return allowed
-        ? Optional.of(new AllowedWill(will, mapped, rights.user(), delay))
+        ? Optional.of(new AllowedWill(will, mapped, rights.user(), delay, false))
         : Optional.empty();
   }
 
@@ -58,7 +60,7 @@ public record AllowedWill(Message message, String mapped, String user, long dela
               base64.decode(fields.text("headers")),
               base64.decode(fields.text("payload")));
       return Optional.of(
-              new AllowedWill(message, fields.text("mapped"), user, fields.number("delay")))
+              new AllowedWill(message, fields.text("mapped"), user, fields.number("delay"), true))
           .filter(AllowedWill::isStorable);
     } catch (IllegalArgumentException damaged) {
       throw new JsonException("its will is damaged: " + damaged.getMessage());

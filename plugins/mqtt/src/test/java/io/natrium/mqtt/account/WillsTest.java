@@ -37,10 +37,12 @@ class WillsTest {
               client,
               null,
               null,
+              null,
               MemoryBudget.of(MemoryBudget.ofJvm().total()).meter(HeapShare.MQTT_WILLS),
               timer);
       byte[] payload = new byte[65_535];
-      AllowedWill will = new AllowedWill(Message.of("gone", null, null, payload), "gone", "", 3600);
+      AllowedWill will =
+          new AllowedWill(Message.of("gone", null, null, payload), "gone", "", 3600, false);
       wills.publish("first", will, 3600);
       assertEquals(0, published.get());
       for (int i = 0; i < WILLS; i++) {
