@@ -234,7 +234,7 @@ final class ClaimedAccounts {
         new ClaimedAccount(token, claims, allowed(claims), new CompletableFuture<>());
     AccountSpec spec;
     try {
-      spec = claims.specified(next.allowed(), token);
+      spec = withImplicitExports(claims).specified(next.allowed(), token);
     } catch (TransformException wrong) {
       return CompletableFuture.failedStage(new BadTokenException(wrong.getMessage()));
     }
@@ -271,7 +271,11 @@ final class ClaimedAccounts {
 
   private AccountClaims claims(String name) {
     ClaimedAccount account = inForce.get(name);
-    return account == null ? null : account.claims();
+    return account == null ? null : withImplicitExports(account.claims());
+  }
+
+  private AccountClaims withImplicitExports(AccountClaims claims) {
+    return isSystem(claims.claims().subject()) ? claims.asSystemAccount() : claims;
   }
 
   private void noteImports(ClaimedAccount former, ClaimedAccount next) {

@@ -80,7 +80,7 @@ final class ClaimsRequests {
       } else if (!subject.equals(account)) {
         throw new BadTokenException("subject does not match jwt content");
       }
-      List<String> problems = claims.problems(Ed25519Check::isGood);
+      List<String> problems = claims.problemsOfPush(Ed25519Check::isGood);
       if (!problems.isEmpty()) {
         answer(message, account, "jwt validation failed", "validation errors: " + problems);
         return;

@@ -9,7 +9,9 @@ import io.natrium.shared.jwt.Ed25519Check;
 import io.natrium.shared.jwt.ExportClaim;
 import io.natrium.shared.jwt.ImportClaim;
 import io.natrium.shared.trust.SigningRules;
+import io.natrium.spi.subject.AccountHash;
 import io.natrium.spi.subject.Subjects;
+import io.natrium.spi.subject.TransformException;
 import io.natrium.spi.wire.Quoted;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -42,7 +44,15 @@ record ImportRights(
 
   private boolean isAllowed(
       AccountClaims importer, ImportClaim one, AccountClaims exporter, Instant now) {
-    Optional<ExportClaim> export = export(exporter, one);
+    Optional<ExportClaim> export;
+    try {
+      export = export(exporter, one, importer.claims().subject());
+    } catch (TransformException wrong) {
+      refusals.accept(
+          "Account %s does not import %s: %s"
+              .formatted(ClaimAudit.named(importer), Quoted.of(one.subject()), wrong.getMessage()));
+      return false;
+    }
     if (export.isEmpty() || !export.get().tokenRequired()) {
       return export.isPresent();
     }
@@ -53,15 +63,22 @@ record ImportRights(
   }
 
   /** The export of the same subjects, or the first that has them among others. */
-  private static Optional<ExportClaim> export(AccountClaims exporter, ImportClaim one) {
-    List<ExportClaim> sameKind =
-        exporter.exports().stream().filter(each -> each.service() == one.service()).toList();
-    return sameKind.stream()
-        .filter(each -> each.subject().equals(one.remote()))
-        .findFirst()
-        .or(
-            () ->
-                sameKind.stream().filter(each -> covers(each.subject(), one.remote())).findFirst());
+  private static Optional<ExportClaim> export(
+      AccountClaims exporter, ImportClaim one, String importer) throws TransformException {
+    String wanted = AccountHash.fill(one.remote(), importer, one.account());
+    Optional<ExportClaim> covering = Optional.empty();
+    for (ExportClaim each : exporter.exports()) {
+      if (each.service() == one.service()) {
+        String offered = AccountHash.fill(each.subject(), one.account());
+        if (offered.equals(wanted)) {
+          return Optional.of(each);
+        }
+        if (covering.isEmpty() && covers(offered, wanted)) {
+          covering = Optional.of(each);
+        }
+      }
+    }
+    return covering;
   }
 
   private static boolean covers(String wide, String narrow) {

@@ -224,4 +224,21 @@ class ClaimedAccountsTest {
     assertEquals(1, kernel.applied.get(importer).imports().size());
     assertEquals(List.of(), due);
   }
+
+  @Test
+  void shouldLoadAStoredJwtThatNamesADestinationTwice() {
+    put(
+        EXPORTER.name(),
+        "\"mappings\":{\"a\":[{\"subject\":\"b\"},{\"subject\":\"b\",\"cluster\":\"c\"}]}");
+    assertEquals(2, kernel.applied.get(EXPORTER.name()).mappings().get(0).destinations().size());
+  }
+
+  @Test
+  void shouldMatchImportsWithExportsByTheirHashes() {
+    put(EXPORTER.name(), EXPORTS.replace("\"a\"", "\"a.{{account-hash()}}\""));
+    put(IMPORTERS.get(0), IMPORTS.replace("\"a\"", "\"a.{{account-hash-import()}}\""));
+    put(IMPORTERS.get(1), IMPORTS.replace("\"a\"", "\"a.{{account-hash()}}\""));
+    put(IMPORTERS.get(2), IMPORTS);
+    assertEquals(List.of(1, 0, 0), imports());
+  }
 }

@@ -8,6 +8,8 @@ import io.natrium.auth.basic.BasicAuthPlugin;
 import io.natrium.auth.jwt.JwtAuthPlugin;
 import io.natrium.jetstream.JetStreamPlugin;
 import io.natrium.kernel.NatsServer;
+import io.natrium.spi.json.JsonObject;
+import io.natrium.spi.subject.AccountHash;
 import io.natrium.tcp.TcpPlugin;
 import io.natrium.testkit.RawClient;
 import java.io.IOException;
@@ -300,5 +302,56 @@ class OperatorModeTest {
         account.token(
             key, serverId, "\"jwt\":\"" + placed + "\",\"type\":\"authorization_response\"");
     answering.sendLines("PUB " + reply + ' ' + answer.length(), answer);
+  }
+
+  @Test
+  void shouldFillInTheHashOfAMappingAndRefuseADuplicate() throws IOException {
+    push(account, ",\"mappings\":{\"a\":[{\"subject\":\"b.{{account-hash()}}\"}]}");
+    String twice =
+        ",\"mappings\":{\"a\":[{\"subject\":\"b\"},{\"subject\":\"b\",\"cluster\":\"c\"}]}";
+    assertTrue(
+        ask("$SYS.REQ.CLAIMS.UPDATE", OPERATOR.accountToken(account, twice))
+            .contains("duplicate entry"));
+    try (RawClient client = connected("")) {
+      client.sendLines("SUB b.* 1", "PUB a 2", "hi");
+      assertEquals("hi", client.payloadOn("b." + AccountHash.of(account.name())));
+    }
+  }
+
+  @Test
+  void shouldImportItsOwnConnectionsWithoutAnExport() throws IOException {
+    String one =
+        "{\"type\":\"service\",\"account\":\"%s\","
+            + "\"subject\":\"$SYS.REQ.ACCOUNT.%s.CONNZ\",\"local_subject\":\"%s\"}";
+    push(
+        account,
+        ",\"imports\":["
+            + one.formatted(SYSTEM.name(), account.name(), "ours")
+            + ','
+            + one.formatted(SYSTEM.name(), SYSTEM.name(), "theirs")
+            + ']');
+    try (RawClient client = connected("")) {
+      client.sendLines("SUB in.* 1", "PUB theirs in.theirs 0", "", "PUB ours in.ours 0", "");
+      assertEquals("in.ours", client.message().subject());
+    }
+  }
+
+  @Test
+  void shouldListATierThatWasTakenAwayWhileItHasStreams() throws IOException {
+    String limits =
+        "\"type\":\"account\",\"limits\":{\"subs\":-1,\"payload\":-1,\"conn\":-1,"
+            + "\"tiered_limits\":{\"%s\":{\"disk_storage\":1000000}}}";
+    ask("$SYS.REQ.CLAIMS.UPDATE", OPERATOR.token(account.name(), "", limits.formatted("R1")));
+    try (RawClient client = connected("")) {
+      client.sendLines("SUB in 1", "PUB $JS.API.STREAM.CREATE.S in 12", "{\"name\":\"S\"}");
+      client.payloadOn("in");
+      ask("$SYS.REQ.CLAIMS.UPDATE", OPERATOR.token(account.name(), "", limits.formatted("R3")));
+      JsonObject tiers;
+      do {
+        client.sendLines("PUB $JS.API.INFO in 0", "");
+        tiers = JsonObject.read(client.payloadOn("in")).object("tiers");
+      } while (!tiers.has("R3"));
+      assertEquals(1, tiers.object("R1").number("streams"));
+    }
   }
 }

@@ -165,7 +165,7 @@ public record AccountClaims(
     problems.addAll(ImportClaim.problems(imports, claims.subject(), check));
     problems.addAll(ExportClaim.problems(exports));
     problems.addAll(defaultRights.problems());
-    problems.addAll(MappingClaims.problems(mappings));
+    problems.addAll(MappingClaims.check(mappings, claims.subject(), MappingClaims::problems));
     problems.addAll(callout.problems());
     trace.ifPresent(destination -> findProblems(destination, problems));
     problems.addAll(sharing.problems(exports, imports));
@@ -238,6 +238,37 @@ public record AccountClaims(
         trace,
         jetStream,
         new TokenInfo(claims.name(), tags, claims.issuer(), token));
+  }
+
+  /**
+   * As {@link #problems}, with those that are tolerated in a JWT that an earlier release has
+   * stored.
+   */
+  public List<String> problemsOfPush(SignatureCheck check) {
+    List<String> problems = problems(check);
+    return problems.isEmpty()
+        ? MappingClaims.check(mappings, claims.subject(), MappingClaims::duplicates)
+        : problems;
+  }
+
+  /** The same with the exports that a system account has without naming them. */
+  public AccountClaims asSystemAccount() {
+    return new AccountClaims(
+        claims,
+        tags,
+        limits,
+        sharing,
+        bearerForbidden,
+        jetStream,
+        signingKeys,
+        strict,
+        revocations,
+        defaultRights,
+        SystemExports.addedTo(exports),
+        imports,
+        mappings,
+        trace,
+        callout);
   }
 
   /** Whether other accounts may have the same of it as of another version of it. */

@@ -8,8 +8,11 @@ import io.natrium.spi.subject.SubjectTransform;
 import io.natrium.spi.subject.TransformException;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.function.Function;
 
 /** The mappings of an account in its claims. Pure. */
 final class MappingClaims {
@@ -33,6 +36,34 @@ final class MappingClaims {
       read.add(new SubjectMapping(source, destinations));
     }
     return read;
+  }
+
+  /** Names the destinations that a mapping has twice, even for different clusters. */
+  static List<String> duplicates(List<SubjectMapping> mappings) {
+    List<String> problems = new ArrayList<>();
+    for (SubjectMapping mapping : mappings) {
+      Set<String> seen = new HashSet<>();
+      for (Destination one : mapping.destinations()) {
+        if (!seen.add(one.subject())) {
+          problems.add(
+              "mapping \"%s\": duplicate entry for \"%s\""
+                  .formatted(mapping.source(), one.subject()));
+        }
+      }
+    }
+    return problems;
+  }
+
+  /** Applies a check to the mappings with the account's hash filled in. */
+  static List<String> check(
+      List<SubjectMapping> mappings,
+      String account,
+      Function<List<SubjectMapping>, List<String>> check) {
+    try {
+      return check.apply(specified(mappings, account));
+    } catch (TransformException wrong) {
+      return List.of("Mapping: " + wrong.getMessage());
+    }
   }
 
   static List<String> problems(List<SubjectMapping> mappings) {
