@@ -62,6 +62,9 @@ public final class StreamImport {
     return new SubjectMapper() {
       @Override
       public byte[] map(byte[] literal) {
+        if (!same && forth == null) {
+          return here; // also if it has wildcards, as in nats-server
+        }
         byte[] local = local(literal);
         return Subjects.matches(subscription, local, 0, local.length) ? local : null;
       }
@@ -77,6 +80,6 @@ public final class StreamImport {
     if (same) {
       return literal;
     }
-    return forth == null ? here : forth.apply(new String(literal, UTF_8)).getBytes(UTF_8);
+    return forth.apply(new String(literal, UTF_8)).getBytes(UTF_8);
   }
 }

@@ -137,6 +137,7 @@ public final class Conductor {
             setup.overlay(),
             this::planListener,
             this::changed,
+            current::boundPort,
             accountControl.section(),
             this::faultOf);
     // The direct memory of the JVM is as large as the heap by default.

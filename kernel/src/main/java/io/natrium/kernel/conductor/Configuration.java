@@ -41,6 +41,7 @@ import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.IntSupplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -73,12 +74,13 @@ final class Configuration implements ConfigSections {
       Overlay overlay,
       BiFunction<ListenerOptions, ListenerOptions, ReloadPlan> listening,
       Consumer<ServerOptions> onChange,
+      IntSupplier boundPort,
       AccountsSection accounts,
       Function<String, Optional<String>> faults) {
     this.registry = new SectionRegistry(faults);
     this.accountsSection = accounts;
     this.origin = origin;
-    this.kernelSection = new ServerOptionsSection(listening, onChange);
+    this.kernelSection = new ServerOptionsSection(listening, onChange, boundPort);
     this.loader = new ConfigLoader(new ConfigParser(ConfigSource.system()), registry, overlay);
     registry.add(KERNEL, kernelSection);
     registry.add(KERNEL, accountsSection);

@@ -26,6 +26,7 @@ final class CurrentOptions {
   private volatile ServerInfo info;
   private volatile HostPort address = new HostPort("", 0);
   private volatile boolean leaving;
+  private volatile int boundPort = -1;
   private boolean knowsOthers;
 
   CurrentOptions(KeyPairs keys, Supplier<Advertisement> advertised) {
@@ -52,7 +53,13 @@ final class CurrentOptions {
 
   /** Updates INFO with the port of the client listener. */
   void listensAt(int port) {
+    boundPort = port;
     info = describe(port);
+  }
+
+  /** The port of the client listener, -1 before the start. */
+  int boundPort() {
+    return boundPort;
   }
 
   /** Updates INFO; true if it changed. Too slow for the start: comparing records takes 10 ms. */

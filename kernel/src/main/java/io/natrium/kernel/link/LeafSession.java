@@ -1,6 +1,7 @@
 package io.natrium.kernel.link;
 
 import io.natrium.kernel.interest.LeafOrigin;
+import io.natrium.kernel.permission.Widening;
 import io.natrium.kernel.session.Admission;
 import io.natrium.kernel.session.AuthError;
 import io.natrium.kernel.session.Session;
@@ -108,13 +109,18 @@ final class LeafSession implements LeafPort {
 
   /**
    * The other server learns its permissions in the handshake, so new ones need a new connection.
+   * Wider ones wait for the next, since messages would be lost in between.
    */
   private void review(Grant first) {
-    if (!first.permissions().equals(session.authorization().grant().permissions())) {
+    Grant now = session.authorization().grant();
+    if (!Widening.keepsAll(first.permissions(), now.permissions())) {
       LOG.info(
           "{} - The permissions have changed: the leaf node has to connect again", session.label());
       session.close(CloseReason.CLIENT_CLOSED);
     } else if (link.leaf() != null && !session.isClosing()) {
+      if (!first.permissions().equals(now.permissions())) {
+        LOG.info("{} - Wider permissions apply once the leaf node connects again", session.label());
+      }
       link.leaf().reviewImports();
     }
   }

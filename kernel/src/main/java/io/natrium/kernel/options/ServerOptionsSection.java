@@ -14,6 +14,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.function.IntSupplier;
 
 /**
  * The section of the kernel's own keys. Runs on the conductor.
@@ -46,6 +47,7 @@ public final class ServerOptionsSection implements ConfigSection<ServerOptions> 
 
   private final BiFunction<ListenerOptions, ListenerOptions, ReloadPlan> listening;
   private final Consumer<ServerOptions> commit;
+  private final IntSupplier boundPort;
 
   /**
    * Makes the section.
@@ -57,6 +59,15 @@ public final class ServerOptionsSection implements ConfigSection<ServerOptions> 
   public ServerOptionsSection(
       BiFunction<ListenerOptions, ListenerOptions, ReloadPlan> listening,
       Consumer<ServerOptions> commit) {
+    this(listening, commit, () -> -1);
+  }
+
+  /** Makes the section of a server that can tell the port on which it listens. */
+  public ServerOptionsSection(
+      BiFunction<ListenerOptions, ListenerOptions, ReloadPlan> listening,
+      Consumer<ServerOptions> commit,
+      IntSupplier boundPort) {
+    this.boundPort = boundPort;
     this.listening = Objects.requireNonNull(listening, "listening");
     this.commit = Objects.requireNonNull(commit, "commit");
   }
@@ -122,7 +133,7 @@ public final class ServerOptionsSection implements ConfigSection<ServerOptions> 
   public ReloadPlan plan(ServerOptions from, ServerOptions to) {
     // A port that was free to choose stays the one that was chosen.
     ServerOptions effective =
-        to.listener().port() == -1
+        to.listener().port() == -1 || to.listener().port() == boundPort.getAsInt()
             ? to.withListener(to.listener().withPort(from.listener().port()))
             : to;
     List<String> refused = FixedOptions.changed(from, effective);

@@ -1,5 +1,6 @@
 package io.natrium.kernel.account;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertSame;
 
@@ -99,5 +100,16 @@ class AccountsTest {
     accounts.connectedElsewhere("A", "one", 0, 0);
     assertEquals(6, accounts.byName("A").orElseThrow().room(false));
     assertEquals(9, accounts.byName("A").orElseThrow().room(true));
+  }
+
+  @Test
+  void shouldImportALiteralSubjectForAllSubscribersOfAWildcard() {
+    accounts.apply(withShop());
+    AccountImport wide = new AccountImport.Stream("SHOP", "prices", "in.*", false);
+    StreamImport bound =
+        accounts.put(account("BUYER", List.of(), List.of(wide))).get(0).streamImports().get(0);
+    assertEquals(
+        "in.*",
+        new String(bound.mapperFor("in.x".getBytes(UTF_8)).map("prices".getBytes(UTF_8)), UTF_8));
   }
 }

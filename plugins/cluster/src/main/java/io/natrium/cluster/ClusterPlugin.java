@@ -58,7 +58,7 @@ public final class ClusterPlugin implements ServerPlugin {
 
   @Override
   public void declare(Declaration declaration) {
-    options = declaration.section(new ClusterSection(this::plan));
+    options = declaration.section(new ClusterSection(this::plan, this::boundPort));
     declaration.uses(ServerProfile.class, true);
     declaration.uses(PasswordCheck.class, false);
     declaration.uses(ServerReady.class, false);
@@ -153,6 +153,11 @@ public final class ClusterPlugin implements ServerPlugin {
     if (from.hasJetStream() != to.hasJetStream()) {
       lendStreams(to);
     }
+  }
+
+  private int boundPort() {
+    LinkListener now = listener;
+    return now == null ? 0 : now.address().port();
   }
 
   @Override

@@ -49,7 +49,7 @@ public final class GatewayPlugin implements ServerPlugin {
 
   @Override
   public void declare(Declaration declaration) {
-    options = declaration.section(new GatewaySection(this::plan));
+    options = declaration.section(new GatewaySection(this::plan, this::boundPort));
     declaration.uses(ServerProfile.class, true);
     declaration.uses(ServerReady.class, false);
     declaration.uses(PasswordCheck.class, false);
@@ -108,6 +108,11 @@ public final class GatewayPlugin implements ServerPlugin {
     return now == null
         ? ReloadPlan.apply(() -> {})
         : now.listener().plan(changed.allTls(), () -> now.supercluster().configure(changed));
+  }
+
+  private int boundPort() {
+    Running now = running;
+    return now == null ? 0 : now.listener().address().port();
   }
 
   @Override

@@ -2,6 +2,7 @@ package io.natrium.leafnode;
 
 import io.natrium.leafnode.config.LeafOptions;
 import io.natrium.leafnode.config.LeafSection;
+import io.natrium.spi.account.AccountChanges;
 import io.natrium.spi.account.UserCheck;
 import io.natrium.spi.config.ReloadPlan;
 import io.natrium.spi.link.ClusterGossip;
@@ -36,8 +37,9 @@ public final class LeafNodePlugin implements ServerPlugin {
 
   @Override
   public void declare(Declaration declaration) {
-    configured = declaration.section(new LeafSection(this::plan));
+    configured = declaration.section(new LeafSection(this::plan, this::boundPort));
     declaration.uses(ServerProfile.class, true);
+    declaration.uses(AccountChanges.class, true);
     declaration.uses(ServerReady.class, false);
     declaration.uses(UserCheck.class, false);
     declaration.uses(ClusterGossip.class, false);
@@ -54,6 +56,11 @@ public final class LeafNodePlugin implements ServerPlugin {
   private ReloadPlan plan(LeafOptions next) {
     LeafNodes now = running;
     return now == null ? ReloadPlan.apply(() -> {}) : now.plan(next);
+  }
+
+  private int boundPort() {
+    LeafNodes now = running;
+    return now == null ? 0 : now.port();
   }
 
   @Override

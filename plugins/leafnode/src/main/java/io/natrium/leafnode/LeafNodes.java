@@ -7,6 +7,7 @@ import io.natrium.leafnode.link.LeafTable;
 import io.natrium.leafnode.link.LocalServer;
 import io.natrium.leafnode.monitor.LeafDescription;
 import io.natrium.leafnode.solicit.Remotes;
+import io.natrium.spi.account.AccountChanges;
 import io.natrium.spi.account.UserCheck;
 import io.natrium.spi.config.ReloadPlan;
 import io.natrium.spi.link.ClusterGossip;
@@ -30,8 +31,10 @@ final class LeafNodes {
   private final PluginContext context;
   private final LocalServer server;
   private final Remotes remotes;
+  private final DefaultDomains defaultDomains;
   private final Optional<LeafListener> listener;
   private volatile LeafOptions options;
+  private volatile int port;
 
   LeafNodes(PluginContext context, LeafOptions first) {
     AtomicReference<ServerProfile> profile = new AtomicReference<>();
@@ -46,6 +49,7 @@ final class LeafNodes {
             new LeafTable(),
             context.executors().pool("remotes", 1));
     this.remotes = new Remotes(server);
+    this.defaultDomains = new DefaultDomains(context);
     this.listener =
         first.listener().listens() ? Optional.of(new LeafListener(server)) : Optional.empty();
   }
@@ -69,15 +73,20 @@ final class LeafNodes {
       }
     }
     context.whenAvailable(LeaderHandover.class, remotes::handOverWith);
-    new LeafDescription(server, remotes, listener.map(LeafListener::port).orElse(0)).register();
+    port = listener.map(LeafListener::port).orElse(0);
+    new LeafDescription(server, remotes, port).register();
+    context.whenAvailable(AccountChanges.class, found -> found.ifPresent(defaultDomains::follow));
     context.whenAvailable(ServerReady.class, ready -> ready.ifPresent(sign -> begin()));
+  }
+
+  /** The port of the listener, 0 without one. Thread: any. */
+  int port() {
+    return port;
   }
 
   /** Streams have their subjects by now, so the first interest that a hub learns is whole. */
   private void begin() {
-    options
-        .defaultDomains()
-        .forEach((account, domain) -> new DefaultDomain(domain).apply(context, account));
+    defaultDomains.begin(options.defaultDomains());
     listener.ifPresent(LeafListener::begin);
     remotes.follow();
   }
@@ -113,6 +122,7 @@ final class LeafNodes {
   }
 
   void stop() {
+    defaultDomains.stop();
     remotes.stop();
     listener.ifPresent(open -> open.gossipWith(Optional.empty()));
     server.table().close();

@@ -56,7 +56,7 @@ final class MqttListener {
     return endpoint;
   }
 
-  private int port() {
+  public int port() {
     return ((InetSocketAddress) listener.boundAddress()).getPort();
   }
 

@@ -74,7 +74,7 @@ public final class MqttPlugin implements ServerPlugin {
           : ReloadPlan.apply(() -> {});
     }
     accounts.forgetRemoved(); // before this reload can bring them back
-    ReloadPlan plan = MqttSection.whileListening(from, to);
+    ReloadPlan plan = MqttSection.whileListening(from, to, open.port());
     return plan instanceof ReloadPlan.Reject ? plan : open.plan(to);
   }
 

@@ -79,10 +79,10 @@ record WebsocketOptions(
   }
 
   /** The same options with other certificates. */
-  WebsocketOptions withTls(Optional<TlsOptions> other) {
+  WebsocketOptions with(int otherPort, Optional<TlsOptions> other) {
     return new WebsocketOptions(
         host,
-        port,
+        otherPort,
         advertise,
         noTls,
         other,

@@ -119,7 +119,7 @@ public final class WebsocketPlugin implements ServerPlugin {
             ? ReloadPlan.apply(() -> later.execute(() -> openLate(to)))
             : ReloadPlan.unchanged();
       }
-      ReloadPlan plan = WebsocketSection.whileListening(from, to);
+      ReloadPlan plan = WebsocketSection.whileListening(from, to, listener.port());
       return plan instanceof ReloadPlan.Reject || to.tls().isEmpty() ? plan : planCertificates(to);
     }
   }

@@ -166,12 +166,15 @@ final class WebsocketSection implements ConfigSection<WebsocketOptions> {
 
   @Override
   public ReloadPlan testReload(WebsocketOptions from, WebsocketOptions to) {
-    return from.listens() ? whileListening(from, to) : ReloadPlan.unchanged();
+    return from.listens() ? whileListening(from, to, from.port()) : ReloadPlan.unchanged();
   }
 
   /** Refuses what cannot change while there is a listener: all but its certificates. */
-  static ReloadPlan whileListening(WebsocketOptions from, WebsocketOptions to) {
-    return from.withTls(to.tls()).equals(to) && from.tls().isPresent() == to.tls().isPresent()
+  static ReloadPlan whileListening(WebsocketOptions from, WebsocketOptions to, int boundPort) {
+    boolean keepsPort = to.port() == boundPort || (to.port() == -1 && from.listens());
+    return keepsPort
+            && from.with(to.port(), to.tls()).equals(to)
+            && from.tls().isPresent() == to.tls().isPresent()
         ? ReloadPlan.unchanged()
         : ReloadPlan.reject(
             "config reload not supported for Websocket: only its block tls can"

@@ -25,6 +25,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.function.IntSupplier;
 import java.util.stream.Stream;
 
 /** Reads {@code cluster}. Thread: the reader of the configuration. */
@@ -41,13 +42,16 @@ public final class ClusterSection implements ConfigSection<ClusterOptions> {
   private static final String KEY = "cluster";
 
   private final BiFunction<ClusterOptions, ClusterOptions, ReloadPlan> changes;
+  private final IntSupplier boundPort;
 
   /**
    * Makes the section.
    *
    * @param changes plans a reload from the former to the new options
    */
-  public ClusterSection(BiFunction<ClusterOptions, ClusterOptions, ReloadPlan> changes) {
+  public ClusterSection(
+      BiFunction<ClusterOptions, ClusterOptions, ReloadPlan> changes, IntSupplier boundPort) {
+    this.boundPort = boundPort;
     this.changes = changes;
   }
 
@@ -210,7 +214,7 @@ public final class ClusterSection implements ConfigSection<ClusterOptions> {
     if (from.equals(to) && to.tls().isEmpty()) { // files of certificates may have changed
       return ReloadPlan.unchanged();
     }
-    if (!from.listen().equals(to.listen())) {
+    if (!LinkAddresses.stays(from.listen(), to.listen(), boundPort.getAsInt())) {
       return ReloadPlan.reject("config reload not supported for Cluster: restart the server");
     }
     return changes.apply(from, to);

@@ -85,8 +85,8 @@ public record GatewayOptions(
         access, tls, remotes.stream().flatMap(remote -> remote.urls().stream()).toList());
   }
 
-  /** The options that a reload cannot change. */
+  /** The options that a reload cannot change, beside the address. */
   List<Object> fixed() {
-    return List.of(name, listen, advertise, access, tls.isPresent(), timing, borrowsStreams);
+    return List.of(name, advertise, access, tls.isPresent(), timing, borrowsStreams);
   }
 }

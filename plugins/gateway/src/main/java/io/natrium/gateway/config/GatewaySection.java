@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.IntSupplier;
 
 /** Reads {@code gateway}. Thread: the reader of the configuration. */
 public final class GatewaySection implements ConfigSection<GatewayOptions> {
@@ -25,13 +26,15 @@ public final class GatewaySection implements ConfigSection<GatewayOptions> {
   private static final String KEY = "gateway";
 
   private final Function<GatewayOptions, ReloadPlan> reload;
+  private final IntSupplier boundPort;
 
   /**
    * Makes the section.
    *
    * @param reload plans for new options, in which only certificates and other clusters differ
    */
-  public GatewaySection(Function<GatewayOptions, ReloadPlan> reload) {
+  public GatewaySection(Function<GatewayOptions, ReloadPlan> reload, IntSupplier boundPort) {
+    this.boundPort = boundPort;
     this.reload = reload;
   }
 
@@ -144,7 +147,8 @@ public final class GatewaySection implements ConfigSection<GatewayOptions> {
 
   @Override
   public ReloadPlan plan(GatewayOptions from, GatewayOptions to) {
-    if (!from.fixed().equals(to.fixed())) {
+    if (!from.fixed().equals(to.fixed())
+        || !LinkAddresses.stays(from.listen(), to.listen(), boundPort.getAsInt())) {
       return ReloadPlan.reject(
           "config reload not supported for Gateway, except for tls, gateways and reject_unknown_cluster: restart the server");
     }

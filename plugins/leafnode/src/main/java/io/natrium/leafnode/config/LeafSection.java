@@ -2,6 +2,7 @@ package io.natrium.leafnode.config;
 
 import io.natrium.shared.link.config.CompressionMode;
 import io.natrium.shared.link.config.CompressionOptions;
+import io.natrium.shared.link.config.LinkAddresses;
 import io.natrium.shared.link.config.LinkTiming;
 import io.natrium.spi.auth.Grant;
 import io.natrium.spi.config.ConfigFields;
@@ -27,6 +28,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.IntSupplier;
 
 /**
  * Reads {@code leafnodes} and {@code default_js_domain}. Thread: the reader of the configuration.
@@ -39,13 +41,15 @@ public final class LeafSection implements ConfigSection<Optional<LeafOptions>> {
   private static final Duration SECOND = Duration.ofSeconds(1);
 
   private final Function<LeafOptions, ReloadPlan> change;
+  private final IntSupplier boundPort;
 
   /**
    * Makes the section.
    *
    * @param change plans how the running plugin takes options that a reload may bring
    */
-  public LeafSection(Function<LeafOptions, ReloadPlan> change) {
+  public LeafSection(Function<LeafOptions, ReloadPlan> change, IntSupplier boundPort) {
+    this.boundPort = boundPort;
     this.change = change;
   }
 
@@ -221,6 +225,10 @@ public final class LeafSection implements ConfigSection<Optional<LeafOptions>> {
 
   private ReloadPlan plan(LeafOptions from, LeafOptions to) {
     Map<String, Object> wanted = fixed(to);
+    if (LinkAddresses.stays(
+        from.listener().listen(), to.listener().listen(), boundPort.getAsInt())) {
+      wanted.put("listen", from.listener().listen());
+    }
     for (Map.Entry<String, Object> now : fixed(from).entrySet()) {
       if (!now.getValue().equals(wanted.get(now.getKey()))) {
         return ReloadPlan.reject(

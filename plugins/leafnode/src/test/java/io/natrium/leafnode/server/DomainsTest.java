@@ -147,4 +147,25 @@ class DomainsTest {
     servers.settle(client, servers.client(hub));
     assertEquals("hub", ask(client, "$JS.API.INFO", "").text("domain"));
   }
+
+  @Test
+  void shouldUseTheDefaultDomainWhileAnAccountHasNoJetStream() throws IOException {
+    String config =
+        """
+        jetstream { domain: site, store_dir: '%s' }
+        accounts { A { jetstream: %s, users: [{user: a, password: a}] } }
+        no_auth_user: a, default_js_domain { A: hub }
+        """;
+    EmbeddedServer hub = start("hub", LISTEN);
+    Path store = folder.resolve("site");
+    EmbeddedServer leaf =
+        servers.start(config.formatted(store, "disabled"), remote(hub, "account: A"));
+    RawClient client = servers.client(leaf);
+    servers.settle(client, servers.client(hub));
+    assertEquals("hub", ask(client, "$JS.API.INFO", "").text("domain"));
+    servers.reload(leaf, config.formatted(store, "enabled"), remote(hub, "account: A"));
+    Await.until(
+        "its own JetStream answers",
+        () -> ask(client, "$JS.API.INFO", "").text("domain").equals("site"));
+  }
 }

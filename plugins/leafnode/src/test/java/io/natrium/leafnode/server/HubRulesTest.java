@@ -230,4 +230,33 @@ class HubRulesTest {
     EmbeddedServer hub = servers.start("max_connect_line: 100000\n", LISTEN);
     assertEquals(List.of(), lines(servers.rawLeaf(hub, "'pass':'" + "x".repeat(80_000) + "'")));
   }
+
+  @Test
+  void shouldKeepALeafNodeUntilItLosesAPermission() throws IOException {
+    String allowing = ACCOUNTS.replace("deny: secret", "allow: [%1$s]");
+    EmbeddedServer hub = servers.start(allowing.formatted("a.b"), LISTEN);
+    RawClient leaf = servers.rawLeaf(hub, LOGIN);
+    servers.reload(hub, allowing.formatted("'a.*', c"), LISTEN);
+    assertEquals(List.of(), lines(leaf));
+    servers.reload(hub, allowing.formatted("c"), LISTEN);
+    leaf.untilEnd();
+  }
+
+  @Test
+  void shouldTakeAReloadThatNamesThePortsInUse() throws IOException {
+    String ports =
+        """
+        port: %d
+        cluster { name: c, listen: '127.0.0.1:%d' }
+        websocket { listen: '127.0.0.1:%d', no_tls: true }
+        """;
+    EmbeddedServer hub = servers.start(ports.formatted(-1, -1, -1), LISTEN);
+    RawClient leaf = servers.rawLeaf(hub, "");
+    String named =
+        ports.formatted(hub.port(), Servers.port(hub, "cluster"), Servers.port(hub, "websocket"));
+    servers.reload(
+        hub, named, LISTEN.replace("-1", String.valueOf(Servers.port(hub, "leafnodes"))));
+    servers.reload(hub, ports.formatted(-1, -1, -1), LISTEN);
+    assertEquals(List.of(), lines(leaf));
+  }
 }

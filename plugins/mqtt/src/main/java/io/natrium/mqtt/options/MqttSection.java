@@ -153,13 +153,14 @@ public final class MqttSection implements ConfigSection<MqttOptions> {
 
   @Override
   public ReloadPlan testReload(MqttOptions from, MqttOptions to) {
-    return whileListening(from, to);
+    return whileListening(from, to, from.port());
   }
 
   /** Refuses what cannot change while the server runs. */
-  public static ReloadPlan whileListening(MqttOptions from, MqttOptions to) {
+  public static ReloadPlan whileListening(MqttOptions from, MqttOptions to, int boundPort) {
+    boolean keepsPort = to.port() == boundPort || (to.port() == -1 && from.listens());
     return from.host().equals(to.host())
-            && from.port() == to.port()
+            && keepsPort
             && from.access().equals(to.access())
             && from.sessions().domain().equals(to.sessions().domain())
             && from.tls().isPresent() == to.tls().isPresent()

@@ -69,4 +69,16 @@ public final class LinkAddresses {
   public static Optional<ConfigFields> foreignBlock(ConfigFields fields, String key) {
     return ConfigFields.of(fields.root(), new Problems()).fields(key);
   }
+
+  /**
+   * Whether a reload leaves a listener where it is. Port -1 stands for the one in use.
+   *
+   * @param boundPort 0 if nothing listens
+   */
+  public static boolean stays(HostPort from, HostPort to, int boundPort) {
+    return from.equals(to)
+        || (from.host().equals(to.host())
+            && boundPort > 0
+            && (to.port() == -1 || to.port() == boundPort));
+  }
 }
