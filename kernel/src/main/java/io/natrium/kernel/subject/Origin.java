@@ -1,6 +1,7 @@
 package io.natrium.kernel.subject;
 
 import static io.natrium.kernel.subject.WellKnownSubjects.JS;
+import static io.natrium.kernel.subject.WellKnownSubjects.JS_SOURCE_INBOX;
 import static io.natrium.kernel.subject.WellKnownSubjects.JS_SOURCE_REPLY;
 import static io.natrium.kernel.subject.WellKnownSubjects.JS_SOURCE_REQUEST;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
@@ -64,7 +65,9 @@ public enum Origin {
     if (!isRequest(message)) {
       return ON_BEHALF;
     }
-    return repliesTo(message, JS_SOURCE_REPLY) ? SOURCE : SENDER;
+    return repliesTo(message, JS_SOURCE_REPLY) || repliesTo(message, JS_SOURCE_INBOX)
+        ? SOURCE
+        : SENDER;
   }
 
   private static SubjectKind kind(Message message) {

@@ -36,6 +36,9 @@ public final class WellKnownSubjects {
   /** Answers to the requests of mirrors and sources. */
   public static final byte[] JS_SOURCE_REPLY = "$JSC.R.".getBytes(US_ASCII);
 
+  /** The same answers, where a leaf node may only use inboxes. */
+  public static final byte[] JS_SOURCE_INBOX = "_INBOX.natrium.source.".getBytes(US_ASCII);
+
   /** Deliveries to a mirror. */
   public static final byte[] JS_MIRROR = "$JS.M.".getBytes(US_ASCII);
 

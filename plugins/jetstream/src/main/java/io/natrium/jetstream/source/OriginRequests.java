@@ -25,6 +25,9 @@ final class OriginRequests {
 
   static final String REPLY_PREFIX = "$JSC.R.";
 
+  /** Other servers know the requests of mirrors and sources by these two prefixes. */
+  private static final String INBOX_PREFIX = "_INBOX.natrium.source.";
+
   private final Executor executor;
   private final Duration timeout;
   private volatile boolean usesInbox;
@@ -36,7 +39,7 @@ final class OriginRequests {
 
   CompletionStage<Message> send(InternalClient client, Message request) {
     boolean toInbox = usesInbox;
-    return (toInbox ? client.request(request, timeout) : request(client, request))
+    return request(client, request, toInbox ? INBOX_PREFIX : REPLY_PREFIX)
         .whenComplete(
             (answer, failure) -> {
               Throwable cause =
@@ -47,9 +50,9 @@ final class OriginRequests {
             });
   }
 
-  private CompletionStage<Message> request(InternalClient client, Message request) {
+  private CompletionStage<Message> request(InternalClient client, Message request, String prefix) {
     CompletableFuture<Message> answer = new CompletableFuture<>();
-    String reply = REPLY_PREFIX + AccountHash.of(UUID.randomUUID().toString());
+    String reply = prefix + AccountHash.of(UUID.randomUUID().toString());
     Subscription subscription =
         client.subscribe(reply, null, executor, message -> answer.complete(message.copy()));
     answer.whenComplete((message, failure) -> client.unsubscribe(subscription));
