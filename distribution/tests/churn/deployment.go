@@ -6,10 +6,12 @@ import (
 	"fmt"
 	"io/fs"
 	"log"
+	"maps"
 	"math/rand/v2"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/nats-io/nats.go"
@@ -18,6 +20,9 @@ import (
 
 // A deployment is a directory with a copy of the installation, and the servers that run from it.
 type deployment struct {
+	// isGuest is set where another program has written the accounts.
+	isGuest bool
+
 	directory   string
 	diary       *os.File
 	ports       *rig.Ports
@@ -93,10 +98,19 @@ func (d *deployment) anyServer() *server { return d.servers[rand.IntN(len(d.serv
 // writeAccounts writes the file that all servers include. The map says whether an account has JetStream.
 func (d *deployment) writeAccounts(accounts map[string]bool) error {
 	var text strings.Builder
+	var imports []string
+	for _, name := range slices.Sorted(maps.Keys(accounts)) {
+		imports = append(imports, fmt.Sprintf(`{service: {account: %s, subject: "$JS.API.>"}, to: "%s>"}`, name, importedAPI(name)))
+	}
 	add := func(name string, hasJetStream bool) {
 		option := ""
 		if hasJetStream {
 			option = "jetstream: " + cmp.Or(d.declared[name], "enabled") + ", "
+		}
+		if name == idleAccount {
+			option += "imports: [" + strings.Join(imports, ", ") + "], "
+		} else if name != systemAccount {
+			option += `exports: [{service: "$JS.API.>"}], `
 		}
 		fmt.Fprintf(&text, "  %s { %susers: [{user: %[1]s, password: %[1]s}] }\n", name, option)
 	}

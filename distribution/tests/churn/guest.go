@@ -12,7 +12,7 @@ import (
 // playAsGuest plays one round of operations on streams in a cluster that the soak test runs, and returns the exit status.
 // The host provides the tags, the archives in DIRECTORY/archive and the accounts, whose names end in the seed.
 func playAsGuest(arguments []string) int {
-	d := &deployment{}
+	d := &deployment{isGuest: true}
 	flag.Func("at", "CLIENT,MONITOR,MQTT: the addresses of the next server", func(value string) error {
 		at, tag := strings.Split(value, ","), fmt.Sprint("s", len(d.servers))
 		if len(at) != 3 {

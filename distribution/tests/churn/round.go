@@ -179,6 +179,9 @@ func (r *round) churn() {
 	if r.session != nil {
 		publishers = append(publishers, every(pace, r.session.step))
 	}
+	if !r.isGuest {
+		publishers = append(publishers, every(pace, r.misdirectAnswers()))
+	}
 	defer r.stragglers.Wait()
 	defer r.startWorkers()()
 	stopPublishers := inBackground(r.ctx, publishers...)

@@ -9,6 +9,8 @@ import io.natrium.spi.memory.MemoryBudget;
 import io.natrium.spi.session.InternalClient;
 import io.natrium.spi.session.Message;
 import java.lang.reflect.Proxy;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -56,6 +58,27 @@ class WillsTest {
     } finally {
       timer.shutdownNow();
     }
+  }
+
+  /** A republish can write the record of a session, with a will to any subject. */
+  @Test
+  void shouldPublishRecoveredWillsWithoutTheRightsOfTheServer() {
+    List<String> used = new ArrayList<>();
+    Function<String, InternalClient> named =
+        name ->
+            answering(
+                InternalClient.class,
+                method -> {
+                  used.add(name);
+                  return null;
+                });
+    Wills wills = new Wills(named.apply("own"), named.apply("on behalf"), null, null, null, null);
+    Message will = Message.of("gone", null, null, new byte[0]);
+
+    wills.publish("checked", new AllowedWill(will, "gone", "", 0, false), 0);
+    wills.publish("recovered", new AllowedWill(will, "gone", "", 0, true), 0);
+
+    assertEquals(List.of("own", "on behalf"), used);
   }
 
   private static <T> T answering(Class<T> type, Function<String, Object> answer) {

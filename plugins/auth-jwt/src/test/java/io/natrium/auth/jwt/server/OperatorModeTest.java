@@ -14,7 +14,10 @@ import io.natrium.tcp.TcpPlugin;
 import io.natrium.testkit.RawClient;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.LocalTime;
+import java.time.ZoneOffset;
 import java.util.Base64;
+import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -254,6 +257,51 @@ class OperatorModeTest {
   }
 
   @Test
+  void shouldApplyTheTemplateOfAScopedKeyToTheUsersOfAService() throws IOException {
+    TokenKey service = TokenKey.user();
+    push(
+        account,
+        ",\"authorization\":{\"auth_users\":[\"%s\"],\"allowed_accounts\":[\"*\"]}"
+            .formatted(service.name()));
+    String met = "'src':['127.0.0.0/8']";
+    String later =
+        "'times_location':'UTC','times':[{'start':'%02d:00:00','end':'%<02d:01:00'}]"
+            .formatted(LocalTime.now(ZoneOffset.UTC).plusHours(12).getHour());
+    try (RawClient answering = connected(account, service, "")) {
+      answering.sendLines("SUB $SYS.REQ.USER.AUTH 1");
+      assertEquals("", answering.settle());
+      for (String template :
+          List.of(
+              met,
+              later,
+              "'src':['192.0.2.0/24']",
+              "'allowed_connection_types':['MQTT']",
+              "'proxy_required':true")) {
+        TokenKey target = TokenKey.account();
+        TokenKey scoped = TokenKey.account();
+        push(
+            target,
+            ",'signing_keys':[{'kind':'user_scope','key':'%s','role':'r','template':{%s}}]"
+                .formatted(scoped.name(), template)
+                .replace('\'', '"'));
+        try (RawClient client =
+            user.connect(server, account.userToken(user, ",\"bearer_token\":true"))) {
+          admit(
+              answering,
+              nextHead(answering),
+              account,
+              scoped,
+              "\"issuer_account\":\"" + target.name() + '"');
+          String said = client.settle();
+          assertTrue(
+              template.equals(met) ? said.isEmpty() : said.contains("Authorization Violation"),
+              template + ": " + said);
+        }
+      }
+    }
+  }
+
+  @Test
   void shouldWaitForTheServicesOfSeveralAccounts() throws IOException {
     TokenKey other = TokenKey.account();
     TokenKey service = TokenKey.user();
@@ -282,22 +330,31 @@ class OperatorModeTest {
   /** Answers the next question by letting the peer into an account. */
   private static void admitNext(RawClient answering, TokenKey account, TokenKey target)
       throws IOException {
+    admit(answering, nextHead(answering), account, target);
+  }
+
+  private static String nextHead(RawClient answering) throws IOException {
     String head = answering.line();
     while (!head.startsWith("MSG ")) {
       head = answering.line();
     }
-    admit(answering, head, account, target);
+    return head;
   }
 
   private static void admit(RawClient answering, String head, TokenKey account, TokenKey target)
+      throws IOException {
+    admit(answering, head, account, target, "\"subs\":-1,\"data\":-1,\"payload\":-1");
+  }
+
+  private static void admit(
+      RawClient answering, String head, TokenKey account, TokenKey signer, String claims)
       throws IOException {
     String reply = head.split(" ")[3];
     String question =
         new String(Base64.getUrlDecoder().decode(answering.line().split("\\.")[1]), UTF_8);
     String key = question.replaceAll("(?s).*\"user_nkey\":\"([^\"]*)\".*", "$1");
     String serverId = question.replaceAll("(?s).*\"id\":\"(N[^\"]*)\".*", "$1");
-    String placed =
-        target.token(key, "", "\"subs\":-1,\"data\":-1,\"payload\":-1,\"type\":\"user\"");
+    String placed = signer.token(key, "", claims + ",\"type\":\"user\"");
     String answer =
         account.token(
             key, serverId, "\"jwt\":\"" + placed + "\",\"type\":\"authorization_response\"");
