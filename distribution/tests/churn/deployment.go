@@ -72,7 +72,7 @@ func newDeployment(executable string) (*deployment, error) {
 			return nil, err
 		}
 	}
-	return d, errors.Join(os.Mkdir(d.path("archive"), 0o755), d.install(home))
+	return d, errors.Join(os.Mkdir(d.path("archive"), 0o755), d.install(home), d.installSaboteur())
 }
 
 func (d *deployment) path(name string) string { return filepath.Join(d.directory, name) }

@@ -34,6 +34,7 @@ func availableOperations() []operation {
 	isNoWorkQueue := func(k kind) bool { return !k.isWorkQueue() }
 	all := []operation{
 		{"plugin", 2, wholeServer, nil, turn.reloadPlugin},
+		{"plugin-failure", 1, wholeServer, nil, turn.failPlugin},
 		{"delete", 20, oneStream, nil, turn.deleteStream},
 		{"purge", 40, oneStream, nil, turn.purge},
 		{"seal", 6, oneStream, kind.isPublishedTo, turn.seal},

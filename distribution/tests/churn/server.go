@@ -33,6 +33,7 @@ jetstream { store_dir: %q, max_file: 4GB, max_mem: 128MB, file_shards: %d, domai
 mqtt { listen: %s, stream_replicas: %d, ack_wait: "2s" }
 plugins { store-s3 { archives { %s %s, %s %s } } }
 log_rate_limit: 50 # each reload is awaited in the log
+plugin_restarts: 1000
 include accounts.conf
 `
 
@@ -127,10 +128,15 @@ var (
 	// The watchdog of the event loops prints stacks on a busy machine.
 	watchdogReport = regexp.MustCompile(`holds thread .*(\n\s+at .*)+`)
 	trouble        = regexp.MustCompile(`(?m)^.*(\n\s+at \S+\(|still holds its classes|\[ERR\].* (java\.lang\.|JetStream|declared|lost|corrupt)).*$`)
+
+	// MQTT cannot take sessions while JetStream waits for its restart.
+	jetStreamFailure = regexp.MustCompile(`(?s)Plugin jetstream failed: by churn.*?Plugin jetstream restarted`)
+	mqttRefusal      = regexp.MustCompile(`unable to keep the MQTT session in JetStream.*`)
 )
 
 func (s *server) checkLog() error {
 	text, err := s.log()
+	text = jetStreamFailure.ReplaceAllStringFunc(text, func(lines string) string { return mqttRefusal.ReplaceAllString(lines, "") })
 	if found := trouble.FindString(watchdogReport.ReplaceAllString(text, "")); found != "" {
 		return errors.New(found)
 	}

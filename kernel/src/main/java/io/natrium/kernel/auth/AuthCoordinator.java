@@ -134,6 +134,17 @@ public final class AuthCoordinator implements AuthenticatorSlots {
   }
 
   @Override
+  public Set<String> requiredOwners() {
+    Set<String> owners = new LinkedHashSet<>();
+    for (AuthenticatorSlot slot : slots) {
+      if (slot.required()) {
+        owners.add(slot.owner());
+      }
+    }
+    return owners;
+  }
+
+  @Override
   public Set<String> absent() {
     return slots.stream()
         .filter(AuthenticatorSlot::isVacant)

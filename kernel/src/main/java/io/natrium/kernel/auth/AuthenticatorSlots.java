@@ -11,6 +11,9 @@ import java.util.Set;
  */
 public interface AuthenticatorSlots extends AuthRegistry {
 
+  /** Owners of the slots that require credentials, vacant or not. */
+  Set<String> requiredOwners();
+
   /** Owners of vacant slots. */
   Set<String> absent();
 

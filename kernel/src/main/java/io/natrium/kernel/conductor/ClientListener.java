@@ -11,6 +11,8 @@ import io.natrium.spi.Registration;
 import io.natrium.spi.config.HostPort;
 import io.natrium.spi.config.ReloadPlan;
 import io.natrium.spi.config.TlsOptions;
+import io.natrium.spi.monitor.HealthCheck;
+import io.natrium.spi.monitor.MonitorRequest;
 import io.natrium.spi.transport.ConnectionRate;
 import io.natrium.spi.transport.ListenSpec;
 import io.natrium.spi.transport.Listener;
@@ -28,7 +30,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The client listener, which closes and opens with the transport. Owned by the conductor. */
-final class ClientListener {
+final class ClientListener implements HealthCheck {
 
   private static final Logger LOG = LoggerFactory.getLogger(ClientListener.class);
   static final String SCHEME = "tcp";
@@ -47,6 +49,9 @@ final class ClientListener {
   private volatile Listener listener;
   private Registration observation = () -> {};
   private Registration rateReport = () -> {};
+  private Registration retries = () -> {};
+  private Follower follower; // null unless the listener should be open
+  private volatile Optional<String> outage = Optional.empty();
   private volatile int boundPort;
 
   ClientListener(
@@ -70,7 +75,20 @@ final class ClientListener {
     tls = new ListenerTls(Optional.ofNullable(options.tls()), options.allowNonTls(), rate);
     TransportProvider transport = transports.byScheme(SCHEME).orElseThrow(() -> uncarried(fault));
     listen(transport);
-    observation = transports.observe(new Follower());
+    follower = new Follower();
+    observation = transports.observe(follower);
+  }
+
+  /** Thread: any. */
+  @Override
+  public Optional<Problem> problem(MonitorRequest request) {
+    if (request.flag("js-enabled-only") || request.flag("js-server-only")) {
+      return Optional.empty();
+    }
+    return outage.map(
+        why ->
+            new Problem("the client listener on port " + boundPort + " is down: " + why)
+                .remedy("it opens by itself once the plugin tcp runs and the port is free"));
   }
 
   /** Throws if the plugin {@code tcp} cannot be used. */
@@ -198,6 +216,8 @@ final class ClientListener {
   }
 
   void close() {
+    follower = null;
+    retries.close();
     observation.close();
     rateReport.close();
     if (listener != null) {
@@ -227,15 +247,22 @@ final class ClientListener {
     }
 
     private void reopen() {
-      if (listener != null) {
+      retries.close();
+      if (listener != null || follower != this) {
         return;
       }
       Optional<TransportProvider> transport = transports.byScheme(SCHEME);
       if (transport.isPresent()) {
         try {
           listen(transport.get());
+          outage = Optional.empty();
         } catch (ServerStartException failure) {
-          LOG.error("{}", failure.getMessage());
+          Optional<String> why = Optional.of(failure.getMessage());
+          if (!why.equals(outage)) {
+            LOG.error("{}; trying again each second", why.get());
+          }
+          outage = why;
+          retries = conductor.repeat(this::reopen, 1, 1, TimeUnit.SECONDS);
         }
       }
     }
@@ -243,7 +270,11 @@ final class ClientListener {
     @Override
     public void left(TransportProvider transport) {
       if (transport.scheme().equals(SCHEME)) {
-        conductor.execute(() -> listener = null);
+        conductor.execute(
+            () -> {
+              listener = null;
+              outage = Optional.of("the plugin tcp is not running");
+            });
       }
     }
   }

@@ -174,6 +174,8 @@ public final class Conductor {
             new HostControl(plugins, setup.directories(), setup.watchingPlugins()));
     protocols.register(protocol);
     monitoring.describe("memory_budget", memory::describe);
+    monitoring.health("plugins", plugins.health());
+    monitoring.health("port", listener);
     plugins.offer(ConfiguredUsers.class, accountControl);
     plugins.offer(AccountChanges.class, accountControl);
     plugins.offer(FeatureFlags.class, current::hasFlag);
@@ -297,6 +299,7 @@ public final class Conductor {
       system.observer().opening();
       protocol.open(true);
       state = ServerState.RUNNING;
+      plugins.supervise(configuration::pluginRestarts);
       plugins.offerReady();
       lifecycle.started();
       LOG.info("Server is ready");

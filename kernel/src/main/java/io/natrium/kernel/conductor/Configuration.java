@@ -20,6 +20,7 @@ import io.natrium.shared.config.ConfigSource;
 import io.natrium.shared.config.account.AccountOptions;
 import io.natrium.shared.config.account.AccountsSection;
 import io.natrium.shared.config.section.OptionalPlugins;
+import io.natrium.shared.config.section.PluginRestarts;
 import io.natrium.shared.config.section.Reading;
 import io.natrium.shared.config.section.SectionRegistry;
 import io.natrium.spi.account.OperatorMode;
@@ -58,6 +59,7 @@ final class Configuration implements ConfigSections {
   private final ServerOptionsSection kernelSection;
   private final AccountsSection accountsSection;
   private final OptionalPlugins optionalSection = new OptionalPlugins();
+  private final PluginRestarts restartsSection = new PluginRestarts();
   private final AlgorithmsSection algorithmsSection = new AlgorithmsSection();
   private final Map<String, List<Handle<?>>> claims = new HashMap<>();
   private final Map<String, ConfigMap> former = new HashMap<>();
@@ -85,6 +87,7 @@ final class Configuration implements ConfigSections {
     registry.add(KERNEL, kernelSection);
     registry.add(KERNEL, accountsSection);
     registry.add(KERNEL, optionalSection);
+    registry.add(KERNEL, restartsSection);
     registry.add(KERNEL, algorithmsSection);
   }
 
@@ -97,6 +100,10 @@ final class Configuration implements ConfigSections {
 
   List<String> allowedAlgorithms() {
     return current().value(algorithmsSection).names();
+  }
+
+  int pluginRestarts() {
+    return current().value(restartsSection);
   }
 
   AccountOptions accounts() {

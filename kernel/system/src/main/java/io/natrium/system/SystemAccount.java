@@ -106,7 +106,6 @@ final class SystemAccount implements ServerObserver {
     documents.provide("ACCSTATZ", ofAccounts::statistics);
     documents.provide("IPQUEUESZ", new QueuesDocument(parts)::write);
     AbsentParts.provide(documents, header.identity());
-    monitoring.health("plugins", ofPlugins);
     monitoring.health("authenticators", new AuthenticatorHealth(port.plugins()));
     monitoring.describe(Descriptions.QUEUES + "System sendQ", thread::describe);
   }

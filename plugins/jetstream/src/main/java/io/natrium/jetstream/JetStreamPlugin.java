@@ -7,7 +7,10 @@ import io.natrium.jetstream.options.JetStreamSection;
 import io.natrium.jetstream.options.MachineLimits;
 import io.natrium.shared.log.FailureText;
 import io.natrium.shared.log.journal.FileJournals;
+import io.natrium.spi.Registration;
 import io.natrium.spi.link.LeaderHandover;
+import io.natrium.spi.monitor.HealthCheck;
+import io.natrium.spi.monitor.HealthCheck.Problem;
 import io.natrium.spi.plugin.ConfigHandle;
 import io.natrium.spi.plugin.Declaration;
 import io.natrium.spi.plugin.DrainReason;
@@ -70,6 +73,9 @@ public final class JetStreamPlugin implements ServerPlugin {
   private TemporaryStore temporary;
 
   private Optional<StoreClaim> claim = Optional.empty();
+
+  /** The health check that says why JetStream is off although it is configured. */
+  private Registration outage = () -> {};
 
   private volatile boolean isEnding;
 
@@ -193,13 +199,20 @@ public final class JetStreamPlugin implements ServerPlugin {
    * closed.
    */
   private synchronized void follow() throws IOException {
+    outage.close();
     if (options.enabled() && running == null && !isEnding) {
+      Optional<String> failure = new StoppedStore(kernel.handover()).failure();
+      if (failure.isPresent()) {
+        stayStopped(failure.get());
+        return;
+      }
       store = directory();
       claimStore();
       try {
         switchOn();
       } catch (IOException | RuntimeException e) {
         releaseStore();
+        reportOff(e);
         throw e;
       }
     } else if (!options.enabled() && running != null && !isEnding) {
@@ -214,6 +227,25 @@ public final class JetStreamPlugin implements ServerPlugin {
     } else if (running != null && !isEnding) {
       changeJournals();
     }
+  }
+
+  /** Fails every probe, as the store did when it stopped. */
+  private void stayStopped(String failure) {
+    LOG.error("JetStream stays stopped until the server restarts, because {}", failure);
+    Problem problem = new Problem(failure).remedy("repair the disk and restart the server");
+    outage = context.monitoring().health("journal", request -> Optional.of(problem));
+  }
+
+  private void reportOff(Exception failure) {
+    Problem problem =
+        new Problem("JetStream cannot be switched on: " + FailureText.of(failure))
+            .remedy("fix the cause and reload the plugin");
+    HealthCheck check =
+        request ->
+            request.flag("js-enabled-only") || request.flag("js-server-only")
+                ? Optional.empty()
+                : Optional.of(problem);
+    outage = context.monitoring().health("jetstream_start", check);
   }
 
   private void switchOn() throws IOException {

@@ -118,6 +118,7 @@ final class RunningJetStream {
     cluster.ifPresent(joined -> connect(consumers, joined));
     cluster.ifPresent(this::gateFeatures);
     services.add(kernel.accounts().observe(streams::onAccountChanged));
+    meter.onFailedFsync(new StoppedStore(kernel.handover())::remember);
     meter.onUnwritten(
         new OutOfStorage(context, () -> profile.get().cluster(), options.get().domain()));
     streams.uncleanElections(new UncleanElections(context, options));

@@ -202,7 +202,8 @@ final class Launcher {
       logger.error("systemd was not told that the server is ready: {}", e.getMessage());
     }
     process.awaitEnd();
-    return 0;
+    log.flush();
+    return process.hasFailed() ? FAILED : 0;
   }
 
   /**

@@ -6,12 +6,14 @@ import io.natrium.kernel.ReloadException;
 import io.natrium.kernel.ServerStartException;
 import io.natrium.kernel.ServerStatistics;
 import io.natrium.launcher.logging.ServerLog;
+import io.natrium.launcher.logging.ServerLogProvider;
 import io.natrium.launcher.os.ProcessExit;
 import io.natrium.launcher.os.ProcessFiles;
 import io.natrium.launcher.os.SignalActions;
 import java.io.IOException;
 import java.util.Objects;
 import org.slf4j.Logger;
+import org.slf4j.MarkerFactory;
 
 /**
  * The life of the process around one server: files, log, signals.
@@ -24,6 +26,7 @@ final class ServerProcess implements SignalActions {
   private final ProcessFiles files;
   private final Object reloadLock = new Object();
   private final Object followLock = new Object();
+  private volatile boolean hasFailed;
   private volatile String pidFile;
   private volatile String portsDirectory;
 
@@ -72,6 +75,7 @@ final class ServerProcess implements SignalActions {
             removePorts();
           }
         });
+    server.pluginHost().onTransportsLost(reason -> fail(server, reason));
     server.start();
     boolean reload;
     boolean duck;
@@ -92,6 +96,17 @@ final class ServerProcess implements SignalActions {
   long activity() {
     ServerStatistics now = currentServer().statistics();
     return now.messagesIn() + now.messagesOut() + now.totalConnections() + now.subscriptions();
+  }
+
+  /** Ends a server that nobody can reach, so that a service manager starts a new one. */
+  private void fail(NatsServer target, String reason) {
+    hasFailed = true;
+    logger.error(MarkerFactory.getMarker(ServerLogProvider.FATAL), "The server ends: " + reason);
+    new Thread(target::close, "natrium-exit").start();
+  }
+
+  boolean hasFailed() {
+    return hasFailed;
   }
 
   /** Waits for the end of the server. */

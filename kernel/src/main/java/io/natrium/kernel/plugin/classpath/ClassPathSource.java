@@ -5,7 +5,9 @@ import io.natrium.kernel.plugin.source.PluginSource;
 import io.natrium.kernel.plugin.source.PluginUnit;
 import io.natrium.spi.plugin.BuiltinPlugin;
 import io.natrium.spi.plugin.ServerPlugin;
+import java.net.URI;
 import java.nio.file.Path;
+import java.security.CodeSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -82,6 +84,14 @@ public final class ClassPathSource implements PluginSource {
   }
 
   private record InstanceUnit(PluginManifest manifest, ServerPlugin plugin) implements PluginUnit {
+
+    @Override
+    public Optional<Path> file() {
+      return Optional.ofNullable(plugin.getClass().getProtectionDomain().getCodeSource())
+          .map(CodeSource::getLocation)
+          .filter(location -> location.getProtocol().equals("file"))
+          .map(location -> Path.of(URI.create(location.toString())));
+    }
 
     @Override
     public String source() {

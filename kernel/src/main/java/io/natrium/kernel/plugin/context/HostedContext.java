@@ -110,7 +110,7 @@ public record HostedContext(
         .enter(
             Kind.SERVICE_LISTENER,
             service.getName(),
-            () -> services.listen(control, service, listener));
+            () -> services.listen(control, service, listener, scope.fault()::complete));
   }
 
   private record TransportsView(

@@ -1,6 +1,7 @@
 package io.natrium.kernel.plugin.context;
 
 import io.natrium.kernel.plugin.execution.ControlThread;
+import io.natrium.kernel.plugin.execution.Failures;
 import io.natrium.spi.Registration;
 import java.time.Duration;
 import java.util.List;
@@ -60,10 +61,15 @@ public final class ServiceRegistry {
     }
   }
 
-  /** Follows a service; the first call comes at once if the caller is the control thread. */
+  /**
+   * Follows a service; the first call comes at once if the caller is the control thread.
+   *
+   * @param fault told if the target throws when a service arrives later. Had the service been there
+   *     before, that would have failed the plugin's start
+   */
   public <T> Registration listen(
-      ControlThread control, Class<T> service, Consumer<List<T>> target) {
-    Listener<T> listener = new Listener<>(control, service, target);
+      ControlThread control, Class<T> service, Consumer<List<T>> target, Consumer<String> fault) {
+    Listener<T> listener = new Listener<>(control, service, target, fault);
     listeners.add(listener);
     if (control.isCurrent()) {
       listener.deliver();
@@ -93,17 +99,36 @@ public final class ServiceRegistry {
 
     private final ControlThread control;
     private final Class<T> service;
+    private final Consumer<String> fault;
     private volatile Consumer<List<T>> target;
     private List<T> last;
 
-    Listener(ControlThread control, Class<T> service, Consumer<List<T>> target) {
+    Listener(
+        ControlThread control, Class<T> service, Consumer<List<T>> target, Consumer<String> fault) {
+      this.fault = fault;
       this.control = control;
       this.service = service;
       this.target = target;
     }
 
     void postChange() {
-      control.post("listener for " + service.getSimpleName(), this::deliver);
+      control.post("listener for " + service.getSimpleName(), this::deliverChange);
+    }
+
+    private void deliverChange() {
+      List<T> before = Objects.requireNonNullElse(last, List.of());
+      try {
+        deliver();
+      } catch (Throwable failure) { // code of a plugin: anything may come
+        if (!before.containsAll(last)) {
+          fault.accept(
+              "its listener for "
+                  + service.getSimpleName()
+                  + " threw: "
+                  + Failures.describe(failure));
+        }
+        throw failure;
+      }
     }
 
     /** Control thread only, which is why the last value needs no lock. */

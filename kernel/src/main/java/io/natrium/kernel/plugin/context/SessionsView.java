@@ -213,6 +213,7 @@ record SessionsView(Sessions sessions, StartScope scope) implements Sessions {
       if (sink == null) {
         return;
       }
+      calls.step();
       try {
         sink.onMessage(message);
       } catch (RuntimeException | Error e) { // code of a plugin: the router goes on

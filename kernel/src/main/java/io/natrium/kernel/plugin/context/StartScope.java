@@ -4,6 +4,7 @@ import io.natrium.kernel.plugin.execution.InlineCalls;
 import io.natrium.kernel.plugin.execution.LoopWatch;
 import io.natrium.kernel.plugin.execution.PluginMeter;
 import io.natrium.kernel.plugin.execution.PluginThreads;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * What lives from one start of a plugin to the following stop.
@@ -14,6 +15,7 @@ import io.natrium.kernel.plugin.execution.PluginThreads;
  * @param meter where calls into it are counted; lives as long as the plugin is listed
  * @param loops watches what it does on the threads of others
  * @param sinks calls into all of its subscriptions
+ * @param fault completed with the reason if this run of the plugin cannot go on
  */
 public record StartScope(
     String pluginId,
@@ -21,13 +23,21 @@ public record StartScope(
     PluginThreads threads,
     PluginMeter meter,
     LoopWatch loops,
-    InlineCalls sinks) {
+    InlineCalls sinks,
+    CompletableFuture<String> fault) {
 
   public static StartScope of(
       String pluginId, PluginThreads threads, PluginMeter meter, LoopWatch loops) {
     InlineCalls sinks =
         new InlineCalls(pluginId, "one of its subscriptions", meter, loops, threads::owns);
-    return new StartScope(pluginId, new RegistrationLedger(pluginId), threads, meter, loops, sinks);
+    return new StartScope(
+        pluginId,
+        new RegistrationLedger(pluginId),
+        threads,
+        meter,
+        loops,
+        sinks,
+        new CompletableFuture<>());
   }
 
   /** Watches code of the plugin that runs on the threads of its callers. */

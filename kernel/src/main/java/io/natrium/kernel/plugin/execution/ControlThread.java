@@ -81,6 +81,11 @@ public final class ControlThread {
     return engaged;
   }
 
+  /** The thread that runs the callbacks now. */
+  public Thread thread() {
+    return current;
+  }
+
   /** Whether the caller is the control thread. */
   public boolean isCurrent() {
     return Thread.currentThread() == current;
@@ -120,7 +125,7 @@ public final class ControlThread {
     /** Waits, and abandons the thread that overruns. */
     public T await(Duration deadline) throws PluginCallFailed {
       try {
-        return answer.get(deadline.toNanos(), TimeUnit.NANOSECONDS);
+        return RunningTime.await(answer, deadline, current);
       } catch (ExecutionException e) {
         throw new PluginCallFailed(e.getCause().getMessage(), false);
       } catch (TimeoutException e) {

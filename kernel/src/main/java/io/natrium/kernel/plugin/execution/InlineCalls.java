@@ -22,8 +22,10 @@ public final class InlineCalls {
   private final Predicate<Thread> own;
   private final AtomicReferenceArray<Thread> callers = new AtomicReferenceArray<>(SLOTS);
   private final AtomicLongArray since = new AtomicLongArray(SLOTS);
-  private final long[] warned = new long[SLOTS];
+  private final AtomicLongArray steps = new AtomicLongArray(SLOTS);
+  private final Stall[] stalls = new Stall[SLOTS];
   private final long[] ownIds = new long[SLOTS];
+  private volatile boolean hasLateCall;
   private volatile boolean revoked;
   private volatile boolean isWatched;
 
@@ -72,6 +74,23 @@ public final class InlineCalls {
     return ownIds[slot] == caller.getId();
   }
 
+  /** A call goes on to its next message. Costs one read unless a call is late. */
+  public void step() {
+    if (hasLateCall) {
+      steps.incrementAndGet(slot(Thread.currentThread()));
+    }
+  }
+
+  /** How many threads of others are inside. */
+  int underWay() {
+    int count = 0;
+    for (int i = 0; i < SLOTS; i++) {
+      Thread thread = callers.get(i);
+      count += thread != null && !own.test(thread) ? 1 : 0;
+    }
+    return count;
+  }
+
   /** The call that began then is over. */
   public void leave(long began) {
     callers.setOpaque(slot(Thread.currentThread()), null);
@@ -112,7 +131,7 @@ public final class InlineCalls {
   interface Finding {
 
     /** Told of a thread that is still inside. */
-    void held(InlineCalls calls, Thread thread, long began, boolean first);
+    void held(InlineCalls calls, Thread thread, long began, Stall stall, boolean first);
   }
 
   /**
@@ -121,17 +140,22 @@ public final class InlineCalls {
    */
   boolean look(long now, Finding finding) {
     boolean any = false;
+    boolean anyLate = false;
     for (int i = 0; i < SLOTS; i++) {
       Thread thread = callers.getAcquire(i);
       long began = since.getOpaque(i);
       long held = now - began;
       any |= thread != null;
       if (thread != null && held > LoopWatch.LIMIT_NANOS && !own.test(thread)) {
-        boolean first = warned[i] != began;
-        warned[i] = began;
-        finding.held(this, thread, began, first);
+        anyLate = true;
+        boolean first = stalls[i] == null || !stalls[i].isOfCall(began);
+        if (first || !stalls[i].isAtStep(steps.get(i))) {
+          stalls[i] = new Stall(began, steps.get(i), RunningTime.cpuTime(thread));
+        }
+        finding.held(this, thread, began, stalls[i], first);
       }
     }
+    hasLateCall = anyLate;
     return any;
   }
 }

@@ -1,11 +1,10 @@
 package io.natrium.kernel.plugin.execution;
 
-import java.lang.management.ManagementFactory;
-import java.lang.management.ThreadMXBean;
-import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
-import java.util.Map;
+import java.util.Optional;
 import java.util.Queue;
+import java.util.Set;
 import java.util.WeakHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -23,11 +22,9 @@ import org.slf4j.LoggerFactory;
  * caller leaves a mark while it does, at which this looks ten times a second. Without such calls it
  * sleeps.
  *
- * <p>A thread that waits or sleeps inside a plugin for longer than 100 ms is a fault of the plugin,
- * which is then taken out of service. A thread that computes gets a second of processor time. Any
- * other gets ten seconds, because on a busy machine or in a small container it may only be waiting
- * for a processor, or for a lock whose owner does. Nobody is blamed while the whole process stood
- * still, as in a long collection.
+ * <p>A call that takes longer than 100 ms is logged. Its plugin is taken out of service only if the
+ * call makes no progress, by the limits of {@link Stall}. A look that comes late does not count,
+ * because the whole process stood still, as in a long collection.
  *
  * <p>Thread: one of its own, of normal priority, that exists while there is something to look at.
  */
@@ -36,9 +33,7 @@ public final class LoopWatch implements AutoCloseable {
   static final long LIMIT_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
   private static final Logger LOG = LoggerFactory.getLogger(LoopWatch.class);
-  private static final long BUSY_LIMIT_NANOS = TimeUnit.SECONDS.toNanos(1);
-  private static final long STARVED_LIMIT_NANOS = TimeUnit.SECONDS.toNanos(10);
-  private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+  private static final long LOOK_NANOS = TimeUnit.SECONDS.toNanos(1) / Stall.LOOKS_PER_SECOND;
   private static final long LATE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
   private static final int STACK_LINES = 12;
   private static final int MOST_RETURNS = 1024;
@@ -49,8 +44,8 @@ public final class LoopWatch implements AutoCloseable {
   private final Queue<Returned> returns = new ConcurrentLinkedQueue<>();
   private final AtomicInteger waitingReturns = new AtomicInteger();
 
-  /** Processor time of threads when their calls were first found to be late. */
-  private final Map<Thread, Long> firstSeen = new WeakHashMap<>();
+  /** Guarded by itself. Weak, so that only a call that is still under way keeps its plugin. */
+  private final Set<InlineCalls> blamed = Collections.newSetFromMap(new WeakHashMap<>());
 
   private boolean looking;
   private volatile Thread watcher;
@@ -94,6 +89,16 @@ public final class LoopWatch implements AutoCloseable {
   public void forget(InlineCalls calls) {
     watched.remove(calls);
     wake();
+  }
+
+  /** How many threads are still inside the code for which a plugin was blamed. */
+  public int threadsHeldBy(String pluginId) {
+    synchronized (blamed) {
+      return blamed.stream()
+          .filter(calls -> calls.pluginId().equals(pluginId))
+          .mapToInt(InlineCalls::underWay)
+          .sum();
+    }
   }
 
   boolean isAlert() {
@@ -165,9 +170,8 @@ public final class LoopWatch implements AutoCloseable {
     return again;
   }
 
-  private void held(InlineCalls calls, Thread thread, long began, boolean first) {
+  private void held(InlineCalls calls, Thread thread, long began, Stall stall, boolean first) {
     if (first) {
-      firstSeen.put(thread, processorTime(thread));
       LOG.warn(
           "Plugin {} holds thread {} in {}; it stands at\n{}",
           calls.pluginId(),
@@ -175,28 +179,19 @@ public final class LoopWatch implements AutoCloseable {
           calls.what(),
           Failures.stack(thread, STACK_LINES));
     }
-    boolean computes =
-        processorTime(thread) - firstSeen.getOrDefault(thread, 0L) > BUSY_LIMIT_NANOS;
-    boolean holds = waits(thread) || computes || System.nanoTime() - began > STARVED_LIMIT_NANOS;
+    Optional<String> excess = stall.look(waits(thread), RunningTime.cpuTime(thread));
     // The thread may have returned since the look, and may wait for its next task now.
-    if (holds && calls.isUnderWay(thread, began) && !calls.isRevoked()) {
+    if (excess.isPresent() && calls.isUnderWay(thread, began) && !calls.isRevoked()) {
       calls.meter().heldLoop();
       calls.revoke();
-      String reason =
-          calls.what()
-              + " held the IO thread "
-              + thread.getName()
-              + " for more than "
-              + Duration.ofNanos(LIMIT_NANOS).toMillis()
-              + " ms; inline code must not block";
-      blame.accept(calls.pluginId(), reason);
+      synchronized (blamed) {
+        blamed.add(calls);
+      }
+      blame.accept(
+          calls.pluginId(),
+          "%s held the IO thread %s and %s without progress; inline code must not block"
+              .formatted(calls.what(), thread.getName(), excess.get()));
     }
-  }
-
-  /** Nanoseconds; always the same where the JVM does not measure them. */
-  private static long processorTime(Thread thread) {
-    ThreadMXBean threads = ManagementFactory.getThreadMXBean();
-    return threads.isThreadCpuTimeSupported() ? threads.getThreadCpuTime(thread.getId()) : 0;
   }
 
   /** Whether a thread sleeps, or waits for anything but a lock or a new thread. */

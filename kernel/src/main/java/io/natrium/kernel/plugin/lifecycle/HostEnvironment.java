@@ -5,8 +5,13 @@ import io.natrium.kernel.plugin.context.ServiceRegistry;
 import io.natrium.kernel.plugin.execution.CallDeadlines;
 import io.natrium.kernel.plugin.execution.LoopWatch;
 import io.natrium.kernel.plugin.execution.ThreadSpawner;
+import java.util.function.Consumer;
 
-/** What all plugins of one host share. */
+/**
+ * What all plugins of one host share.
+ *
+ * @param faulted told, on any thread, the id of a running plugin that cannot go on
+ */
 record HostEnvironment(
     ConfigSections sections,
     ServiceRegistry services,
@@ -14,4 +19,5 @@ record HostEnvironment(
     CallDeadlines deadlines,
     LoaderWatch loaders,
     LoopWatch loops,
-    PluginTurn turn) {}
+    PluginTurn turn,
+    Consumer<String> faulted) {}

@@ -66,6 +66,7 @@ final class HostedPlugin {
   private volatile Instant startedAt;
   private boolean unresolved;
   private boolean mayRunStart;
+  private int starts; // of the classes that were opened last
   private ConfigSections.Source options = ConfigSections.Source.IN_FORCE;
   private volatile Leave leave = Leave.FOR_NOW;
   private volatile ClassLoader loader;
@@ -126,7 +127,11 @@ final class HostedPlugin {
 
   /** Whether it is its keys in the configuration that ask for it, and one is written. */
   boolean isAskedForByKeys() {
-    return goesByKeys() && declaration != null && declaration.configured();
+    return goesByKeys() && isConfigured();
+  }
+
+  boolean isConfigured() {
+    return declaration != null && declaration.configured();
   }
 
   private boolean goesByKeys() {
@@ -180,6 +185,25 @@ final class HostedPlugin {
     }
   }
 
+  /** Why it has failed, or is about to be stopped as failed. Thread: any. */
+  synchronized Optional<String> failure() {
+    StartScope running = scope;
+    if (state == PluginState.FAILED) {
+      return Optional.of(reason);
+    }
+    return Optional.ofNullable(running == null ? null : running.fault().getNow(null));
+  }
+
+  /** Whether it has failed in or after a start. What fails before that would fail again. */
+  boolean isRestartable() {
+    return state == PluginState.FAILED && !unresolved && starts > 0;
+  }
+
+  /** Whether a callback that overran its deadline is still running. */
+  boolean hasStrayCallback() {
+    return control != null && control.hasStrays();
+  }
+
   /** Whether it failed only because the shutdown did not wait for it. */
   boolean isCancelled() {
     return environment.turn().isEnding() && reason.endsWith(CANCELLED);
@@ -222,6 +246,7 @@ final class HostedPlugin {
   }
 
   boolean open(Function<String, Optional<ClassLoader>> peers) {
+    starts = 0;
     try {
       loader = unit.open(peers);
       control = new ControlThread(id, loader, meter, environment.spawner());
@@ -305,11 +330,13 @@ final class HostedPlugin {
       return false;
     }
     mayRunStart = false;
+    starts++;
     state = PluginState.STARTING;
     reason = "";
     PluginThreads threads =
         new PluginThreads(id, loader, meter, environment.spawner(), kernel.memory());
     scope = StartScope.of(id, threads, meter, environment.loops());
+    scope.fault().thenRun(() -> environment.faulted().accept(id));
     departures = kernel.departures();
     HostedContext context =
         HostedContext.of(
@@ -346,7 +373,7 @@ final class HostedPlugin {
   /** Waits for a callback that may take long, without keeping up other operations. */
   private <T> T await(ControlThread.Pending<T> callback, Duration limit) throws PluginCallFailed {
     control.engage(true);
-    Duration waited = environment.turn().await(callback.over(), limit);
+    Duration waited = environment.turn().await(callback.over(), limit, control.thread());
     control.engage(false);
     return environment.turn().isCutShort()
         ? callback.takeOrCancel(CANCELLED)
@@ -436,7 +463,7 @@ final class HostedPlugin {
             done.complete(null);
           });
       long left = grace.toNanos() - (System.nanoTime() - began);
-      environment.turn().await(done, Duration.ofNanos(Math.max(0, left)));
+      environment.turn().await(done, Duration.ofNanos(Math.max(0, left)), null);
       return done.isDone();
     }
   }

@@ -34,6 +34,9 @@ final class HotOperations {
   private static final String BUILTIN =
       "it is built into the server, and runs until the server stops";
 
+  /** Each run may keep another loop for good, and a transport has only one spare loop per CPU. */
+  private static final int MAX_HELD_LOOPS = Runtime.getRuntime().availableProcessors() > 1 ? 1 : 0;
+
   private final PluginTable table;
   private final PluginPhases phases;
   private final HostEnvironment environment;
@@ -259,6 +262,33 @@ final class HotOperations {
     return PluginResult.failed(id, why, stopped);
   }
 
+  /** Stops a plugin whose run has reported a fault, unless that run is over by now. */
+  void failIfFaulted(String id) {
+    table
+        .find(id)
+        .filter(HostedPlugin::isRunning)
+        .flatMap(HostedPlugin::failure)
+        .ifPresent(why -> fail(id, why));
+  }
+
+  /** Starts a failed plugin and its dependents again, with the classes and options they have. */
+  void restart(HostedPlugin plugin) {
+    if (plugin.hasStrayCallback()
+        || environment.loops().threadsHeldBy(plugin.id()) > MAX_HELD_LOOPS) {
+      LOG.warn("Plugin {} cannot restart, because its former calls have not returned", plugin.id());
+      return;
+    }
+    Set<HostedPlugin> affected = table.affectedBy(plugin);
+    phases.drain(affected::contains, DrainReason.RELOAD, Duration.ZERO);
+    phases.stop(affected::contains);
+    affected.addAll(waiting());
+    plugin.retry();
+    phases.bringUp(affected, one -> false);
+    if (plugin.is(PluginState.ACTIVE)) {
+      LOG.info("Plugin {} restarted", plugin.id());
+    }
+  }
+
   /** Starts what was not configured before and is now. */
   void startConfigured() {
     phases.start(
@@ -277,6 +307,9 @@ final class HotOperations {
 
   /** Decides on the slots that are vacant now. */
   void settleSlots(boolean reloaded) {
+    if (environment.turn().isEnding()) {
+      return; // a plugin whose start was skipped must not give up its slots
+    }
     settleInterceptors();
     settleAuthenticators(reloaded);
   }

@@ -12,6 +12,7 @@ import io.natrium.kernel.plugin.execution.ThreadSpawner;
 import io.natrium.kernel.plugin.source.PluginSource;
 import io.natrium.kernel.plugin.source.PluginUnit;
 import io.natrium.spi.config.ConfigSection;
+import io.natrium.spi.monitor.HealthCheck;
 import io.natrium.spi.plugin.DrainReason;
 import io.natrium.spi.plugin.ServerReady;
 import java.nio.file.Path;
@@ -24,8 +25,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.IntSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -41,7 +45,7 @@ import org.slf4j.LoggerFactory;
  * waits for a plugin to start or to drain lets others go on that have nothing to do with it.
  *
  * <p>A plugin that fails takes down those that cannot do without it and nothing else; its reason is
- * in its handle. The host never fails because of a plugin.
+ * in its handle, and the {@link Supervisor} restarts it. The host never fails because of a plugin.
  *
  * <p>Thread: the phases block their caller and come from the conductor or from the thread that
  * starts, reloads or stops the server, never from a plugin; everything else may be called from any
@@ -68,6 +72,11 @@ public final class PluginHost implements AutoCloseable {
   private final PluginPhases phases;
   private final HotOperations hot;
   private final ThreadPoolExecutor operations;
+  private final ScheduledExecutorService timer =
+      spawner.timer("natrium-plugin-restarts", Thread.NORM_PRIORITY);
+  private final PluginHealth health;
+  private final TransportLoss transportLoss;
+  private Supervisor supervisor; // with the turn only; null unless the server is in service
   private long number;
   private volatile boolean closed;
 
@@ -84,10 +93,13 @@ public final class PluginHost implements AutoCloseable {
     this.sources = List.copyOf(sources);
     this.loaders = new LoaderWatch(spawner, COLLECTED_WITHIN, LOOK_EVERY);
     this.environment =
-        new HostEnvironment(sections, services, spawner, deadlines, loaders, loops, turn);
+        new HostEnvironment(
+            sections, services, spawner, deadlines, loaders, loops, turn, this::faulted);
     this.table = new PluginTable(services);
     this.phases = new PluginPhases(table, environment);
     this.hot = new HotOperations(table, phases, environment, this.sources);
+    this.health = new PluginHealth(table, turn);
+    this.transportLoss = new TransportLoss(table, this::schedule);
     this.operations =
         new ThreadPoolExecutor(
             MOST_OPERATIONS,
@@ -103,6 +115,29 @@ public final class PluginHost implements AutoCloseable {
   /** Offers a service of the kernel to all plugins, for as long as the host lives. */
   public <T> void offer(Class<T> service, T implementation) {
     services.publish(ServiceRegistry.KERNEL, service, implementation);
+  }
+
+  /** Restarts failed plugins from now on, each at most so many times in a row. */
+  public void supervise(IntSupplier maxRestarts) {
+    phase(
+        () -> {
+          supervisor = new Supervisor(table, turn, hot, this::schedule, maxRestarts);
+          review(false);
+        });
+  }
+
+  /**
+   * Sets, before the start, who is told the reason once failures have left no transport and no
+   * restart. That waits while the file of a required authenticator is missing. The listener must
+   * not block.
+   */
+  public void onTransportsLost(Consumer<String> listener) {
+    transportLoss.listen(listener);
+  }
+
+  /** Fails while a plugin that should run does not. */
+  public HealthCheck health() {
+    return health;
   }
 
   /** Offers {@link ServerReady}, and gives its listeners a second. Blocks. */
@@ -230,6 +265,7 @@ public final class PluginHost implements AutoCloseable {
           reloads++;
           hot.startConfigured();
           hot.settleSlots(true);
+          review(true);
           return true;
         });
     return plugins();
@@ -274,7 +310,11 @@ public final class PluginHost implements AutoCloseable {
     if (reason == DrainReason.SHUTDOWN) {
       turn.finish();
     }
-    phase(() -> phases.drain(plugin -> true, reason, grace));
+    phase(
+        () -> {
+          supervisor = null;
+          phases.drain(plugin -> true, reason, grace);
+        });
   }
 
   /** Stops all plugins in reverse order of their start and closes all they registered. */
@@ -289,16 +329,16 @@ public final class PluginHost implements AutoCloseable {
 
   /** Drains, stops and unloads a plugin; those that cannot do without it stop first. */
   public CompletableFuture<PluginResult> unload(String id, Duration grace) {
-    return submit(id, () -> table.relatedTo(id), () -> hot.unload(id, grace));
+    return change(id, () -> hot.unload(id, grace));
   }
 
   /** Replaces a plugin by what its jar holds now, with the same options. */
   public CompletableFuture<PluginResult> reload(String id, Duration grace) {
-    return submit(id, () -> table.relatedTo(id), () -> hot.reload(id, Optional.empty(), grace));
+    return change(id, () -> hot.reload(id, Optional.empty(), grace));
   }
 
   CompletableFuture<PluginResult> replace(String id, Path jar, Duration grace) {
-    return submit(id, () -> table.relatedTo(id), () -> hot.reload(id, Optional.of(jar), grace));
+    return change(id, () -> hot.reload(id, Optional.of(jar), grace));
   }
 
   Map<String, Duration> absentAuthenticators() {
@@ -308,6 +348,49 @@ public final class PluginHost implements AutoCloseable {
   /** Takes a plugin out of service that misbehaved, such as one that held an IO loop. */
   public CompletableFuture<PluginResult> fail(String id, String reason) {
     return submit(id, () -> table.relatedTo(id), () -> hot.fail(id, reason));
+  }
+
+  private void faulted(String id) {
+    submitOwn(id, () -> hot.failIfFaulted(id));
+  }
+
+  /** Submits an operation of the operator, after which the plugin has all its restarts again. */
+  private CompletableFuture<PluginResult> change(String id, Supplier<PluginResult> body) {
+    return submit(
+        id,
+        () -> table.relatedTo(id),
+        () -> {
+          PluginResult result = body.get();
+          if (supervisor != null && result.outcome() != PluginResult.Outcome.REFUSED) {
+            supervisor.forget(id);
+          }
+          return result;
+        });
+  }
+
+  private void schedule(String id, Duration delay, Runnable operation) {
+    Runnable whileSupervised =
+        () -> {
+          if (supervisor != null) {
+            operation.run();
+          }
+        };
+    timer.schedule(() -> submitOwn(id, whileSupervised), delay.toNanos(), TimeUnit.NANOSECONDS);
+  }
+
+  /** Submits an operation for whose result nobody waits. */
+  private void submitOwn(String id, Runnable operation) {
+    submit(
+        id,
+        () -> table.relatedTo(id),
+        () -> {
+          try {
+            operation.run();
+          } catch (RuntimeException e) {
+            LOG.error("Supervising plugin {} failed", id, e);
+          }
+          return PluginResult.done(id, List.of());
+        });
   }
 
   private CompletableFuture<PluginResult> submit(
@@ -334,6 +417,16 @@ public final class PluginHost implements AutoCloseable {
       }
       hot.bringUpWaiting();
       hot.settleSlots(false);
+      review(false);
+    }
+  }
+
+  private void review(boolean reloaded) {
+    health.review(reloaded);
+    if (supervisor != null && !turn.isEnding()) {
+      supervisor.review();
+      transportLoss.review(
+          phases.authenticators().requiredOwners(), id -> supervisor.isDue(id) || turn.isTaken(id));
     }
   }
 
@@ -411,6 +504,7 @@ public final class PluginHost implements AutoCloseable {
           }
         });
     sources.forEach(PluginSource::close);
+    timer.shutdownNow();
     loaders.close();
     loops.close();
     endOperations();

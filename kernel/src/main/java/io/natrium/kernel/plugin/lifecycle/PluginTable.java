@@ -269,12 +269,17 @@ final class PluginTable {
       List<HostedPlugin> known = found(related);
       for (HostedPlugin other : all()) {
         if (!related.contains(other.id())
-            && known.stream().anyMatch(one -> needs(one, other) || needs(other, one))) {
+            && known.stream().anyMatch(one -> isTiedTo(one, other) || isTiedTo(other, one))) {
           grew = related.add(other.id());
         }
       }
     }
     return related;
+  }
+
+  /** A failed plugin meets no need, but its dependents restart with it. */
+  private boolean isTiedTo(HostedPlugin plugin, HostedPlugin other) {
+    return needs(plugin, other) || usesClassesOf(plugin, Set.of(other));
   }
 
   /** Whether one plugin needs another, be it optionally. */

@@ -1,5 +1,6 @@
 package io.natrium.kernel.plugin.lifecycle;
 
+import io.natrium.kernel.plugin.execution.RunningTime;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -8,7 +9,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
@@ -105,9 +105,10 @@ final class PluginTurn {
    * Waits for something. An operation lets others have their turn meanwhile, and waits no longer
    * once the server ends.
    *
+   * @param worker the thread that is waited for, or null
    * @return how long it waited, the limit at most
    */
-  Duration await(CompletableFuture<?> what, Duration limit) {
+  Duration await(CompletableFuture<?> what, Duration limit, Thread worker) {
     boolean shared = working.containsKey(Thread.currentThread());
     CompletableFuture<?> over = shared ? CompletableFuture.anyOf(what, end) : what;
     long began = System.nanoTime();
@@ -116,7 +117,7 @@ final class PluginTurn {
       lock.unlock();
     }
     try {
-      over.get(limit.toNanos(), TimeUnit.NANOSECONDS);
+      RunningTime.await(over, limit, worker);
     } catch (ExecutionException failed) {
       return Duration.ZERO; // which is for the caller to find
     } catch (TimeoutException late) {

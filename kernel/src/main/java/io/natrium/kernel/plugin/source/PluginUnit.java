@@ -20,6 +20,11 @@ public interface PluginUnit {
   /** The file it was read from; empty for an instance of the class path. */
   Optional<Path> jar();
 
+  /** The file that the next start of the server would need for it; empty if that is not known. */
+  default Optional<Path> file() {
+    return jar();
+  }
+
   /**
    * SHA-256 of the file that its classes come from, in hexadecimal; empty for an instance of the
    * class path, or once the unit is discarded. Reads the file when asked first. Thread: any.

@@ -15,6 +15,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -70,13 +71,15 @@ class LoopWatchTest {
     Thread loop = inside(calls, this::awaitRelease);
     String why = blamed.poll(PATIENCE_SECONDS, TimeUnit.SECONDS);
     assertEquals(
-        "slow: its interceptor held the IO thread test-loop for more than 100 ms;"
+        "slow: its interceptor held the IO thread test-loop and waited for 1 s without progress;"
             + " inline code must not block",
         why);
     assertTrue(calls.isRevoked());
     assertEquals(1, meter.loopHolds());
+    assertEquals(1, watch.threadsHeldBy("slow"));
     release.countDown();
     loop.join();
+    assertEquals(0, watch.threadsHeldBy("slow"));
   }
 
   @Test
@@ -94,6 +97,7 @@ class LoopWatchTest {
   }
 
   @Test
+  @Tag("long")
   void shouldBlameAPluginThatComputesForLong() throws InterruptedException {
     InlineCalls calls = calls("busy", thread -> false);
     inside(

@@ -35,6 +35,11 @@ final class FakeAuthenticators implements AuthenticatorSlots {
   }
 
   @Override
+  public Set<String> requiredOwners() {
+    return absent();
+  }
+
+  @Override
   public Set<String> absent() {
     return Set.copyOf(absent);
   }

@@ -1,28 +1,13 @@
 package io.natrium.system.operations;
 
 import io.natrium.spi.json.JsonOut;
-import io.natrium.spi.monitor.HealthCheck;
-import io.natrium.spi.monitor.MonitorRequest;
 import io.natrium.spi.system.PluginControl;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
 /** Which plugins there are and how they do ({@code PLUGINZ}). Thread: any. */
-public record PluginsDocument(PluginControl host) implements HealthCheck {
-
-  /** One that failed is a problem, unless JetStream alone is asked for. */
-  @Override
-  public Optional<Problem> problem(MonitorRequest request) {
-    if (request.flag("js-enabled-only") || request.flag("js-server-only")) {
-      return Optional.empty();
-    }
-    return host.plugins().stream()
-        .filter(PluginControl.Status::failed)
-        .findFirst()
-        .map(plugin -> new Problem(plugin.id() + " failed: " + plugin.reason()))
-        .map(problem -> problem.remedy("mend what it says and reload the plugin"));
-  }
+public record PluginsDocument(PluginControl host) {
 
   /** Writes it with the reports, which are therefore no newer than the states of the plugins. */
   public void write(List<WatchReport> watched, JsonOut out) {

@@ -17,6 +17,7 @@ import io.natrium.shared.config.ConfigParser;
 import io.natrium.shared.config.ConfigSource;
 import io.natrium.shared.config.account.AccountsSection;
 import io.natrium.shared.config.section.OptionalPlugins;
+import io.natrium.shared.config.section.PluginRestarts;
 import io.natrium.shared.config.section.Reading;
 import io.natrium.shared.config.section.SectionRegistry;
 import io.natrium.spi.config.ConfigSection;
@@ -40,6 +41,7 @@ final class ConfigProbe {
         "kernel", new ServerOptionsSection((from, to) -> ReloadPlan.unchanged(), to -> {}));
     registry.add("kernel", new AccountsSection(to -> {}));
     registry.add("kernel", new OptionalPlugins());
+    registry.add("kernel", new PluginRestarts());
     registry.add("kernel", new AlgorithmsSection());
     List.of(
             new TcpPlugin(),

@@ -32,6 +32,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -142,12 +143,13 @@ class HeldLoopTest {
             request -> {
               while (request.credentials().user().equals("stuck") && !endless.over) {
                 entered.countDown();
+                LockSupport.parkNanos(Duration.ofMillis(50).toNanos());
               }
               return new AuthDecision.Abstain();
             });
     try (NatsServer server =
         NatsServer.builder()
-            .configText("listen: \"127.0.0.1:-1\"")
+            .configText("listen: \"127.0.0.1:-1\", plugin_restarts: 0")
             .plugin("tcp", new TcpPlugin(new LoopOptions(1, true)))
             .plugin("stuck", context -> context.auth().register(stuck))
             .build()

@@ -49,7 +49,13 @@ class HostilePluginsTest {
 
   @BeforeEach
   void start() {
-    server = NatsServer.builder().withoutListener().pluginsDirectory(directory).build().start();
+    server =
+        NatsServer.builder()
+            .configText("plugin_restarts: 0")
+            .withoutListener()
+            .pluginsDirectory(directory)
+            .build()
+            .start();
     client = server.client();
   }
 

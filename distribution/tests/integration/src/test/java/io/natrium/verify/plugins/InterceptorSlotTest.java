@@ -43,7 +43,7 @@ class InterceptorSlotTest {
     SourceJar.of("check", MARK.formatted("false")).write(directory, "check.jar");
     server =
         NatsServer.builder()
-            .configText("host: 127.0.0.1\nport: -1\n")
+            .configText("host: 127.0.0.1\nport: -1\nplugin_restarts: 0\n")
             .plugin("tcp", new TcpPlugin())
             .pluginsDirectory(directory)
             .build()

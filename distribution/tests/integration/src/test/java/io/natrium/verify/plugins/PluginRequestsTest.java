@@ -34,7 +34,7 @@ class PluginRequestsTest {
         NatsServer.builder()
             .withoutListener()
             .pluginsDirectory(directory)
-            .configText("server_name: \"one\"\n")
+            .configText("server_name: \"one\"\nplugin_restarts: 0\n")
             .build()
             .start();
     client = server.client("$SYS");

@@ -95,7 +95,7 @@ class EmbeddedAuthenticatorTest {
     tenants.put("ann", "secret");
     server =
         NatsServer.builder()
-            .configText(TestServers.LISTEN + "accounts { TENANTS { } }")
+            .configText(TestServers.LISTEN + "accounts { TENANTS { } }, plugin_restarts: 0")
             .plugin("tcp", new TcpPlugin())
             .plugin("tenants", new TenantAuth(tenants))
             .build()

@@ -85,7 +85,8 @@ class CalloutReloadTest {
   }
 
   private Path write(String config) throws IOException {
-    return Files.writeString(folder.resolve("server.conf"), TestServers.LISTEN + config);
+    return Files.writeString(
+        folder.resolve("server.conf"), TestServers.LISTEN + "plugin_restarts: 0\n" + config);
   }
 
   private void reload(String config) throws IOException, ReloadException {

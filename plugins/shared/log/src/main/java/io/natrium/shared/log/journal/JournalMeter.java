@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.atomic.LongAccumulator;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Consumer;
 import jdk.jfr.Category;
 import jdk.jfr.Event;
 import jdk.jfr.FlightRecorder;
@@ -35,6 +36,12 @@ public final class JournalMeter implements HealthCheck {
   private volatile Optional<Problem> failure = Optional.empty();
 
   private volatile Runnable onUnwritten = () -> {};
+  private volatile Consumer<String> onFailedFsync = failed -> {};
+
+  /** Sets who learns of a failed fsync, on the thread that made it. */
+  public void onFailedFsync(Consumer<String> listener) {
+    onFailedFsync = listener;
+  }
 
   /** Sets who learns that a batch could not be written, on the thread that wrote it. */
   public void onUnwritten(Runnable listener) {
@@ -138,9 +145,11 @@ public final class JournalMeter implements HealthCheck {
         }
       } catch (IOException | RuntimeException | LinkageError uncertain) {
         errors.increment();
+        String text = "the disk of " + directory + " failed: " + FailureText.of(uncertain);
+        onFailedFsync.accept(text);
         failure =
             Optional.of(
-                new Problem("the disk of " + directory + " failed: " + FailureText.of(uncertain))
+                new Problem(text)
                     .remedy(
                         "repair the disk and restart; until then streams in files take nothing"));
         throw checked(uncertain);

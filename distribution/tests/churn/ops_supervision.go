@@ -1,0 +1,62 @@
+package main
+
+import (
+	_ "embed"
+	"errors"
+	"fmt"
+	"os"
+	"os/exec"
+	"time"
+)
+
+//go:embed Saboteur.java
+var saboteurSource []byte
+
+const saboteurManifest = "Plugin-Id: saboteur\nPlugin-Version: 1.0.0\nPlugin-Class: Saboteur\nPlugin-Requires: >=1.1.0\n"
+
+// installSaboteur builds the plugin that fails other plugins.
+func (d *deployment) installSaboteur() error {
+	if *loginsFlag != "" {
+		return nil
+	}
+	if err := errors.Join(os.WriteFile(d.path("Saboteur.java"), saboteurSource, 0o644),
+		os.WriteFile(d.path("saboteur.mf"), []byte(saboteurManifest), 0o644)); err != nil {
+		return err
+	}
+	for _, words := range [][]string{
+		{"javac", "-proc:none", "--release", "17", "-cp", "natrium/lib/*", "Saboteur.java"},
+		{"jar", "cfm", "natrium/plugins/saboteur.jar", "saboteur.mf", "Saboteur.class"},
+	} {
+		command := exec.Command(words[0], words[1:]...)
+		command.Dir = d.directory
+		if output, err := command.CombinedOutput(); err != nil {
+			return fmt.Errorf("%s: %w: %s", words[0], err, output)
+		}
+	}
+	return nil
+}
+
+// failPlugin stops a plugin without a drain, and waits until the server has restarted it.
+func (t turn) failPlugin() error {
+	s := pick(t.choices, t.servers...)
+	plugin := pick(t.choices, "jetstream", "jetstream", "store-chronicle", "tcp")
+	system := t.connect(s, systemAccount)
+	if t.hasFailed() {
+		return nil
+	}
+	defer system.Close()
+	if isCluster() && plugin == "jetstream" { // memory replicas recover from their peers
+		defer t.riskMemoryStreams(*replicas == 1)()
+	}
+	defer sleep(t.ctx, 500*time.Millisecond)
+	defer t.beginOutage(allAccounts)()
+	defer inBackground(t.ctx, t.surge)()
+	t.note("%s fails on %s", plugin, s.tag)
+	before, err := s.log()
+	err = errors.Join(err, system.Publish("fail."+system.ConnectedServerId()+"."+plugin, nil))
+	if t.require("fail "+plugin, err) &&
+		t.require("restart "+plugin, s.awaitLog(len(before), "Plugin "+plugin+" restarted", *patience)) {
+		t.awaitHealth()
+	}
+	return nil
+}

@@ -1,0 +1,97 @@
+package io.natrium.kernel.plugin.lifecycle;
+
+import io.natrium.kernel.plugin.PluginState;
+import io.natrium.kernel.plugin.context.RegistrationLedger.Kind;
+import io.natrium.spi.monitor.HealthCheck;
+import io.natrium.spi.monitor.MonitorRequest;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * Names the plugins that should run and do not. Owner: the thread that runs the host's operations;
+ * {@link #problem} may be called from any.
+ */
+final class PluginHealth implements HealthCheck {
+
+  /** Why a plugin should be active. */
+  private enum Expectation {
+    /** The configuration has its keys, so it is also missed once it is unloaded. */
+    CONFIGURED,
+    /** It is down through a failure, its own or another's. */
+    RECOVERING
+  }
+
+  private final PluginTable table;
+  private final PluginTurn turn;
+  private final Map<String, Expectation> expected = new ConcurrentHashMap<>();
+
+  PluginHealth(PluginTable table, PluginTurn turn) {
+    this.table = table;
+    this.turn = turn;
+  }
+
+  /**
+   * Looks at what an operation has left.
+   *
+   * @param reloaded whether the configuration was read anew, which fails on keys without an owner
+   */
+  void review(boolean reloaded) {
+    expected
+        .keySet()
+        .removeIf(
+            id ->
+                table.find(id).isEmpty()
+                    && (reloaded || expected.get(id) == Expectation.RECOVERING));
+    for (HostedPlugin plugin : table.all()) {
+      if (!turn.isTaken(plugin.id())) {
+        review(plugin, reloaded);
+      }
+    }
+  }
+
+  private void review(HostedPlugin plugin, boolean reloaded) {
+    // Clients wait for an authenticator that reloads, and another check reports a longer absence.
+    if (plugin.isConfigured() && plugin.registered(Kind.AUTHENTICATOR).isEmpty()) {
+      expected.put(plugin.id(), Expectation.CONFIGURED);
+    } else if (plugin.is(PluginState.FAILED)
+        || (plugin.isUnresolved() && !plugin.unit().manifest().startWhenConfigured())) {
+      expected.put(plugin.id(), Expectation.RECOVERING);
+    } else if (plugin.isOpen() || reloaded) { // a closed plugin cannot say which keys it has
+      expected.remove(plugin.id());
+    }
+  }
+
+  @Override
+  public Optional<Problem> problem(MonitorRequest request) {
+    if (request.flag("js-enabled-only") || request.flag("js-server-only")) {
+      return Optional.empty();
+    }
+    List<String> causes = new ArrayList<>();
+    List<String> effects = new ArrayList<>();
+    for (HostedPlugin plugin : table.all()) {
+      Optional<String> failure = plugin.failure();
+      if (failure.isPresent()) {
+        causes.add(plugin.id() + " failed: " + failure.get());
+      } else if (expected.containsKey(plugin.id()) && !plugin.is(PluginState.ACTIVE)) {
+        String reason = plugin.reason();
+        effects.add(plugin.id() + " is not running" + (reason.isEmpty() ? "" : ": " + reason));
+      }
+    }
+    for (String id : expected.keySet()) {
+      if (table.find(id).isEmpty()) {
+        causes.add(id + " is configured but not loaded");
+      }
+    }
+    causes.addAll(effects);
+    return causes.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            new Problem(String.join("; ", causes))
+                .remedy(
+                    "unless the log announces a restart, fix the cause and reload the plugin, or"
+                        + " remove it and its keys"));
+  }
+}
