@@ -138,6 +138,7 @@ final class RunningJetStream {
             context.server(),
             context.sessions(),
             context.executors().pool("api", 1),
+            context.executors().pool("listing", 1),
             memory,
             new BackupWorkers(context.executors().pool("backup", BACKUPS), directory.getParent()),
             options,

@@ -22,6 +22,7 @@ final class ApiAccount implements AutoCloseable {
   private final String domain;
   private final Sessions sessions;
   private final Changes changes;
+  private final Listings listings = new Listings();
   private final LongAdder requests = new LongAdder();
   private final LongAdder errors = new LongAdder();
   private final AtomicLong noted = new AtomicLong(System.nanoTime() - TimeUnit.SECONDS.toNanos(1));
@@ -84,6 +85,10 @@ final class ApiAccount implements AutoCloseable {
   /** Tells events. */
   Advisories advisories() {
     return new Advisories(client(), domain);
+  }
+
+  Listings listings() {
+    return listings;
   }
 
   /** Changes of its streams. */

@@ -1,6 +1,7 @@
 package io.natrium.jetstream.api;
 
 import io.natrium.jetstream.api.Endpoint.Lane;
+import io.natrium.jetstream.work.FairQueue;
 import io.natrium.spi.Registration;
 import io.natrium.spi.json.JsonOut;
 import io.natrium.spi.memory.HeapMeter;
@@ -8,10 +9,12 @@ import io.natrium.spi.memory.HeapShare;
 import io.natrium.spi.memory.MemoryBudget;
 import io.natrium.spi.monitor.Monitoring;
 import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.EnumMap;
 import java.util.HashMap;
-import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -21,16 +24,38 @@ import java.util.function.Supplier;
 
 /**
  * Requests that wait, and those that are being answered, of which there are only so many at a time.
- * Requests that do something come before questions. One stream gets at most half of the places that
- * the others leave, so requests that wait for it hold up no other stream. Gets that have met a
- * stalled archive wait in a queue of that archive, which has places of its own. Thread: any.
+ * A free place goes to the account with the fewest, and an account with few needs no free one.
+ * Within an account, requests that do something come before questions. One stream gets at most half
+ * of the places that the others leave, so requests that wait for it hold up no other stream. Gets
+ * that have met a stalled archive wait in a queue of that archive, which has places of its own.
+ * Thread: any.
  */
 final class ApiQueue {
 
   /** Bytes of heap that a waiting request takes beside its text. */
   private static final int OVERHEAD = 256;
 
-  private record Request(long bytes, Share share, Supplier<CompletionStage<?>> answer) {}
+  /** An account may always have this fraction of the places, and leaves others as much heap. */
+  private static final int RESERVE = 16;
+
+  /** The requests of one account that have no answer yet. */
+  private static final class Account {
+    final String name;
+    final Map<Lane, Deque<Request>> waiting = new EnumMap<>(Lane.class);
+    final Map<Object, Share> shares = new HashMap<>();
+    long bytes;
+    int busy;
+
+    Account(String name) {
+      this.name = name;
+      for (Lane lane : Lane.values()) {
+        waiting.put(lane, new ArrayDeque<>(0));
+      }
+    }
+  }
+
+  private record Request(
+      long bytes, Account account, Lane lane, Share share, Supplier<CompletionStage<?>> answer) {}
 
   /** The requests about one stream that have no answer yet, and those of them in progress. */
   private static final class Share {
@@ -53,8 +78,15 @@ final class ApiQueue {
   private final Executor executor;
   private final long maxAtATime;
 
-  private final Map<Lane, Deque<Request>> waiting = new EnumMap<>(Lane.class);
-  private final Map<Object, Share> shares = new HashMap<>();
+  /** Its lock guards all fields. */
+  private final Map<String, Account> accounts = new LinkedHashMap<>();
+
+  /** The requests that wait in each lane. */
+  private final int[] queued = new int[Lane.values().length];
+
+  /** Those that have a place, and wait for the executor. */
+  private final FairQueue<Request> placed = new FairQueue<>();
+
   private final Map<String, Stalled> stalled = new HashMap<>();
   private CompletableFuture<Void> idle = CompletableFuture.completedFuture(null);
   private int busy;
@@ -67,53 +99,71 @@ final class ApiQueue {
     maxAtATime = Math.max(16, Math.min(256, memory.total() >> 22)); // each may hold a long answer
     heap = memory.meter(HeapShare.API_REQUESTS);
     this.executor = executor;
-    for (Lane lane : Lane.values()) {
-      waiting.put(lane, new ArrayDeque<>());
-    }
-  }
-
-  /** Adds a request that names no stream. */
-  int add(Lane lane, int limit, int length, Supplier<CompletionStage<?>> answer) {
-    return add(new Object(), lane, limit, length, answer);
   }
 
   /**
    * Adds a request.
    *
    * @param stream equal for the requests about one stream
-   * @param limit how many may wait in the lane. With one more all of them are dropped, as nobody
-   *     waits any longer for the answers to the oldest
+   * @param limit how many may wait in the lane. With one more those of the account with the most
+   *     are dropped, as nobody waits any longer for the answers to the oldest
    * @param length characters of the request. It is dropped alone if the heap has no room for it;
    *     long ones are dropped earlier than short ones
    * @return how many were dropped
    */
-  int add(Object stream, Lane lane, int limit, int length, Supplier<CompletionStage<?>> answer) {
+  int add(
+      String name,
+      Object stream,
+      Lane lane,
+      int limit,
+      int length,
+      Supplier<CompletionStage<?>> answer) {
     long size = 2L * length + OVERHEAD;
-    synchronized (waiting) {
-      if (heap.used() > 0 && 2 * size > heap.free()) {
+    int dropped = 0;
+    synchronized (accounts) {
+      Account known = accounts.get(name);
+      if (heap.used() > 0 && 2 * size + (known == null ? 0 : known.bytes / RESERVE) > heap.free()) {
         return 1;
       }
-      Deque<Request> queue = waiting.get(lane);
-      Share share = shares.computeIfAbsent(stream, Share::new);
+      Account account = accounts.computeIfAbsent(name, Account::new);
+      Share share = account.shares.computeIfAbsent(stream, Share::new);
+      Request request = new Request(size, account, lane, share, answer);
       share.open++;
-      queue.add(new Request(size, share, answer));
+      account.bytes += size;
       heap.add(size);
-      if (queue.size() >= limit) {
-        int dropped = queue.size();
-        queue.forEach(this::forget);
-        queue.clear();
+      Deque<Request> queue = account.waiting.get(lane);
+      queue.add(request);
+      if (++queued[lane.ordinal()] >= limit) {
+        dropped = dropLongest(lane);
+      }
+      // No earlier request can begin, or it would have when a place became free.
+      if (queue.isEmpty() || !hasPlace(account, share.busy)) {
         return dropped;
       }
+      place(queue.removeLast());
     }
-    next();
-    return 0;
+    executor.execute(this::begin);
+    return dropped;
+  }
+
+  private int dropLongest(Lane lane) {
+    Deque<Request> longest =
+        accounts.values().stream()
+            .map(account -> account.waiting.get(lane))
+            .max(Comparator.comparingInt(Deque::size))
+            .orElseThrow();
+    int dropped = longest.size();
+    longest.forEach(this::forget);
+    longest.clear();
+    queued[lane.ordinal()] -= dropped;
+    return dropped;
   }
 
   /** Adds a get that has met a stalled archive; false if too many wait for that. */
   boolean addStalled(String archive, int length, Supplier<CompletionStage<?>> answer) {
     long size = 2L * length + OVERHEAD;
     Stalled gets;
-    synchronized (waiting) {
+    synchronized (accounts) {
       gets = stalled.computeIfAbsent(archive, any -> new Stalled());
       if (gets.bytes + size > heap.free() / 2) {
         return false;
@@ -129,7 +179,7 @@ final class ApiQueue {
 
   private void nextStalled(Stalled gets) {
     Runnable get;
-    synchronized (waiting) {
+    synchronized (accounts) {
       if (gets.waiting.isEmpty() || gets.busy >= maxAtATime / 2) {
         return;
       }
@@ -141,7 +191,7 @@ final class ApiQueue {
 
   private void endedStalled(Stalled gets, long size) {
     CompletableFuture<Void> reached;
-    synchronized (waiting) {
+    synchronized (accounts) {
       gets.busy--;
       gets.bytes -= size;
       reached = heap.add(-size) == 0 ? idle : null;
@@ -155,23 +205,23 @@ final class ApiQueue {
 
   /** Requests that have not begun. */
   int queued(Lane lane) {
-    synchronized (waiting) {
-      return waiting.get(lane).size();
+    synchronized (accounts) {
+      return queued[lane.ordinal()];
     }
   }
 
   /** Requests that have no answer yet. */
   int inFlight() {
-    synchronized (waiting) {
+    synchronized (accounts) {
       return busy
-          + waiting.values().stream().mapToInt(Deque::size).sum()
+          + Arrays.stream(queued).sum()
           + stalled.values().stream().mapToInt(gets -> gets.busy + gets.waiting.size()).sum();
     }
   }
 
   /** Completes when all requests have their answers. Call it once, when no more are added. */
   CompletableFuture<Void> whenIdle() {
-    synchronized (waiting) {
+    synchronized (accounts) {
       if (heap.used() > 0) {
         idle = new CompletableFuture<>();
       }
@@ -187,36 +237,54 @@ final class ApiQueue {
   }
 
   private void describe(Lane lane, JsonOut out) {
-    synchronized (waiting) {
-      out.beginObject().name("pending").value(waiting.get(lane).size());
+    synchronized (accounts) {
+      out.beginObject().name("pending").value(queued[lane.ordinal()]);
       out.optional("in_progress", lane == Lane.REQUEST ? busy : 0).endObject();
     }
   }
 
-  private void next() {
+  private boolean hasPlace(Account account, int busyOfStream) {
+    return busyOfStream < maxAtATime - busy
+        || (account.busy < maxAtATime / RESERVE && busy < 2 * maxAtATime);
+  }
+
+  private void place(Request request) {
+    queued[request.lane().ordinal()]--;
+    busy++;
+    request.account().busy++;
+    request.share().busy++;
+    placed.add(request.account().name, request);
+  }
+
+  private void begin() {
     Request request;
-    synchronized (waiting) {
-      request = busy < maxAtATime ? poll() : null;
-      if (request == null) {
-        return;
-      }
-      busy++;
-      request.share().busy++;
+    synchronized (accounts) {
+      request = placed.next();
+      placed.charge(request.bytes());
     }
-    executor.execute(
-        () -> request.answer().get().whenComplete((answer, failure) -> ended(request)));
+    request.answer().get().whenComplete((answer, failure) -> ended(request));
   }
 
-  private Request poll() {
-    Request request = poll(Lane.REQUEST);
-    return request == null ? poll(Lane.INFO) : request;
+  /** Gives the next request a place; false if none can begin. */
+  private boolean placeNext() {
+    Request next = null;
+    for (Account account : accounts.values()) {
+      if (hasPlace(account, 0) && (next == null || account.busy < next.account().busy)) {
+        Request first = first(account, Lane.REQUEST);
+        first = first == null ? first(account, Lane.INFO) : first;
+        next = first == null ? next : first;
+      }
+    }
+    if (next != null) {
+      next.account().waiting.get(next.lane()).remove(next);
+      place(next);
+    }
+    return next != null;
   }
 
-  private Request poll(Lane lane) {
-    for (Iterator<Request> all = waiting.get(lane).iterator(); all.hasNext(); ) {
-      Request request = all.next();
-      if (request.share().busy < maxAtATime - busy) {
-        all.remove();
+  private Request first(Account account, Lane lane) {
+    for (Request request : account.waiting.get(lane)) {
+      if (hasPlace(account, request.share().busy)) {
         return request;
       }
     }
@@ -224,23 +292,34 @@ final class ApiQueue {
   }
 
   private void forget(Request request) {
+    Account account = request.account();
     heap.add(-request.bytes());
+    account.bytes -= request.bytes();
     if (--request.share().open == 0) {
-      shares.remove(request.share().key);
+      account.shares.remove(request.share().key);
+    }
+    if (account.shares.isEmpty()) {
+      accounts.remove(account.name);
     }
   }
 
   private void ended(Request request) {
     CompletableFuture<Void> reached;
-    synchronized (waiting) {
+    int count = 0;
+    synchronized (accounts) {
       busy--;
+      request.account().busy--;
       request.share().busy--;
       forget(request);
+      while (placeNext()) {
+        count++;
+      }
       reached = heap.used() == 0 ? idle : null;
     }
-    if (reached == null) {
-      next();
-    } else {
+    for (; count > 0; count--) {
+      executor.execute(this::begin);
+    }
+    if (reached != null) {
       reached.complete(null);
     }
   }

@@ -63,6 +63,7 @@ public final class JetStreamApi {
   private final ServerIdentity server;
   private final Sessions sessions;
   private final ExecutorService executor;
+  private final ExecutorService sorter;
   private final BackupWorkers backups;
 
   private final Supplier<JetStreamOptions> options;
@@ -83,6 +84,7 @@ public final class JetStreamApi {
    * Makes the API.
    *
    * @param executor runs what takes no longer than writing an answer; ends with the API
+   * @param sorter sorts the subjects of listings; ends with the API
    * @param backups runs backups and restores of streams, which block
    * @param options in force; the domain stays the same
    * @param hosted gives an account's streams and consumers
@@ -93,6 +95,7 @@ public final class JetStreamApi {
       ServerIdentity server,
       Sessions sessions,
       ExecutorService executor,
+      ExecutorService sorter,
       MemoryBudget memory,
       BackupWorkers backups,
       Supplier<JetStreamOptions> options,
@@ -105,6 +108,7 @@ public final class JetStreamApi {
     this.troubled = troubled;
     this.sessions = sessions;
     this.executor = executor;
+    this.sorter = sorter;
     this.backups = backups;
 
     this.options = options;
@@ -119,6 +123,7 @@ public final class JetStreamApi {
             streams,
             cluster.isEmpty() ? Optional.of(accounts) : Optional.empty(),
             hosted.archiving(),
+            sorter,
             HeapCap.LISTING.of(memory.total()));
     all.addAll(ofStreams.all());
     all.addAll(new BackupEndpoints(streams, ofStreams::rules, backups, memory).all());
@@ -246,6 +251,7 @@ public final class JetStreamApi {
   public void close() {
     accounts.all().forEach(ApiAccount::close);
     backups.threads().shutdownNow();
+    sorter.shutdown();
     executor.shutdown();
   }
 
@@ -280,15 +286,8 @@ public final class JetStreamApi {
     JetStreamOptions now = options.get();
     int limit = lane == Lane.INFO ? now.infoQueueLimit() : now.requestQueueLimit();
     Supplier<CompletionStage<?>> answer = () -> answer(account, request, found, via);
-    int dropped =
-        found.names().isEmpty()
-            ? queue.add(lane, limit, request.length(), answer)
-            : queue.add(
-                List.of(account.name(), found.names().get(0)),
-                lane,
-                limit,
-                request.length(),
-                answer);
+    Object stream = found.names().isEmpty() ? new Object() : found.names().get(0);
+    int dropped = queue.add(account.name(), stream, lane, limit, request.length(), answer);
     if (dropped > 0 && untold.getAndAdd(dropped) == 0) {
       executor.execute(this::tellDropped);
     }

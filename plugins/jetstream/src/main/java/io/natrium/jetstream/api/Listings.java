@@ -20,8 +20,15 @@ final class Listings {
   private final AtomicReference<CompletableFuture<Void>> last =
       new AtomicReference<>(CompletableFuture.completedFuture(null));
 
+  /** Lets one listing of each account wait here, and the others in the account's own line. */
+  CompletionStage<Consumer<JsonOut>> inTurn(
+      Listings ofAccount, Supplier<CompletionStage<Consumer<JsonOut>>> listing) {
+    return ofAccount.inTurn(() -> inTurn(listing));
+  }
+
   /** Begins a listing once the answers to all earlier ones are written. */
-  CompletionStage<Consumer<JsonOut>> inTurn(Supplier<CompletionStage<Consumer<JsonOut>>> listing) {
+  private CompletionStage<Consumer<JsonOut>> inTurn(
+      Supplier<CompletionStage<Consumer<JsonOut>>> listing) {
     CompletableFuture<Void> written = new CompletableFuture<>();
     return last.getAndSet(written)
         .thenCompose(

@@ -26,7 +26,9 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 
@@ -40,6 +42,7 @@ final class StreamEndpoints {
   private final long maxListing;
 
   private final Listings listings = new Listings();
+  private final Executor sorter;
   private final StreamInfoJson json;
   private final Archiving archiving;
   private final Optional<ToLongFunction<Storage>> reserved;
@@ -48,7 +51,9 @@ final class StreamEndpoints {
       StreamInfoJson json,
       Optional<ToLongFunction<Storage>> reserved,
       Archiving archiving,
+      Executor sorter,
       long maxListing) {
+    this.sorter = sorter;
     this.maxListing = maxListing;
     this.archiving = archiving;
     this.json = json;
@@ -264,7 +269,7 @@ final class StreamEndpoints {
       return !deleted && subjects.isEmpty();
     }
 
-    /** Takes a snapshot on the shard. The thread that writes the answer sorts it. */
+    /** Takes a snapshot on the shard. Another thread sorts it. */
     Supplier<SubjectPage> page(StoredMessages messages, long maxListing) {
       if (subjects.isEmpty()) {
         return () -> SubjectPage.EMPTY;
@@ -283,7 +288,9 @@ final class StreamEndpoints {
 
   private CompletionStage<Consumer<JsonOut>> info(ApiCall call) {
     Question question = call.readOptional(Question::read);
-    return question.isSimple() ? info(call, question) : listings.inTurn(() -> info(call, question));
+    return question.isSimple()
+        ? info(call, question)
+        : listings.inTurn(call.account().listings(), () -> info(call, question));
   }
 
   private CompletionStage<Consumer<JsonOut>> info(ApiCall call, Question question) {
@@ -294,13 +301,16 @@ final class StreamEndpoints {
             call.stream(),
             question.deleted() ? deleted : Preparation.NONE,
             (info, messages) ->
-                answer(call, info, question.page(messages, maxListing), deleted.sequences()));
+                CompletableFuture.supplyAsync(
+                        question.page(messages, maxListing),
+                        question.subjects().isEmpty() ? Runnable::run : sorter)
+                    .thenApply(page -> answer(call, info, page, deleted.sequences())))
+        .thenCompose(Function.identity());
   }
 
   private Consumer<JsonOut> answer(
-      ApiCall call, StreamInfo info, Supplier<SubjectPage> subjects, long[] deleted) {
+      ApiCall call, StreamInfo info, SubjectPage page, long[] deleted) {
     return out -> {
-      SubjectPage page = subjects.get();
       new Page<>(page.total(), page.offset(), page.limit(), List.of()).write(out);
       StreamInfoJson own = json.in(call.account().name());
       own.write(info, new Details(page, deleted), out);

@@ -378,13 +378,7 @@ public record ConsumerRules(ServerLimits server, AccountLimits account, StreamCo
         !single.isEmpty() && !Subjects.isValid(single)
             || !filters.stream().allMatch(Subjects::isValid),
         "invalid subject");
-    List<String> close = filters.stream().filter(Overlaps.among(filters)::contains).toList();
-    for (int i = 0; i < close.size(); i++) {
-      for (int j = 0; j < close.size(); j++) {
-        ErrorCode.CONSUMER_OVERLAPPING_SUBJECT_FILTERS.when(
-            i != j && Subjects.covers(close.get(i), close.get(j)));
-      }
-    }
+    ErrorCode.CONSUMER_OVERLAPPING_SUBJECT_FILTERS.when(Overlaps.anyCovers(filters));
   }
 
   private static void start(ConsumerConfig config) {

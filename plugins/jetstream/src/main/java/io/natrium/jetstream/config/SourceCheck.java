@@ -122,13 +122,8 @@ final class SourceCheck {
   private static void transforms(
       StreamSource source, ErrorCode badFilter, ErrorCode badDestination, ErrorCode overlap) {
     List<SubjectTransform> transforms = source.subjectTransforms();
-    for (int i = 0; i < transforms.size(); i++) {
-      SubjectTransform transform = transforms.get(i);
-      check(transform, badFilter, badDestination);
-      for (SubjectTransform other : transforms.subList(0, i)) {
-        overlap.when(Subjects.overlap(filter(transform), filter(other)));
-      }
-    }
+    transforms.forEach(transform -> check(transform, badFilter, badDestination));
+    overlap.when(!Overlaps.among(transforms.stream().map(SourceCheck::filter).toList()).isEmpty());
   }
 
   /** Rejects a transform of subjects that cannot be. */

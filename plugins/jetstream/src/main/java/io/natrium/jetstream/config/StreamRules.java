@@ -198,10 +198,9 @@ public record StreamRules(
 
   private static void overlap(StreamConfig config, List<StreamConfig> others) {
     if (config.subjects().size() > FEW_SUBJECTS) {
-      List<String> all = new ArrayList<>(config.subjects());
+      List<String> all = new ArrayList<>();
       others.forEach(other -> all.addAll(other.subjects()));
-      ErrorCode.STREAM_SUBJECT_OVERLAP.when(
-          config.subjects().stream().anyMatch(Overlaps.among(all)::contains));
+      ErrorCode.STREAM_SUBJECT_OVERLAP.when(Overlaps.between(config.subjects(), all));
       return;
     }
     for (StreamConfig other : others) {

@@ -1,6 +1,5 @@
 package io.natrium.jetstream.config;
 
-import io.natrium.spi.subject.Subjects;
 import java.util.List;
 
 /** In a work queue each message belongs to one consumer. Thread: any. */
@@ -20,13 +19,10 @@ public final class WorkQueueCheck {
 
   /** Whether none of the others may get a message that matches a filter. */
   public static boolean isUnique(List<String> filters, List<ConsumerConfig> others) {
-    return others.stream().noneMatch(other -> overlap(filters, other.filters()));
-  }
-
-  private static boolean overlap(List<String> some, List<String> others) {
-    return some.isEmpty()
-        || others.isEmpty()
-        || some.stream()
-            .anyMatch(one -> others.stream().anyMatch(other -> Subjects.overlap(one, other)));
+    if (filters.isEmpty() || others.stream().anyMatch(other -> other.filters().isEmpty())) {
+      return others.isEmpty();
+    }
+    return !Overlaps.between(
+        filters, others.stream().flatMap(other -> other.filters().stream()).toList());
   }
 }

@@ -46,13 +46,14 @@ final class ConsumerAdmin {
   }
 
   /** Does a slice of the lookups that {@link #create} needs. */
-  Lookup prepareCreation(ConsumerConfig wanted, StartTimes times, Waiter waiter) {
+  Lookup prepareCreation(ConsumerConfig wanted, StartSearches starts, Waiter waiter) {
     if (consumers.has(wanted.durableName().isEmpty() ? wanted.name() : wanted.durableName())) {
       return Lookup.FOUND;
     }
-    return times.find(wanted, messages, waiter) == Lookup.PENDING
+    return starts.find(wanted, messages, waiter) == Lookup.PENDING
+            || retention.finish(waiter) == Lookup.PENDING
         ? Lookup.PENDING
-        : retention.finish(waiter);
+        : starts.findLasts(wanted, host, waiter);
   }
 
   /**
@@ -62,7 +63,8 @@ final class ConsumerAdmin {
    * @return see {@link ScheduledConsumer#quickInfo}
    * @throws ApiException if it is rejected
    */
-  ConsumerInfo create(ConsumerConfig wanted, Action action, int max, StartTimes times, long now) {
+  ConsumerInfo create(
+      ConsumerConfig wanted, Action action, int max, StartSearches starts, long now) {
     host.touch(now);
     String name = wanted.durableName().isEmpty() ? wanted.name() : wanted.durableName();
     if (consumers.has(name)) {
@@ -71,7 +73,7 @@ final class ConsumerAdmin {
       ConsumerConfig changed = wanted.sourcing() ? withStart(wanted, old) : wanted;
       change(known, ConsumerRules.pause(complete(changed), old.pauseUntil()), action, now);
       if (wanted.sourcing()) {
-        reset(name, 0, times, now); // what the copy has not acknowledged it may not have
+        reset(name, 0, starts, now); // what the copy has not acknowledged it may not have
       }
       return known.quickInfo(false, now);
     }
@@ -95,8 +97,8 @@ final class ConsumerAdmin {
     retention.finishAtOnce();
     FilterGroup group = index.group(complete.filters());
     boolean onePerSubject = host.config().maxMsgsPerSubject() == 1;
-    Start start = Start.of(complete, messages, group.filter(), onePerSubject, times);
-    start.requireHeap(messages, group.filter(), context.heap());
+    Start start = Start.of(complete, messages, group.filter(), onePerSubject, starts);
+    start.requireHeap(messages, group.filter(), context.heap(), starts);
     ConsumerState state = new ConsumerState(complete.ackPolicy(), start);
     ScheduledConsumer created = consumers.add(name, complete, isOrdered, now, state, now);
     host.log().writeDefinition(created, now);
@@ -193,14 +195,14 @@ final class ConsumerAdmin {
   }
 
   /** Has a consumer deliver again from a sequence on, 0 for the first that is not settled. */
-  AccountConsumers.Reset reset(String name, long sequence, StartTimes times, long now) {
+  AccountConsumers.Reset reset(String name, long sequence, StartSearches starts, long now) {
     ScheduledConsumer known = consumers.existing(name);
     Consumer consumer = known.consumer();
     long first = sequence;
     if (sequence == 0) {
       first = consumer.state().floorSequence() + 1;
     } else {
-      String problem = Start.resetProblem(known.config(), messages, sequence, times);
+      String problem = Start.resetProblem(known.config(), messages, sequence, starts);
       if (!problem.isEmpty()) {
         throw ErrorCode.CONSUMER_INVALID_RESET.exception(problem);
       }

@@ -85,7 +85,7 @@ public final class ConsumerRequests implements AccountConsumers {
   private <T> CompletionStage<T> counted(
       String stream,
       Function<StreamConsumers, List<ScheduledConsumer>> choice,
-      Function<ConsumerDirectory.Place, T> body) {
+      BiFunction<ConsumerDirectory.Place, Optional<List<ConsumerInfo>>, T> body) {
     InfoLookups lookups = new InfoLookups(choice);
     return streams.read(
         stream,
@@ -95,7 +95,7 @@ public final class ConsumerRequests implements AccountConsumers {
               ? lookups.advance(place.consumers(), waiter, place.shard().now())
               : Lookup.ABSENT;
         },
-        messages -> reading(() -> body.apply(place(messages))));
+        messages -> reading(() -> body.apply(place(messages), lookups.infos())));
   }
 
   /** An error in a read fails its request alone, and does not stop the shard. */
@@ -109,7 +109,11 @@ public final class ConsumerRequests implements AccountConsumers {
 
   private CompletionStage<ConsumerInfo> countedInfo(String stream, String name) {
     return counted(
-        stream, on -> List.of(on.existing(name)), running((on, now) -> on.info(name, now)));
+        stream,
+        on -> List.of(on.existing(name)),
+        (place, infos) ->
+            running((on, now) -> infos.map(all -> all.get(0)).orElseGet(() -> on.info(name, now)))
+                .apply(place));
   }
 
   private ConsumerDirectory.Place place(StoredMessages messages) {
@@ -196,18 +200,18 @@ public final class ConsumerRequests implements AccountConsumers {
   @Override
   public CompletionStage<ConsumerInfo> create(
       String stream, ConsumerConfig config, Action action, int most, int maxInTier) {
-    StartTimes times = new StartTimes();
+    StartSearches starts = new StartSearches();
     BiFunction<StreamConsumers, Long, Changed<ConsumerInfo>> create =
         (on, now) -> {
           if (action != Action.UPDATE) {
             new ConsumerTiers(on).requireRoom(config, maxInTier);
           }
-          ConsumerInfo info = new ConsumerAdmin(on).create(config, action, most, times, now);
+          ConsumerInfo info = new ConsumerAdmin(on).create(config, action, most, starts, now);
           return new Changed<>(info, on.existing(info.name()));
         };
     return change(
             stream,
-            (on, waiter) -> new ConsumerAdmin(on).prepareCreation(config, times, waiter),
+            (on, waiter) -> new ConsumerAdmin(on).prepareCreation(config, starts, waiter),
             create)
         .thenCompose(created -> exact(stream, created.answer(), created.isCounted()));
   }
@@ -235,11 +239,11 @@ public final class ConsumerRequests implements AccountConsumers {
   @Override
   public CompletionStage<List<String>> rollForward(
       String stream, Map<String, DurableConsumer> former, Map<String, DurableConsumer> current) {
-    StartTimes times = new StartTimes();
+    StartSearches starts = new StartSearches();
     return change(
         stream,
-        (on, waiter) -> new DurableDefinitions(on).findStarts(former, current, times, waiter),
-        (on, now) -> new DurableDefinitions(on).rollForward(former, current, times, now));
+        (on, waiter) -> new DurableDefinitions(on).findStarts(former, current, starts, waiter),
+        (on, now) -> new DurableDefinitions(on).rollForward(former, current, starts, now));
   }
 
   @Override
@@ -339,10 +343,10 @@ public final class ConsumerRequests implements AccountConsumers {
     return counted(
         stream,
         on -> List.of(on.existing(name)),
-        place -> {
+        (place, infos) -> {
           long now = place.shard().now();
           return place.isRunning()
-              ? place.consumers().info(name, now)
+              ? infos.map(all -> all.get(0)).orElseGet(() -> place.consumers().info(name, now))
               : place.replica().inspect(name::equals, on -> on.info(name, now), now);
         });
   }
@@ -381,9 +385,11 @@ public final class ConsumerRequests implements AccountConsumers {
     return counted(
         stream,
         on -> on.page(0, Integer.MAX_VALUE),
-        place -> {
+        (place, infos) -> {
           long now = place.shard().now();
-          return place.isRunning() ? place.consumers().list(now) : place.replica().list(now);
+          return place.isRunning()
+              ? infos.orElseGet(() -> place.consumers().list(now))
+              : place.replica().list(now);
         });
   }
 
@@ -395,12 +401,12 @@ public final class ConsumerRequests implements AccountConsumers {
     return counted(
         stream,
         on -> on.page(offset, limit),
-        place -> {
+        (place, infos) -> {
           long now = place.shard().now();
           if (place.isRunning()) {
             return new Listing(
                 place.consumers().host().count(),
-                place.consumers().list(offset, limit, now),
+                infos.orElseGet(() -> place.consumers().list(offset, limit, now)),
                 Map.of());
           }
           List<ConsumerInfo> all = place.replica().list(now);
@@ -425,16 +431,16 @@ public final class ConsumerRequests implements AccountConsumers {
 
   @Override
   public CompletionStage<Reset> reset(String stream, String name, long sequence) {
-    StartTimes times = new StartTimes();
+    StartSearches starts = new StartSearches();
     return change(
             stream,
             (on, waiter) ->
                 sequence == 0
                     ? Lookup.ABSENT
-                    : times.find(on.existing(name).config(), on.host().messages(), waiter),
+                    : starts.find(on.existing(name).config(), on.host().messages(), waiter),
             (on, now) ->
                 new Changed<>(
-                    new ConsumerAdmin(on).reset(name, sequence, times, now), on.existing(name)))
+                    new ConsumerAdmin(on).reset(name, sequence, starts, now), on.existing(name)))
         .thenCompose(
             reset ->
                 exact(stream, reset.answer().info(), reset.isCounted())

@@ -1,11 +1,12 @@
 package io.natrium.jetstream.consumer;
 
-import java.util.ArrayDeque;
+import io.natrium.jetstream.work.FairQueue;
+import io.natrium.jetstream.work.WorkMeter;
 import java.util.Arrays;
 
 /**
- * Which consumers are to run: those for which something happened, one after another, and those
- * whose time has come, kept in a heap. Owned by the thread of their streams.
+ * Which consumers are to run: those for which something happened, taking turns by account, and
+ * those whose time has come, kept in a heap. Owned by the thread of their streams.
  */
 final class ConsumerSchedule {
 
@@ -14,12 +15,6 @@ final class ConsumerSchedule {
   /** Consumers in one round, which may run on the loop of a publisher and has to be short. */
   private static final int AT_ONCE = 256;
 
-  /**
-   * The work of one round in the steps of a search, a few milliseconds. Counting work instead of
-   * time keeps simulations repeatable.
-   */
-  static final long ROUND_STEPS = 1 << 20;
-
   /** The place of a consumer in the schedule. */
   abstract static class Entry {
 
@@ -27,25 +22,30 @@ final class ConsumerSchedule {
     private long due = NEVER;
     private boolean ready;
 
+    /** Whose share its work counts for. */
+    abstract String account();
+
     /** Runs, and calls {@link #wake} and {@link #runBy} for what is to follow. */
     abstract void run(long now);
   }
 
-  private final ArrayDeque<Entry> ready = new ArrayDeque<>();
+  private final FairQueue<Entry> ready = new FairQueue<>();
+  private final WorkMeter meter = new WorkMeter();
+  private final java.util.function.Consumer<Entry> turn = this::serve;
   private Entry[] heap = new Entry[16];
   private int size;
-  private long spent;
+  private long time;
 
   /** Counts work towards the budget of the round. */
   void spend(long steps) {
-    spent += steps;
+    meter.spend(steps);
   }
 
   /** Has a consumer run soon. */
   void wake(Entry entry) {
     if (!entry.ready) {
       entry.ready = true;
-      ready.add(entry);
+      ready.add(entry.account(), entry);
     }
   }
 
@@ -69,7 +69,7 @@ final class ConsumerSchedule {
     unschedule(entry);
     if (entry.ready) {
       entry.ready = false;
-      ready.remove(entry);
+      ready.remove(entry.account(), entry);
     }
   }
 
@@ -96,7 +96,7 @@ final class ConsumerSchedule {
   }
 
   /**
-   * Runs those that are due, each at most once.
+   * Runs those that are due, for one round.
    *
    * @return whether there is more to do at once
    */
@@ -106,14 +106,14 @@ final class ConsumerSchedule {
       unschedule(entry);
       wake(entry);
     }
-    spent = 0;
-    int left = Math.min(ready.size(), AT_ONCE);
-    for (; left > 0 && !ready.isEmpty() && spent < ROUND_STEPS; left--) {
-      Entry entry = ready.poll();
-      entry.ready = false;
-      entry.run(now);
-    }
+    time = now;
+    ready.runRound(meter, WorkMeter.ROUND / AT_ONCE, turn);
     return !ready.isEmpty();
+  }
+
+  private void serve(Entry entry) {
+    entry.ready = false;
+    entry.run(time);
   }
 
   private void rise(Entry entry, int from) {

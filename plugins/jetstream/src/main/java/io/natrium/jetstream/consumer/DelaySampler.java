@@ -2,6 +2,7 @@ package io.natrium.jetstream.consumer;
 
 import io.natrium.jetstream.consumer.Delay.Risk;
 import io.natrium.jetstream.index.ReadQueue;
+import io.natrium.jetstream.work.WorkMeter;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
 
@@ -44,7 +45,7 @@ final class DelaySampler extends ConsumerSchedule.Entry {
       spent += DelayGauge.STEPS + host.messages().searchSteps() - before;
       if (spent >= ReadQueue.SLICE_STEPS) {
         after = each.name();
-        host.schedule().spend(ConsumerSchedule.ROUND_STEPS);
+        host.schedule().spend(WorkMeter.ROUND);
         host.schedule().wake(this);
         return;
       }
@@ -54,6 +55,11 @@ final class DelaySampler extends ConsumerSchedule.Entry {
     if (host.count() > 0) {
       schedule(now);
     }
+  }
+
+  @Override
+  String account() {
+    return host.messages().readers().account();
   }
 
   private void warn(ScheduledConsumer consumer, Delay delay, long now) {

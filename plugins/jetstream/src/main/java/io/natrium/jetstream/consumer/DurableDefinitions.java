@@ -70,13 +70,13 @@ record DurableDefinitions(StreamConsumers consumers) {
   Lookup findStarts(
       Map<String, DurableConsumer> former,
       Map<String, DurableConsumer> current,
-      StartTimes times,
+      StartSearches starts,
       Waiter waiter) {
     for (DurableConsumer each : current.values()) {
       if (!each.equals(former.get(each.name()))) {
         StoredConfig<ConsumerConfig> stored = StoredConfig.ofConsumer(each.config());
         if (stored.unsupported() == null
-            && times.find(stored.known(), consumers.host().messages(), waiter) == Lookup.PENDING) {
+            && starts.find(stored.known(), consumers.host().messages(), waiter) == Lookup.PENDING) {
           return Lookup.PENDING;
         }
       }
@@ -88,7 +88,7 @@ record DurableDefinitions(StreamConsumers consumers) {
   List<String> rollForward(
       Map<String, DurableConsumer> former,
       Map<String, DurableConsumer> current,
-      StartTimes times,
+      StartSearches starts,
       long now) {
     Map<String, DurableConsumer> here =
         list().stream().collect(Collectors.toMap(DurableConsumer::name, each -> each));
@@ -107,7 +107,7 @@ record DurableDefinitions(StreamConsumers consumers) {
     List<String> changed = new ArrayList<>();
     for (String name : outdated) {
       try {
-        replace(here.get(name), current.get(name), times, now);
+        replace(here.get(name), current.get(name), starts, now);
         changed.add(name);
       } catch (ApiException e) {
         LOG.warn(
@@ -121,13 +121,14 @@ record DurableDefinitions(StreamConsumers consumers) {
   }
 
   /** Either may be null. */
-  private void replace(DurableConsumer here, DurableConsumer wanted, StartTimes times, long now) {
+  private void replace(
+      DurableConsumer here, DurableConsumer wanted, StartSearches starts, long now) {
     ConsumerConfig config = wanted == null ? null : config(wanted);
     if (here != null && (wanted == null || wanted.created() != here.created())) {
       consumers.delete(here.name(), now);
     }
     if (config != null) {
-      new ConsumerAdmin(consumers).create(config, AccountConsumers.Action.ANY, 0, times, now);
+      new ConsumerAdmin(consumers).create(config, AccountConsumers.Action.ANY, 0, starts, now);
       if (!config.pauseUntil().equals(consumers.existing(wanted.name()).config().pauseUntil())) {
         new ConsumerAdmin(consumers).pause(wanted.name(), config.pauseUntil(), now);
       }

@@ -73,18 +73,19 @@ final class FilterGroup {
   }
 
   /** Whether one of the consumers has not settled a message, which matches. */
-  boolean needs(long sequence) {
+  Lookup needs(long sequence, Waiter waiter) {
     int size = members.size();
     // The one that needed the last message is likely to need this one too.
     int at = Math.min(slowest, size - 1);
     for (int left = size; left > 0; left--) {
-      if (members.get(at).consumer().upcoming().needs(sequence)) {
+      Lookup need = members.get(at).consumer().upcoming().needs(sequence, waiter);
+      if (need != Lookup.ABSENT) {
         slowest = at;
-        return true;
+        return need;
       }
       at = at + 1 == size ? 0 : at + 1;
     }
-    return false;
+    return Lookup.ABSENT;
   }
 
   /** From this sequence on one of the consumers needs every matching message. */

@@ -3,8 +3,10 @@ package io.natrium.jetstream.consumer;
 import io.natrium.jetstream.consumer.Progress.Step;
 import io.natrium.jetstream.index.Cursor;
 import io.natrium.jetstream.index.Lookup;
+import io.natrium.jetstream.index.ReadQueue;
 import io.natrium.jetstream.index.Waiter;
 import io.natrium.jetstream.messages.StoredMessages;
+import io.natrium.jetstream.work.WorkMeter;
 import org.jspecify.annotations.NullMarked;
 
 /** Forgets the pending messages of a consumer that have left the stream. Owner: the shard. */
@@ -13,11 +15,17 @@ final class GoneMessages {
 
   private static final String DELETED = "Unacknowledged message was deleted";
 
+  /** Steps for looking a message up. */
+  private static final int LOOKUP = 16;
+
   private final StoredMessages messages;
   private final ConsumerEvents events;
   private final String consumer;
   private final ConsumerState state;
   private final PendingMessages pending;
+
+  /** The stream's {@link #removals} when all pending messages were last known to be there. */
+  private long checkedAt = -1;
 
   GoneMessages(ConsumerContext context, String consumer, ConsumerState state) {
     this.consumer = consumer;
@@ -57,6 +65,7 @@ final class GoneMessages {
   void dropAll(boolean tells, long now) {
     long first = messages.firstSequence();
     int slot = mayHaveGone() ? pending.slots() : 0;
+    messages.readers().meter().spend((long) LOOKUP * slot);
     while (slot > 0) {
       // Backwards: what is taken out there moves no slot before it.
       slot = Math.min(slot, pending.slots()) - 1;
@@ -73,17 +82,30 @@ final class GoneMessages {
     state.givenUp().removeBelow(first);
   }
 
+  /** Grows with each message that is removed. */
+  long removals() {
+    return messages.lastSequence() - messages.size();
+  }
+
   private boolean mayHaveGone() {
     int first = pending.slotFrom(0);
     return first >= 0
+        && checkedAt != removals()
         && (messages.hasGaps()
             || pending.sequence(first) < messages.firstSequence()
             || state.next() > messages.lastSequence() + 1);
   }
 
-  /** Forgets those from a cursor on that only a paged-out index knows to be gone. */
-  Lookup dropFrom(Cursor cursor, Waiter request, long now) {
-    int slot = messages.hasGaps() ? pending.slotFrom(cursor.sequence) : -1;
+  /**
+   * Forgets a slice of those from a cursor on, also if only a paged-out index knows them to be
+   * gone.
+   *
+   * @param removals what {@link #removals} was before the first slice
+   */
+  Lookup dropFrom(Cursor cursor, long removals, Waiter request, long now) {
+    WorkMeter meter = messages.readers().meter();
+    long maxSteps = meter.steps() + ReadQueue.SLICE_STEPS;
+    int slot = mayHaveGone() && messages.hasGaps() ? pending.slotFrom(cursor.sequence) : -1;
     while (slot >= 0 && slot < pending.slots()) {
       Lookup found =
           pending.isHole(slot)
@@ -92,13 +114,19 @@ final class GoneMessages {
       if (found == Lookup.PENDING) {
         return found;
       }
+      if (meter.steps() >= maxSteps) {
+        return messages.defer(request);
+      }
+      meter.spend(pending.isHole(slot) ? 0 : LOOKUP);
       if (found == Lookup.ABSENT) {
         drop(slot, now);
+        meter.spend(WorkMeter.sending(1, 0));
         slot = pending.slotFrom(cursor.sequence + 1);
       } else {
         slot++;
       }
     }
+    checkedAt = messages.hasGaps() ? removals : checkedAt;
     cursor.at(Long.MAX_VALUE);
     return Lookup.FOUND;
   }

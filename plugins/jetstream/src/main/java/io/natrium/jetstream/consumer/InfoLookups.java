@@ -5,12 +5,18 @@ import io.natrium.jetstream.index.Lookup;
 import io.natrium.jetstream.index.ReadQueue;
 import io.natrium.jetstream.index.Waiter;
 import io.natrium.jetstream.messages.StoredMessages;
+import io.natrium.jetstream.work.WorkMeter;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/** Does the lookups that the infos of some consumers need, one after another. Owner: the shard. */
+/**
+ * Takes the infos of some consumers one after another, each as soon as its lookups are done. Owner:
+ * the shard.
+ */
 @NullMarked
 final class InfoLookups {
 
@@ -18,6 +24,8 @@ final class InfoLookups {
   private final Cursor cursor = new Cursor();
   private @Nullable List<ScheduledConsumer> chosen;
   private int next;
+  private long removals;
+  private final List<ConsumerInfo> infos = new ArrayList<>();
 
   InfoLookups(Function<StreamConsumers, List<ScheduledConsumer>> choice) {
     this.choice = choice;
@@ -29,16 +37,28 @@ final class InfoLookups {
       chosen = choice.apply(consumers);
     }
     StoredMessages messages = consumers.host().messages();
-    long limit = messages.searchSteps() + ReadQueue.SLICE_STEPS;
+    WorkMeter meter = messages.readers().meter();
+    long limit = meter.steps() + ReadQueue.SLICE_STEPS;
     for (; next < chosen.size(); next++, cursor.at(0)) {
-      if (messages.searchSteps() >= limit) {
+      if (meter.steps() >= limit) {
         return messages.defer(waiter);
       }
       ScheduledConsumer each = chosen.get(next);
-      if (!each.lifecycle().hasEnded() && each.prepareInfo(cursor, waiter, now) == Lookup.PENDING) {
+      if (each.lifecycle().hasEnded()) {
+        continue;
+      }
+      removals = cursor.sequence == 0 ? each.consumer().gone().removals() : removals;
+      if (each.prepareInfo(cursor, removals, waiter, now) == Lookup.PENDING) {
         return Lookup.PENDING;
       }
+      infos.add(each.info(false, now));
+      meter.spend(WorkMeter.sending(1, 0));
     }
     return Lookup.FOUND;
+  }
+
+  /** Empty if a consumer has ended meanwhile, as all do when the leader changes. */
+  Optional<List<ConsumerInfo>> infos() {
+    return chosen != null && infos.size() == chosen.size() ? Optional.of(infos) : Optional.empty();
   }
 }

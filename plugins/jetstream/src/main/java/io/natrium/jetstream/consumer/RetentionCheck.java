@@ -6,6 +6,7 @@ import io.natrium.jetstream.index.Lookup;
 import io.natrium.jetstream.index.Waiter;
 import io.natrium.jetstream.messages.SequenceQueue;
 import io.natrium.jetstream.messages.StoredMessages;
+import io.natrium.jetstream.work.WorkMeter;
 import io.natrium.shared.log.Record;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -89,7 +90,7 @@ final class RetentionCheck extends ConsumerSchedule.Entry {
   /** Does a slice of what a new consumer has to wait for, so that it gets no part of it. */
   Lookup finish(Waiter request) {
     if (isUnfinished()) {
-      proceed(ConsumerSchedule.ROUND_STEPS, request);
+      proceed(WorkMeter.ROUND, request);
     }
     return isUnfinished() ? messages.defer(request) : Lookup.FOUND;
   }
@@ -121,31 +122,37 @@ final class RetentionCheck extends ConsumerSchedule.Entry {
    */
   private Lookup release(long sequence, boolean untilAcknowledged, Waiter reader) {
     Lookup subject = index.lone() == null ? messages.describe(sequence, record) : Lookup.FOUND;
-    if (subject == Lookup.FOUND && isNeeded(sequence, untilAcknowledged)) {
-      return subject;
+    Lookup need =
+        subject == Lookup.FOUND ? need(sequence, untilAcknowledged, reader) : Lookup.ABSENT;
+    if (need != Lookup.ABSENT) {
+      return need;
     }
     Lookup prepared = messages.prepareRemoval(sequence, reader); // pending if the subject is
     if (prepared == Lookup.FOUND) {
+      messages.readers().meter().spend(WorkMeter.REMOVAL);
       messages.settled(sequence);
     }
     return prepared;
   }
 
   /** Unless one group has all consumers, {@link #record} has the subject of the message. */
-  private boolean isNeeded(long sequence, boolean untilAcknowledged) {
+  private Lookup need(long sequence, boolean untilAcknowledged, Waiter reader) {
     FilterGroup lone = index.lone();
     if (lone != null) {
-      return lone.needs(sequence) || (untilAcknowledged && !lone.hasAcknowledged(sequence));
+      return untilAcknowledged && !lone.hasAcknowledged(sequence)
+          ? Lookup.FOUND
+          : lone.needs(sequence, reader);
     }
     boolean lacksAck = untilAcknowledged;
     int count = index.match(record.message());
     for (int i = 0; i < count; i++) {
-      if (index.matched(i).needs(sequence)) {
-        return true;
+      Lookup need = index.matched(i).needs(sequence, reader);
+      if (need != Lookup.ABSENT) {
+        return need;
       }
       lacksAck = lacksAck && !index.matched(i).hasAcknowledged(sequence);
     }
-    return lacksAck;
+    return Lookup.of(lacksAck);
   }
 
   /**
@@ -213,9 +220,14 @@ final class RetentionCheck extends ConsumerSchedule.Entry {
     work();
   }
 
+  @Override
+  String account() {
+    return messages.readers().account();
+  }
+
   private void work() {
     if (!waiter.isWaiting()) {
-      proceed(ConsumerSchedule.ROUND_STEPS, waiter);
+      proceed(WorkMeter.ROUND, waiter);
       wakeIfBusy();
     }
   }
@@ -250,9 +262,9 @@ final class RetentionCheck extends ConsumerSchedule.Entry {
     }
     if (cursor.sequence >= sweep.end) {
       sweeps.remove(sweep);
-      schedule.spend(ConsumerSchedule.ROUND_STEPS * swept / SWEPT_AT_ONCE);
+      schedule.spend(WorkMeter.ROUND * swept / SWEPT_AT_ONCE);
     } else {
-      schedule.spend(ConsumerSchedule.ROUND_STEPS);
+      schedule.spend(WorkMeter.ROUND);
     }
     return next;
   }

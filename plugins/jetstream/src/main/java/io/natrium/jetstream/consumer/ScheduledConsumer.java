@@ -6,6 +6,7 @@ import io.natrium.jetstream.index.Lookup;
 import io.natrium.jetstream.index.ReadQueue;
 import io.natrium.jetstream.index.Waiter;
 import io.natrium.jetstream.ingest.HeapBudget;
+import io.natrium.jetstream.work.WorkMeter;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -20,11 +21,6 @@ final class ScheduledConsumer extends ConsumerSchedule.Entry {
 
   /** Messages that it may deliver before others have their turn. */
   private static final int TURN = 256;
-
-  /** What a delivery costs, in the steps of a search. */
-  private static final int DELIVERY_STEPS = 1000;
-
-  private static final int BYTES_PER_STEP = 2;
 
   /** Bytes of heap that a consumer takes beside its configuration. */
   private static final int OVERHEAD = 1500;
@@ -230,8 +226,7 @@ final class ScheduledConsumer extends ConsumerSchedule.Entry {
     host.schedule()
         .spend(
             consumer.upcoming().endTurn()
-                + deliveries * DELIVERY_STEPS
-                + consumer.dispatcher().sentBytes() / BYTES_PER_STEP);
+                + WorkMeter.sending(deliveries, consumer.dispatcher().sentBytes()));
     long due =
         consumer.dispatcher().order() == null
             ? order.due()
@@ -256,6 +251,11 @@ final class ScheduledConsumer extends ConsumerSchedule.Entry {
       consumer.upcoming().group().full().add(this);
     }
     host.schedule().runBy(this, Math.min(Math.min(consumer.due(), due), abandoned));
+  }
+
+  @Override
+  String account() {
+    return host.messages().readers().account();
   }
 
   /** Returns when the order needs the next turn. */
@@ -306,9 +306,9 @@ final class ScheduledConsumer extends ConsumerSchedule.Entry {
   }
 
   /** Does a slice of the lookups that an exact {@link #info} needs. */
-  Lookup prepareInfo(Cursor cursor, Waiter request, long now) {
+  Lookup prepareInfo(Cursor cursor, long removals, Waiter request, long now) {
     int before = consumer.state().pending().size();
-    Lookup checked = consumer.gone().dropFrom(cursor, request, now);
+    Lookup checked = consumer.gone().dropFrom(cursor, removals, request, now);
     if (consumer.state().pending().size() < before) {
       onMessage(now);
     }

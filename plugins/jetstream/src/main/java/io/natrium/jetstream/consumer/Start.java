@@ -24,45 +24,44 @@ record Start(long first, long resume) {
       StoredMessages messages,
       StoredMessages.Filter filter,
       boolean onePerSubject,
-      StartTimes times) {
+      StartSearches starts) {
     long first = messages.firstSequence();
     long last = messages.lastSequence();
     return switch (config.deliverPolicy()) {
       case ALL -> new Start(first, 0);
-      case LAST -> new Start(Math.max(first, last(config, messages, filter)), 0);
+      case LAST ->
+          new Start(
+              Math.max(first, config.filters().isEmpty() ? last : starts.last(messages, filter)),
+              0);
       case NEW -> new Start(last + 1, 0);
       case BY_START_SEQUENCE -> new Start(Math.max(first, config.optStartSeq()), 0);
-      case BY_START_TIME -> new Start(times.sequence(config, messages), 0);
+      case BY_START_TIME -> new Start(starts.sequence(config, messages), 0);
       case LAST_PER_SUBJECT -> new Start(first, onePerSubject ? 0 : last);
     };
   }
 
   /** Rejects a consumer for whose list of last messages the heap has no room. */
-  void requireHeap(StoredMessages messages, StoredMessages.Filter filter, HeapBudget heap) {
+  void requireHeap(
+      StoredMessages messages,
+      StoredMessages.Filter filter,
+      HeapBudget heap,
+      StartSearches starts) {
     // A bound that costs no scan.
     long max = Math.min(resume - first + 1, messages.subjectCount());
     if (resume > 0 && !heap.admitsWatcher(Long.BYTES * max)) {
-      long bytes = (long) Long.BYTES * messages.lastPerSubjectAtOnce(first, resume, filter).length;
+      long bytes = (long) Long.BYTES * starts.subjects(messages, filter);
       ErrorCode.INSUFFICIENT_RESOURCES.when(!heap.admitsWatcher(bytes));
     }
   }
 
   /** Why a consumer cannot be reset to a sequence, empty if it can. */
   static String resetProblem(
-      ConsumerConfig config, StoredMessages messages, long sequence, StartTimes times) {
+      ConsumerConfig config, StoredMessages messages, long sequence, StartSearches starts) {
     return switch (config.deliverPolicy()) {
       case ALL -> "";
       case BY_START_SEQUENCE -> sequence < config.optStartSeq() ? "below start seq" : "";
-      case BY_START_TIME -> sequence < times.sequence(config, messages) ? "below start time" : "";
+      case BY_START_TIME -> sequence < starts.sequence(config, messages) ? "below start time" : "";
       default -> "not allowed";
     };
-  }
-
-  private static long last(
-      ConsumerConfig config, StoredMessages messages, StoredMessages.Filter filter) {
-    if (config.filterSubject().isEmpty() && config.filterSubjects().isEmpty()) {
-      return messages.lastSequence();
-    }
-    return messages.last(filter);
   }
 }

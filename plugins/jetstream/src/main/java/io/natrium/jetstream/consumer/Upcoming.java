@@ -19,6 +19,8 @@ final class Upcoming {
   /** Steps that the searches of one turn may take. */
   private static final long TURN_STEPS = ReadQueue.SLICE_STEPS;
 
+  private static final int MAX_RESTARTS = 4;
+
   private final StoredMessages messages;
   private final ConsumerState state;
   private final Cursor cursor = new Cursor();
@@ -35,6 +37,8 @@ final class Upcoming {
 
   /** The search for those, until it is finished. */
   private @Nullable Query<long[]> findingLasts;
+
+  private int restarts;
 
   /** The count of the group at which nothing is left. */
   private long end;
@@ -83,14 +87,27 @@ final class Upcoming {
     findingLasts = null;
   }
 
-  /** Many messages are gone. What is unfinished does not start over, or purges could starve it. */
+  /**
+   * Many messages are gone. A long search starts over only a few times, or purges could starve it.
+   */
   void onPurged() {
     countMissed();
     group.stopCounting(this);
-    lasts = null;
-    if (state.resume() > 0 && (findingLasts != null || counting != null)) {
+    if (state.resume() == 0 || (findingLasts == null && counting == null)) {
+      lasts = null;
+      restarts = 0;
+    } else if (messages.isNarrow(group.filter())) {
+      lasts = null;
       findLastsAtOnce();
+    } else if (restarts < MAX_RESTARTS) {
+      restarts++;
+      lasts = null;
+      beginLasts();
     }
+  }
+
+  private void beginLasts() {
+    findingLasts = messages.lastPerSubject(state.next(), state.resume(), group.filter());
   }
 
   private void stopCounting() {
@@ -217,7 +234,7 @@ final class Upcoming {
   private Lookup findLasts(Waiter waiter) {
     if (lasts == null) {
       if (findingLasts == null) {
-        findingLasts = messages.lastPerSubject(state.next(), state.resume(), group.filter());
+        beginLasts();
       }
       if (findingLasts.advance(waiter) == Lookup.PENDING) {
         return Lookup.PENDING;
@@ -338,11 +355,16 @@ final class Upcoming {
   }
 
   /** Whether a message that matches the filter will be delivered or waits for a settlement. */
-  boolean needs(long sequence) {
+  Lookup needs(long sequence, Waiter waiter) {
     if (sequence < state.next() || sequence > state.resume()) {
-      return state.needs(sequence);
+      return Lookup.of(state.needs(sequence));
     }
-    findLastsAtOnce();
-    return Arrays.binarySearch(lasts, at, lasts.length, sequence) >= 0;
+    if (lasts == null && messages.isNarrow(group.filter())) {
+      findLastsAtOnce();
+    }
+    if (lasts == null && (waiter.isWaiting() || findLasts(waiter) == Lookup.PENDING)) {
+      return Lookup.PENDING;
+    }
+    return Lookup.of(Arrays.binarySearch(lasts, at, lasts.length, sequence) >= 0);
   }
 }

@@ -20,9 +20,10 @@ import io.natrium.jetstream.messages.NextMessage;
 import io.natrium.jetstream.messages.ReadResult;
 import io.natrium.jetstream.messages.StoredMessages;
 import io.natrium.jetstream.messages.Timestamp;
-import io.natrium.jetstream.objects.VersionGets;
+import io.natrium.jetstream.objects.LastGet;
 import io.natrium.jetstream.shard.Shard;
 import io.natrium.jetstream.stream.Stream;
+import io.natrium.jetstream.work.WorkMeter;
 import io.natrium.shared.log.Record;
 import io.natrium.spi.account.ReadLimit;
 import io.natrium.spi.json.JsonException;
@@ -80,7 +81,7 @@ public final class DirectGets implements Receiver, WaitingGets.Answerer {
     this.shard = shard;
     messages = stream.messages().queries();
     reader = stream.messages().reader();
-    waiting = new WaitingGets(shard, messages, this);
+    waiting = new WaitingGets(shard, shard.queues().share(stream), messages, this);
     name = stream.name().getBytes(UTF_8);
   }
 
@@ -185,7 +186,7 @@ public final class DirectGets implements Receiver, WaitingGets.Answerer {
   @Override
   public boolean answerFromCache(Message request) {
     try {
-      long sequence = mayAnswer() ? plainSequence(request) : 0;
+      long sequence = mayAnswer() && !stream.messages().isRemoving() ? plainSequence(request) : 0;
       return sequence != 0 && reader.isCached(sequence) && sendPlain(sequence, request);
     } catch (RuntimeException | Error e) {
       failed(DirectAnswer.reply(request), e);
@@ -252,6 +253,7 @@ public final class DirectGets implements Receiver, WaitingGets.Answerer {
   }
 
   private void reply(Message message) {
+    messages.readers().meter().spend(WorkMeter.sending(1, size(message)));
     stream.outbox().send(message);
     answer.release();
   }
@@ -293,10 +295,13 @@ public final class DirectGets implements Receiver, WaitingGets.Answerer {
     } catch (ApiException refusal) {
       return status(message, Reads.status(refusal));
     }
-    Message kept = message.copy();
-    return request.multiLast().isEmpty()
-        ? get(kept, request, waiter)
-        : getLasts(kept, request, waiter);
+    return admit(message.copy(), request, waiter);
+  }
+
+  private Rest admit(Message message, DirectRequest request, Waiter waiter) {
+    return !request.searches() || messages.readers().admit(waiter)
+        ? get(message, request, waiter)
+        : same -> mayAnswer() ? get(message, request, waiter) : status(message, NO_RESPONDERS);
   }
 
   /** The subject of the wanted message at the end of that of the request, null if it has none. */
@@ -319,10 +324,14 @@ public final class DirectGets implements Receiver, WaitingGets.Answerer {
   }
 
   private Rest get(Message message, DirectRequest request, Waiter waiter) {
+    if (!request.multiLast().isEmpty()) {
+      return getLasts(message, request, waiter);
+    }
     Function<Lookup, Rest> send =
         found -> found == Lookup.FOUND ? sendRecord(message, request) : status(message, NOT_FOUND);
     if (!request.lastOf().isEmpty()) {
-      return after(same -> readLast(request.lastOf(), waiter), message, waiter, send);
+      return after(
+          new LastGet(stream.messages(), request.lastOf(), record)::advance, message, waiter, send);
     }
     if (request.batch() == 0 && request.nextOf().isEmpty() && request.since().isEmpty()) {
       return after(same -> read(request.sequence(), waiter), message, waiter, send);
@@ -340,14 +349,6 @@ public final class DirectGets implements Receiver, WaitingGets.Answerer {
             found == Lookup.FOUND
                 ? getBatch(message, request, first, waiter)
                 : status(message, NOT_FOUND));
-  }
-
-  /** A subject without a message may be the name of an object's versions. */
-  private Lookup readLast(String subject, Waiter waiter) {
-    long last = messages.last(subject);
-    return last == 0
-        ? VersionGets.last(stream.messages(), subject, waiter, record)
-        : read(last, waiter);
   }
 
   private Lookup readNext(NextMessage next, Waiter waiter) {

@@ -6,6 +6,7 @@ import io.natrium.jetstream.config.JsonFields;
 import io.natrium.jetstream.objects.VersionGets;
 import io.natrium.spi.json.JsonObject;
 import io.natrium.spi.session.Message;
+import io.natrium.spi.subject.Subjects;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
@@ -105,6 +106,14 @@ record DirectRequest(
         || last && (since.isPresent() || !nextOf.isEmpty() || batch > 0 || multi)
         || !nextOf.isEmpty() && multi
         || upToSequence > 0 && upToTime.isPresent();
+  }
+
+  /** Whether its cost depends on the size of the stream. */
+  boolean searches() {
+    return batch > 0
+        || !multiLast.isEmpty()
+        || !nextOf.isEmpty()
+        || !lastOf.isEmpty() && !Subjects.isValidLiteral(lastOf);
   }
 
   /** The filters that cover all it can be answered with; none for one message by its position. */

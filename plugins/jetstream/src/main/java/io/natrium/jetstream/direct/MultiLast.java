@@ -5,6 +5,7 @@ import io.natrium.jetstream.index.Waiter;
 import io.natrium.jetstream.messages.MessageQueries;
 import io.natrium.jetstream.messages.MessageReader;
 import io.natrium.jetstream.messages.Query;
+import io.natrium.jetstream.messages.StoredMessages;
 import io.natrium.jetstream.messages.Timestamp;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.NullMarked;
@@ -28,7 +29,12 @@ final class MultiLast implements Query<long[]> {
   private final MessageQueries messages;
   private final MessageReader reader;
   private final DirectRequest request;
-  private final @Nullable Query<Long> behindTime;
+  private final StoredMessages.Filter filter;
+  private @Nullable Query<Long> behindTime;
+
+  /** Whether {@link #upTo} is final. Otherwise it is the end of the stream, and moves with that. */
+  private boolean isBounded;
+
   private Phase phase = Phase.CHOOSING;
   private @Nullable Query<long[]> search;
   private long upTo;
@@ -43,8 +49,9 @@ final class MultiLast implements Query<long[]> {
     this.messages = messages;
     this.reader = reader;
     this.request = request;
-    behindTime =
-        request.upToTime().map(time -> messages.firstSince(Timestamp.nanos(time))).orElse(null);
+    filter = messages.filter(request.multiLast());
+    upTo = request.upToSequence();
+    isBounded = upTo != 0;
   }
 
   @Override
@@ -70,19 +77,32 @@ final class MultiLast implements Query<long[]> {
   }
 
   private Lookup choose(Waiter waiter) {
+    if (!isBounded && findEnd(waiter) == Lookup.PENDING) {
+      return Lookup.PENDING;
+    }
     if (search == null) {
-      if (behindTime == null) {
-        upTo = request.upToSequence() == 0 ? messages.lastSequence() : request.upToSequence();
-      } else if (behindTime.advance(waiter) == Lookup.PENDING) {
-        return Lookup.PENDING;
-      } else {
-        upTo = behindTime.result() - 1;
-      }
-      search = messages.lastsUpTo(request.multiLast(), upTo, MAX_SUBJECTS + 1);
+      search = messages.lastsUpTo(filter, this::upTo, MAX_SUBJECTS + 1);
     }
     Lookup found = search.advance(waiter);
     if (found != Lookup.PENDING) {
       lasts = search.result();
+    }
+    return found;
+  }
+
+  private Lookup findEnd(Waiter waiter) {
+    upTo = messages.lastSequence();
+    if (request.upToTime().isEmpty()) {
+      return Lookup.ABSENT;
+    }
+    if (behindTime == null) {
+      behindTime = messages.firstSince(Timestamp.nanos(request.upToTime().get()));
+    }
+    Lookup found = behindTime.advance(waiter);
+    if (found != Lookup.PENDING) {
+      upTo = behindTime.result() - 1;
+      isBounded = found == Lookup.FOUND;
+      behindTime = null;
     }
     return found;
   }

@@ -3,12 +3,15 @@ package io.natrium.jetstream.direct;
 import io.natrium.jetstream.cold.ArchiveRead;
 import io.natrium.jetstream.config.ApiError;
 import io.natrium.jetstream.config.ApiException;
+import io.natrium.jetstream.index.ReadQueue;
 import io.natrium.jetstream.index.Waiter;
 import io.natrium.jetstream.ingest.ByteKey;
 import io.natrium.jetstream.ingest.ScratchBuffer;
 import io.natrium.jetstream.messages.StoredMessages;
 import io.natrium.jetstream.shard.Parking;
 import io.natrium.jetstream.shard.Shard;
+import io.natrium.jetstream.shard.ShardShare;
+import io.natrium.jetstream.work.WorkMeter;
 import io.natrium.spi.session.Message;
 import java.util.ArrayDeque;
 import java.util.HashMap;
@@ -58,9 +61,6 @@ final class WaitingGets implements Parking.Holder {
   /** So many more gets of a lane are loaded at once; all streams share a few reader threads. */
   private static final int MAX_PREFETCHED = 3;
 
-  /** Waiting gets that are answered before others have their turn. */
-  private static final int AT_ONCE = 256;
-
   private static final Rest NOTHING = waiter -> null;
 
   /** The gets of one requester, or of one reply subject once it has stepped aside. */
@@ -86,8 +86,10 @@ final class WaitingGets implements Parking.Holder {
       Rest first = rest;
       rest = null;
       try {
+        WorkMeter meter = messages.readers().meter();
+        long maxSteps = meter.steps() + ReadQueue.SLICE_STEPS;
         rest = first.resume(waiter);
-        for (int left = AT_ONCE; left > 0 && rest == null && !requests.isEmpty(); left--) {
+        while (meter.steps() < maxSteps && rest == null && !requests.isEmpty()) {
           Message request = requests.remove();
           release(Parking.size(request));
           if (archive != null || !followStalled(request)) {
@@ -172,6 +174,7 @@ final class WaitingGets implements Parking.Holder {
   }
 
   private final Shard shard;
+  private final ShardShare account;
   private final StoredMessages messages;
   private final Answerer answerer;
   private final Map<ByteKey, Lane> lanes = new HashMap<>();
@@ -183,7 +186,8 @@ final class WaitingGets implements Parking.Holder {
 
   private long bytes;
 
-  WaitingGets(Shard shard, StoredMessages messages, Answerer answerer) {
+  WaitingGets(Shard shard, ShardShare account, StoredMessages messages, Answerer answerer) {
+    this.account = account;
     this.messages = messages;
     this.shard = shard;
     this.answerer = answerer;
@@ -207,7 +211,7 @@ final class WaitingGets implements Parking.Holder {
       return;
     }
     long size = Parking.size(request) + (lane == null ? LANE_BYTES : 0);
-    if (!shard.parking().hasRoom(bytes, size)) {
+    if (!shard.parking().hasRoom(account, bytes, size)) {
       if (lane != null || !answerer.answerFromCache(request)) {
         answerer.refuse(DirectAnswer.reply(request));
       }
@@ -265,6 +269,6 @@ final class WaitingGets implements Parking.Holder {
 
   private void count(long more) {
     bytes += more;
-    shard.parking().count(more);
+    shard.parking().count(account, more);
   }
 }

@@ -3,6 +3,7 @@ package io.natrium.jetstream.host;
 import io.natrium.jetstream.index.Waiter;
 import io.natrium.jetstream.ingest.PendingChanges;
 import io.natrium.jetstream.stream.RemovalPlan;
+import io.natrium.jetstream.work.WorkMeter;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
@@ -60,6 +61,13 @@ final class BatchedRemoval {
       return last.get().thenAccept(count -> result.complete(removed + count));
     }
     long[] sequences = batch.build().toArray();
+    // Charged in advance, because a commit applies the records of all accounts.
+    place.stream()
+        .messages()
+        .queries()
+        .readers()
+        .meter()
+        .spend((long) WorkMeter.REMOVAL * sequences.length);
     if (waiter.isWaiting()) {
       resumed = new CompletableFuture<>();
     }

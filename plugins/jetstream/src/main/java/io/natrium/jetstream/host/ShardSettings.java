@@ -62,6 +62,7 @@ record ShardSettings(
     return new Common(replicas, Shard.MEMORY_SHARDS) {
       @Override
       public RecordLog open(Executor owner) {
+        log.stepOn(owner);
         return log;
       }
     };

@@ -189,6 +189,10 @@ public final class IndexPages {
         : null;
   }
 
+  public ReadQueue readers() {
+    return queue;
+  }
+
   /** The index whose entries these are. */
   public MessageIndex index() {
     return index;

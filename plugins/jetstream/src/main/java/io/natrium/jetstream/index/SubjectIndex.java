@@ -48,7 +48,6 @@ public final class SubjectIndex {
   private int blocksWithHistories;
   private boolean tracksHistory;
   private int size;
-  private int lastSent;
 
   /**
    * The subject that was found last. A publish asks several times, and a compare costs less than a
@@ -163,12 +162,6 @@ public final class SubjectIndex {
   /** A message of the subject is in flight. */
   public void sent(int number, long sequence) {
     inFlight.add(number, sequence);
-    lastSent = number;
-  }
-
-  /** The subject of the last message in flight, {@link #NONE} if nothing is in flight. */
-  public int lastInFlight() {
-    return flights(lastSent) == 0 ? NONE : lastSent;
   }
 
   /** A message of the subject is not in flight any more. */
@@ -332,14 +325,29 @@ public final class SubjectIndex {
   }
 
   /** Whether one of some patterns matches the subject. */
-  public boolean matchesAny(int number, SubjectPattern[] patterns) {
+  public boolean matchesAny(int number, PatternSet patterns) {
     int length = blocks.load(number);
-    for (SubjectPattern pattern : patterns) {
-      if (pattern.matches(blocks.loaded(), 0, length)) {
-        return true;
+    return patterns.matches(blocks.loaded(), 0, length);
+  }
+
+  /** Whether a number has a subject, if only of a message in flight. */
+  boolean isUsed(int number) {
+    return blocks.isUsed(number);
+  }
+
+  /** The first subject from a number on with more than so many messages, or {@link #NONE}. */
+  public int nextWithMore(int from, long positiveCount) {
+    for (int number = from; number < end() && blocksWithHistories > 0; number++) {
+      if (!blocks.isUsed(number)) {
+        continue;
+      }
+      if (blocks.of(number).histories == null) {
+        number |= SubjectTexts.SLOTS - 1;
+      } else if (count(number) > positiveCount) {
+        return number;
       }
     }
-    return false;
+    return NONE;
   }
 
   /**
@@ -370,6 +378,19 @@ public final class SubjectIndex {
   /** About how many subjects {@link #forEach} visits. */
   public long cost(SubjectPattern pattern) {
     return pattern.isLiteral() ? 1 : tokens.cost(pattern);
+  }
+
+  /** Likewise for a {@link SubjectScan}. Where asking would be long work, it assumes the worst. */
+  public long cost(PatternSet patterns) {
+    if (patterns.wildcards() > 1
+        && patterns.wildcards() * (1L + (end() >>> TokenSegment.BITS)) > TokenSegment.SIZE) {
+      return (long) size + patterns.size();
+    }
+    long cost = 0;
+    for (int at = 0; at < patterns.size(); at++) {
+      cost += cost(patterns.get(at));
+    }
+    return cost;
   }
 
   TokenIndex tokens() {

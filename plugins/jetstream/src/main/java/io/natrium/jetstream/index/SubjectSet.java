@@ -25,7 +25,7 @@ public final class SubjectSet implements MessageIndex.Choice {
   private int min = Integer.MAX_VALUE;
   private int max = -1;
 
-  /** Makes an empty set for numbers below an end. */
+  /** Makes an empty set for numbers that are mostly below an end. */
   public SubjectSet(int end) {
     this.end = end;
   }
@@ -51,6 +51,9 @@ public final class SubjectSet implements MessageIndex.Choice {
 
   private void put(int subject) {
     if (table.length == 0) {
+      if (subject >>> 6 >= bits.length) { // the index has grown between two slices of a search
+        bits = Arrays.copyOf(bits, (subject >>> 6) + 1 + bits.length / 8);
+      }
       bits[subject >>> 6] |= 1L << subject;
     } else {
       table[slot(subject)] = subject + 1;
@@ -113,16 +116,31 @@ public final class SubjectSet implements MessageIndex.Choice {
 
   /** Passes each number, in no particular order. */
   public void forEach(IntConsumer action) {
-    for (int entry : table) {
-      if (entry != 0) {
-        action.accept(entry - 1);
+    forSome(0, Integer.MAX_VALUE, action);
+  }
+
+  /**
+   * Passes about so many numbers. The set must not change between the calls.
+   *
+   * @param position 0, or the result of the last call
+   * @return negative if none is left
+   */
+  public int forSome(int position, int count, IntConsumer action) {
+    int passed = 0;
+    for (int at = position; at < table.length + bits.length; at++) {
+      if (passed >= count) {
+        return at;
+      }
+      if (table.length == 0) {
+        for (long left = bits[at]; left != 0; left &= left - 1, passed++) {
+          action.accept(at * Long.SIZE + Long.numberOfTrailingZeros(left));
+        }
+      } else if (table[at] != 0) {
+        action.accept(table[at] - 1);
+        passed++;
       }
     }
-    for (int word = 0; word < bits.length; word++) {
-      for (long left = bits[word]; left != 0; left &= left - 1) {
-        action.accept(word * Long.SIZE + Long.numberOfTrailingZeros(left));
-      }
-    }
+    return -1;
   }
 
   /** Bytes of heap. */

@@ -2,6 +2,7 @@ package io.natrium.jetstream.ingest;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.natrium.jetstream.index.MessageIndex;
 import io.natrium.jetstream.index.SubjectIndex;
 import io.natrium.jetstream.messages.StreamMessages;
 import java.util.Arrays;
@@ -82,6 +83,17 @@ public final class InFlight {
       lastId = new byte[length * 2];
     }
     System.arraycopy(from, offset, lastId, 0, length);
+  }
+
+  /** The last one with a chosen subject, 0 for none. It may skip those before a sequence. */
+  long last(MessageIndex.Choice choice, long since) {
+    for (int at = count - 1; at >= Math.max(0, count - (next - since)); at--) {
+      int subject = flying[from + at & flying.length - 1];
+      if (choice.chooses(subject)) {
+        return subjects.latest(subject);
+      }
+    }
+    return 0;
   }
 
   /** Adds a message. */

@@ -101,6 +101,9 @@ public final class Ingest {
    */
   public boolean publish(Message message, long now, Answers answers) {
     boolean isTaken = take(message, now, answers);
+    if (isTaken) {
+      publishing.check().reads().guards().clear();
+    }
     release();
     return isTaken;
   }

@@ -259,7 +259,8 @@ public final class PublishCheck {
       return Outcome.STORE;
     }
     if (messages.isDiskFull() || !heap.admits(config, passed, headers, batch)) {
-      return reject(answer, ErrorCode.INSUFFICIENT_RESOURCES.with());
+      return reject(
+          answer, removals.awaitSettled() ? LATER : ErrorCode.INSUFFICIENT_RESOURCES.with());
     }
     long size = messages.size(passed);
     ApiError error = usage.problem(config, size + inFlight.bytes() + batch.bytes(), now);
@@ -465,8 +466,8 @@ public final class PublishCheck {
       if (isInBatch(message, headers, batch)) {
         return ErrorCode.STREAM_WRONG_LAST_SUBJECT_SEQUENCE.with();
       }
-      long last = latest(message, headers);
-      if (removals.await(last, config)) {
+      long last = reads.latest(message, headers);
+      if (last == WildcardGuards.PENDING || removals.await(last, config)) {
         return LATER;
       }
       if (last != headers.number(EXPECTED_LAST_SUBJECT_SEQUENCE)) {
@@ -490,16 +491,6 @@ public final class PublishCheck {
     return headers.has(other)
         ? batch.count(headers.bytes(), headers.offset(other), headers.length(other)) > 0
         : batch.count(message) > 0;
-  }
-
-  /** The last message of the subject that a publisher speaks of. */
-  private long latest(Message message, PublishHeaders headers) {
-    if (headers.has(EXPECTED_LAST_SUBJECT_SEQUENCE_SUBJECT)) {
-      String subject = headers.text(EXPECTED_LAST_SUBJECT_SEQUENCE_SUBJECT);
-      return messages.queries().latest(subject);
-    }
-    int subject = find(message);
-    return subject == SubjectIndex.NONE ? 0 : subjects.latest(subject);
   }
 
   private int find(Message message) {

@@ -3,12 +3,14 @@ package io.natrium.jetstream.ingest;
 import io.natrium.jetstream.cold.ArchiveRead;
 import io.natrium.jetstream.config.StreamConfig;
 import io.natrium.jetstream.index.Lookup;
+import io.natrium.jetstream.index.SubjectIndex;
 import io.natrium.jetstream.index.Waiter;
 import io.natrium.jetstream.messages.ReadResult;
 import io.natrium.jetstream.messages.StoredMessages;
 import io.natrium.jetstream.messages.StreamMessages;
 import io.natrium.shared.log.Record;
 import io.natrium.spi.session.Message;
+import io.natrium.spi.subject.Subjects;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -39,6 +41,8 @@ public final class PublishReads {
   private final StoredMessages messages;
   private final InFlight inFlight;
   private final Displaced displaced;
+  private final SubjectIndex subjects;
+  private final WildcardGuards guards;
   private int loads;
 
   /** Of the waiters, only this one reads messages, and so may wait for an archive. */
@@ -51,6 +55,28 @@ public final class PublishReads {
     this.messages = messages.queries();
     this.inFlight = inFlight;
     displaced = new Displaced(messages);
+    subjects = messages.subjects();
+    guards = new WildcardGuards(messages.queries(), inFlight);
+  }
+
+  WildcardGuards guards() {
+    return guards;
+  }
+
+  /** The last message of the subject that a guard speaks of, or {@link WildcardGuards#PENDING}. */
+  long latest(Message message, PublishHeaders headers) {
+    PublishHeader other = PublishHeader.EXPECTED_LAST_SUBJECT_SEQUENCE_SUBJECT;
+    if (!headers.has(other)) {
+      return latest(message.buffer(), message.subjectOffset(), message.subjectLength());
+    }
+    return Subjects.hasWildcard(headers.bytes(), headers.offset(other), headers.length(other))
+        ? guards.latest(headers.text(other))
+        : latest(headers.bytes(), headers.offset(other), headers.length(other));
+  }
+
+  private long latest(byte[] bytes, int offset, int length) {
+    int subject = subjects.find(bytes, offset, length);
+    return subject == SubjectIndex.NONE ? 0 : subjects.latest(subject);
   }
 
   /** For lookups whose failure rejects the publish. */
@@ -59,7 +85,10 @@ public final class PublishReads {
   }
 
   boolean isWaiting() {
-    return reader.failing.isWaiting() || patient.isWaiting() || retrying.isWaiting();
+    return reader.failing.isWaiting()
+        || patient.isWaiting()
+        || retrying.isWaiting()
+        || guards.isWaiting();
   }
 
   /** Leaves a stalled read to the caller, so that other publishes can read; null without one. */

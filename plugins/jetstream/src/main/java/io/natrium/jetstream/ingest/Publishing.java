@@ -178,6 +178,9 @@ public final class Publishing {
     boolean isUnwanted = config.dropsUnwanted() && !listener.wants(into);
     if (!headers.isEmpty() && hasEffect(headers)) {
       check.removals().decided(sequence, message, headers, isUnwanted);
+      if (!config.isBeingFilled()) { // a restore cannot offer a message again
+        check.removals().noteRollup(sequence, message, headers);
+      }
     } else if (isUnwanted) {
       int length = headers.length(MSG_ID);
       int from = length == 0 ? 0 : headers.offset(MSG_ID);
@@ -212,5 +215,6 @@ public final class Publishing {
     ids.forgetInFlight();
     check.counters().reset();
     check.removals().reset();
+    check.reads().guards().clear();
   }
 }

@@ -18,6 +18,7 @@ public final class Removals {
   private final RecordLog log;
   private final StreamMessages messages;
   private final InFlight inFlight;
+  private final PendingRemovals pending;
   private final Settling settling = new Settling();
   private final Removal removal = new Removal();
   private final Record record = new Record();
@@ -29,11 +30,12 @@ public final class Removals {
   /** Whether the log has rejected records of those. */
   private boolean lacksRecords;
 
-  public Removals(long stream, RecordLog log, StreamMessages messages, InFlight inFlight) {
+  public Removals(long stream, RecordLog log, StreamMessages messages, Publishing publishing) {
     this.stream = stream;
     this.log = log;
     this.messages = messages;
-    this.inFlight = inFlight;
+    inFlight = publishing.inFlight();
+    pending = publishing.check().removals();
   }
 
   /** The messages that are gone from the stream and still in the log. */
@@ -60,6 +62,7 @@ public final class Removals {
   /** Adds the record of a settled message, and again if the log rejects it. */
   public void settleAtApply(long sequence) {
     leaving.add(sequence);
+    pending.settling();
     writeDeletion(sequence, false, 0, messages.lastTime());
   }
 
@@ -70,6 +73,11 @@ public final class Removals {
     settling.unwrite();
     lacksRecords = !leaving.isEmpty();
     return settling.hasMore() || lacksRecords;
+  }
+
+  /** How many settled messages wait for records that are in flight. */
+  public long leaving() {
+    return lacksRecords ? 0 : leaving.size();
   }
 
   /** Whether the record of a settled message is not applied yet. */

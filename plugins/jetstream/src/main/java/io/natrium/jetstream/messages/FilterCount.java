@@ -15,7 +15,7 @@ import org.jspecify.annotations.NullMarked;
  * shorter side, and adds or subtracts. Owner: the shard.
  */
 @NullMarked
-final class FilterCount implements MessageCount {
+final class FilterCount implements MessageCount, OpenSearches.Follower {
 
   private enum Phase {
     NEW,
@@ -68,6 +68,9 @@ final class FilterCount implements MessageCount {
 
   @Override
   public Lookup advance(long maxSteps, Waiter waiter) {
+    if (search.isRemoving()) {
+      return search.pages().defer(waiter);
+    }
     if (epoch != search.epoch()) {
       epoch = search.epoch();
       phase = Phase.NEW;
@@ -195,8 +198,8 @@ final class FilterCount implements MessageCount {
     return cursor.sequence <= to ? Lookup.PENDING : Lookup.FOUND;
   }
 
-  /** See {@link OpenCounts#changed}. */
-  void changed(long sequence, int subject, int delta) {
+  @Override
+  public void changed(long sequence, int subject, int delta) {
     if (phase == Phase.NEW
         || (phase == Phase.SUBJECTS && !scan.hasPassed(subject))
         || !filter.chooses(subject)) {
@@ -225,6 +228,6 @@ final class FilterCount implements MessageCount {
 
   @Override
   public void close() {
-    search.counts().remove(this);
+    search.open().remove(this);
   }
 }

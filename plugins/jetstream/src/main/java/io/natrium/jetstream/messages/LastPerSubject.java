@@ -46,13 +46,17 @@ final class LastPerSubject implements Query<long[]> {
 
   @Override
   public Lookup advance(Waiter waiter) {
-    visit(ReadQueue.SLICE_STEPS);
+    if (!search.isRemoving()) {
+      visit(ReadQueue.SLICE_STEPS);
+    }
     return scan.isDone() ? Lookup.FOUND : search.pages().defer(waiter);
   }
 
   /** Does all the work in one piece. */
   long[] finish() {
-    visit(Long.MAX_VALUE);
+    while (!scan.isDone()) {
+      visit(Long.MAX_VALUE);
+    }
     return result;
   }
 
@@ -63,6 +67,7 @@ final class LastPerSubject implements Query<long[]> {
     search.advance(scan, maxSteps, this::add);
     if (scan.isDone()) {
       long[] all = dense == null ? sparse.build().sorted().toArray() : sequences(dense);
+      search.spend(2L * all.length);
       result = filter.isOfConsumer() ? withheld.without(all) : all;
     }
   }

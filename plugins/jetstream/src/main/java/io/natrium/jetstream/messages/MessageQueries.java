@@ -7,6 +7,7 @@ import io.natrium.jetstream.index.IndexPages;
 import io.natrium.jetstream.index.Lookup;
 import io.natrium.jetstream.index.MessageIndex;
 import io.natrium.jetstream.index.MessageIndex.Entry;
+import io.natrium.jetstream.index.ReadQueue;
 import io.natrium.jetstream.index.SubjectIndex;
 import io.natrium.jetstream.index.SubjectListing;
 import io.natrium.jetstream.index.SubjectPattern;
@@ -15,6 +16,7 @@ import io.natrium.shared.log.Record;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -132,6 +134,9 @@ public final class MessageQueries implements StoredMessages {
 
   @Override
   public Lookup seek(Cursor cursor, Filter filter, long maxSteps, Waiter waiter) {
+    if (search.isRemoving()) {
+      return defer(waiter);
+    }
     Lookup result = scan(cursor, (SubjectFilter) filter, maxSteps);
     return result == Lookup.FOUND && pages.isPagedOut(cursor.sequence)
         ? pages.await(cursor.sequence, waiter)
@@ -203,7 +208,7 @@ public final class MessageQueries implements StoredMessages {
   @Override
   public MessageCount count(long from, Filter filter) {
     FilterCount count = new FilterCount(search, (SubjectFilter) filter, withheld, from);
-    search.counts().add(count);
+    search.open().add(count);
     return count;
   }
 
@@ -238,26 +243,38 @@ public final class MessageQueries implements StoredMessages {
 
   /**
    * Begins to look for the last message up to a sequence of at most so many subjects, ascending.
+   *
+   * @param upTo is asked in each slice. It may grow for as long as no message lies behind it
    */
-  public Query<long[]> lastsUpTo(List<String> patterns, long upTo, int max) {
-    return new LastsUpTo(
-        search, new SubjectFilter(search, patterns, false), Math.min(upTo, totals.last), max);
+  public Query<long[]> lastsUpTo(Filter filter, LongSupplier upTo, int max) {
+    LastsUpTo query = new LastsUpTo(search, (SubjectFilter) filter, upTo, max);
+    search.open().add(query);
+    return query;
   }
 
-  /** The last message with a subject that may have wildcards, 0 if there is none. */
+  /** The last message with a subject that may have wildcards, in one piece; 0 if there is none. */
   public long last(String subject) {
     return last(filter(List.of(subject)));
   }
 
   @Override
   public long last(Filter filter) {
-    SubjectFilter chosen = (SubjectFilter) filter;
-    long found = chosen.last(totals.last);
-    if (!chosen.isOfConsumer() || !withheld.contains(found)) {
-      return found;
-    }
-    long[] lasts = lastPerSubjectAtOnce(0, found, filter);
-    return lasts.length == 0 ? 0 : lasts[lasts.length - 1];
+    return findLast(filter).finish();
+  }
+
+  @Override
+  public LastMessage findLast(Filter filter) {
+    return new LastMessage(search, (SubjectFilter) filter, withheld);
+  }
+
+  @Override
+  public boolean isNarrow(Filter filter) {
+    return ((SubjectFilter) filter).isNarrow();
+  }
+
+  @Override
+  public ReadQueue readers() {
+    return pages.readers();
   }
 
   /** The last message of a literal subject, 0 for none. */
@@ -268,7 +285,10 @@ public final class MessageQueries implements StoredMessages {
 
   /** Like {@link #last(String)}, but of the messages in flight if there are any. */
   public long latest(String subject) {
-    return new SubjectFilter(search, List.of(subject), false).latest(totals.last);
+    long[] max = {0};
+    new SubjectFilter(search, List.of(subject), false)
+        .forEach(each -> max[0] = Math.max(max[0], subjects.latest(each)));
+    return max[0];
   }
 
   @Override
@@ -289,6 +309,7 @@ public final class MessageQueries implements StoredMessages {
 
   @Override
   public SubjectListing subjects(String filter) {
+    search.spend(subjects.size());
     return subjects.list(new SubjectPattern(filter.getBytes(UTF_8)));
   }
 
@@ -299,6 +320,10 @@ public final class MessageQueries implements StoredMessages {
 
   @Override
   public ReadResult read(long sequence, Record into, Waiter waiter) {
+    if (search.isRemoving()) {
+      defer(waiter);
+      return ReadResult.PENDING;
+    }
     return reader.read(sequence, into, waiter);
   }
 

@@ -6,8 +6,10 @@ import io.natrium.jetstream.index.Lookup;
 import io.natrium.jetstream.index.MessageIndex;
 import io.natrium.jetstream.index.MessageIndex.Choice;
 import io.natrium.jetstream.index.MessageIndex.Entry;
+import io.natrium.jetstream.index.ReadQueue;
 import io.natrium.jetstream.index.SubjectIndex;
 import io.natrium.jetstream.index.SubjectScan;
+import java.util.function.BooleanSupplier;
 import java.util.function.IntConsumer;
 
 /**
@@ -26,8 +28,12 @@ final class MessageSearch {
   /** Steps for comparing a subject with a pattern. */
   static final int COMPARE = 12;
 
+  /** Subjects that one slice visits. */
+  static final int SLICE_SUBJECTS = (int) (ReadQueue.SLICE_STEPS / COMPARE);
+
   private final Totals totals;
-  private final OpenCounts counts = new OpenCounts();
+  private final BooleanSupplier isRemoving;
+  private final OpenSearches open = new OpenSearches();
   private final SubjectIndex subjects;
   private final MessageIndex index;
   private final IndexPages pages;
@@ -37,7 +43,9 @@ final class MessageSearch {
   private long steps;
   private int epoch;
 
-  MessageSearch(SubjectIndex subjects, IndexPages pages, Totals totals) {
+  MessageSearch(
+      SubjectIndex subjects, IndexPages pages, Totals totals, BooleanSupplier isRemoving) {
+    this.isRemoving = isRemoving;
     this.totals = totals;
     this.pages = pages;
     this.subjects = subjects;
@@ -60,8 +68,8 @@ final class MessageSearch {
     return totals;
   }
 
-  OpenCounts counts() {
-    return counts;
+  OpenSearches open() {
+    return open;
   }
 
   SelectionCache selections() {
@@ -75,6 +83,12 @@ final class MessageSearch {
 
   void spend(long more) {
     steps += more;
+    pages.readers().meter().spend(more);
+  }
+
+  /** See {@link StreamMessages#isRemoving}. */
+  boolean isRemoving() {
+    return isRemoving.getAsBoolean();
   }
 
   /** Selections and counts of an earlier epoch are wrong. */
@@ -162,7 +176,7 @@ final class MessageSearch {
     long to = isFar ? start + maxSteps * SKIPPED_PER_STEP : last;
     Lookup result = index.next(start, to, subject, entry);
     cursor.at(result == Lookup.ABSENT ? to + 1 : entry.sequence);
-    steps += LOOKUP + (cursor.sequence - start) / SKIPPED_PER_STEP;
+    spend(LOOKUP + (cursor.sequence - start) / SKIPPED_PER_STEP);
     return result == Lookup.ABSENT ? pause(cursor) : result;
   }
 }

@@ -13,4 +13,7 @@ public interface Query<T> {
 
   /** The answer, once {@link #advance} is no longer pending. */
   T result();
+
+  /** Stops following the stream. One that is only dropped does so when it is collected. */
+  default void close() {}
 }

@@ -2,6 +2,7 @@ package io.natrium.jetstream.messages;
 
 import java.util.LinkedHashMap;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The filters of a stream that keep a large {@link Selection}. Clients choose how many filters
@@ -18,6 +19,15 @@ final class SelectionCache {
   private final Map<SubjectFilter, Integer> filters = new LinkedHashMap<>();
 
   private long bytes;
+
+  /** The filter whose selection takes several slices. There is one at a time, to bound the heap. */
+  private @Nullable SubjectFilter selecting;
+
+  /** Does a slice of the unfinished selection, or else of that of a filter. */
+  void advance(SubjectFilter filter, long from) {
+    SubjectFilter first = selecting == null ? filter : selecting;
+    selecting = first.select(from) ? null : first;
+  }
 
   /** Notes that a filter has made a selection in place of a former one, among so many subjects. */
   void add(SubjectFilter filter, int memory, int subjects) {
@@ -39,6 +49,10 @@ final class SelectionCache {
   }
 
   void clear() {
+    if (selecting != null) {
+      selecting.abandon();
+      selecting = null;
+    }
     if (bytes > 0) {
       filters.keySet().forEach(SubjectFilter::evict);
       filters.clear();

@@ -2,6 +2,7 @@ package io.natrium.jetstream.messages;
 
 import io.natrium.jetstream.index.Cursor;
 import io.natrium.jetstream.index.Lookup;
+import io.natrium.jetstream.index.ReadQueue;
 import io.natrium.jetstream.index.SubjectListing;
 import io.natrium.jetstream.index.Waiter;
 import io.natrium.shared.log.Record;
@@ -84,8 +85,17 @@ public interface StoredMessages {
   /** The work of all searches so far. A step takes a few nanoseconds. */
   long searchSteps();
 
-  /** Sequence of the last chosen message; 0 if there is none. */
+  /** Where the readers of the stream take turns. */
+  ReadQueue readers();
+
+  /** Begins to look for the last chosen message. */
+  Query<Long> findLast(Filter filter);
+
+  /** Finds its sequence in one piece; 0 if there is none. */
   long last(Filter filter);
+
+  /** Whether a pass over the subjects of a filter is short enough to run in one piece. */
+  boolean isNarrow(Filter filter);
 
   /** How many subjects have messages. */
   int subjectCount();

@@ -8,7 +8,10 @@ import io.natrium.jetstream.index.IndexPages;
 import io.natrium.jetstream.index.Lookup;
 import io.natrium.jetstream.index.MessageIndex;
 import io.natrium.jetstream.index.MessageIndex.Entry;
+import io.natrium.jetstream.index.ReadQueue;
 import io.natrium.jetstream.index.SubjectIndex;
+import io.natrium.jetstream.index.SubjectPattern;
+import io.natrium.jetstream.work.WorkMeter;
 import io.natrium.shared.log.Record;
 import io.natrium.shared.log.RecordLog;
 import io.natrium.shared.log.SealedChunk;
@@ -32,6 +35,9 @@ public final class StreamMessages {
   /** Bytes of a record in memory beyond what the limits count. */
   private static final int FRAMED = 28;
 
+  /** A subject with so few messages is emptied at once. */
+  private static final int FEW = 16;
+
   private final RecordLog log;
   private final long stream;
   private final boolean isFile;
@@ -40,7 +46,7 @@ public final class StreamMessages {
   private final IndexPages pages = new IndexPages(index, subjects);
   private final BlockingIndex blocking = new BlockingIndex(pages);
   private final Totals totals = new Totals();
-  private final MessageSearch search = new MessageSearch(subjects, pages, totals);
+  private final MessageSearch search = new MessageSearch(subjects, pages, totals, this::isRemoving);
   private final RemovalLookup removal = new RemovalLookup(search);
   private final Entry entry = new Entry();
   private final Entry removed = new Entry();
@@ -52,6 +58,7 @@ public final class StreamMessages {
   private final MessageReader reader;
   private final Catalog catalog;
   private final Positions positions;
+  private final DeferredRemovals deferred;
   private StreamListener listener = StreamListener.NOBODY;
 
   private Ranges erased = new Ranges();
@@ -68,6 +75,7 @@ public final class StreamMessages {
     this.isFile = storage == Storage.FILE;
     forListener = new Describer(stream, subjects);
 
+    deferred = new DeferredRemovals(this, search, log);
     catalog = new Catalog(log, stream);
     positions = new Positions(log, stream, catalog);
     reader = new MessageReader(log, stream, pages, losses, catalog);
@@ -82,6 +90,15 @@ public final class StreamMessages {
 
   public MessageQueries queries() {
     return queries;
+  }
+
+  public DeferredRemovals deferred() {
+    return deferred;
+  }
+
+  /** Whether it still has messages that an applied record removes, so that readers have to wait. */
+  public boolean isRemoving() {
+    return !deferred.isEmpty();
   }
 
   /** The index for apply and recovery. */
@@ -188,7 +205,7 @@ public final class StreamMessages {
     totals.bytes += size;
     totals.last = sequence;
     lastTime = record.time();
-    search.counts().changed(sequence, subject, 1);
+    search.open().changed(sequence, subject, 1);
     if (!withheld.contains(sequence)) {
       listener.onStored(record);
     }
@@ -312,7 +329,7 @@ public final class StreamMessages {
       subjects.last(subject, removal.predecessor(removed));
     }
     removal.removed(sequence);
-    search.counts().changed(sequence, subject, -1);
+    search.open().changed(sequence, subject, -1);
     if (listener != StreamListener.NOBODY && cause != RemovalCause.PURGE) {
       forListener.describe(removed, told);
     }
@@ -338,15 +355,28 @@ public final class StreamMessages {
 
   /** Removes the oldest messages while there is more than a limit that is positive. */
   public void keepWithin(long maxMessages, long maxBytes) {
-    while ((maxMessages > 0 && totals.count > maxMessages)
-        || (maxBytes > 0 && totals.bytes > maxBytes)) {
+    while (exceeds(maxMessages, maxBytes)) {
       remove(totals.first, false);
     }
   }
 
+  /** Goes on with deferred removals until it is known whether the stream exceeds its limits. */
+  public void revealRoom(long maxMessages, long maxBytes) {
+    while (isRemoving() && exceeds(maxMessages, maxBytes)) {
+      deferred.advance(WorkMeter.REMOVAL);
+    }
+  }
+
+  private boolean exceeds(long maxMessages, long maxBytes) {
+    return (maxMessages > 0 && totals.count > maxMessages)
+        || (maxBytes > 0 && totals.bytes > maxBytes);
+  }
+
   /** Removes the oldest messages of each subject, so that some are left. */
   public void keepOfEach(long max) {
-    for (int subject = 0; subject < subjects.end(); subject++) {
+    for (int subject = subjects.nextWithMore(0, max);
+        subject != SubjectIndex.NONE;
+        subject = subjects.nextWithMore(subject + 1, max)) {
       keep(subject, max);
     }
   }
@@ -362,13 +392,37 @@ public final class StreamMessages {
     }
   }
 
-  /** Clients purge the keys that a wildcard stands for by a message on the subject with it. */
+  /** Removes the messages that the last one replaces, by its subject. */
   public void rollUp(Message message, int subject) {
     if (Subjects.hasWildcard(message.buffer(), message.subjectOffset(), message.subjectLength())) {
-      purge(List.of(message.subject()), Long.MAX_VALUE, 1);
-    } else {
+      // Clients purge the keys that a wildcard stands for by a message on the subject with it.
+      purgeInSlices(message.subject(), totals.last);
+    } else if (subjects.count(subject) <= FEW) {
       keep(subject, 1);
+    } else {
+      deferred.add(
+          new SubjectFilter(search, new SubjectPattern(subjects.subject(subject))),
+          totals.last,
+          RemovalCause.ORDINARY);
     }
+  }
+
+  /** Removes all messages but the last one. */
+  public void rollUpAll() {
+    if (totals.count <= FEW) {
+      removeBefore(totals.last);
+    } else {
+      deferred.add(new SubjectFilter(search, List.of(), false), totals.last, RemovalCause.ORDINARY);
+    }
+  }
+
+  /** Removes the messages of a subject, which may have wildcards, before a sequence. */
+  public void purgeInSlices(String subject, long before) {
+    deferred.add(new SubjectFilter(search, List.of(subject), false), before, RemovalCause.PURGE);
+  }
+
+  void tellPurged() {
+    listener.onPurged();
   }
 
   /** Removes all messages before a sequence. */
@@ -389,6 +443,7 @@ public final class StreamMessages {
         removal.forget();
         subjects.clear();
         withheld.clear();
+        deferred.clear();
         totals.count = 0;
         totals.bytes = 0;
         totals.first = totals.last + 1;
@@ -414,10 +469,10 @@ public final class StreamMessages {
     removeFor(RemovalCause.PURGE);
     try {
       // The record behind the last batch of a purge must not load the chunks again to find nothing.
-      Cursor cursor =
-          new Cursor().at(Math.max(totals.first, pages.hasPaged() ? filter.lowerBound() : 0));
-      while (gone < max) {
-        Lookup next = filter.seek(cursor, Long.MAX_VALUE);
+      boolean mayLoad = pages.hasPaged() && before > totals.first + 1;
+      Cursor cursor = new Cursor().at(Math.max(totals.first, mayLoad ? filter.lowerBound() : 0));
+      while (gone < max && cursor.sequence < before) {
+        Lookup next = filter.seek(cursor, ReadQueue.SLICE_STEPS);
         if (next == Lookup.ABSENT || cursor.sequence >= before) {
           break;
         }

@@ -6,10 +6,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.natrium.jetstream.index.Cursor;
 import io.natrium.jetstream.index.Lookup;
 import io.natrium.jetstream.index.MessageIndex;
+import io.natrium.jetstream.index.PatternSet;
 import io.natrium.jetstream.index.SubjectIndex;
 import io.natrium.jetstream.index.SubjectPattern;
 import io.natrium.jetstream.index.SubjectScan;
-import io.natrium.jetstream.index.SubjectSet;
 import io.natrium.shared.log.Record;
 import io.natrium.spi.session.Message;
 import java.util.List;
@@ -26,16 +26,20 @@ final class SubjectFilter implements StoredMessages.Filter, MessageIndex.Choice 
   /** So many comparisons cost less than asking what a selection would cost. */
   private static final int MIN_MISSES = 16;
 
+  /** Steps for compiling a pattern. */
+  private static final int COMPILE = 64;
+
   private static final SubjectPattern EVERYTHING = new SubjectPattern(new byte[] {'>'});
 
   private final MessageSearch search;
   private final SubjectIndex subjects;
-  private final SubjectPattern[] patterns;
+  private final PatternSet patterns;
   private final boolean isAll;
   private final boolean isLiteral;
   private final boolean isOfConsumer;
 
   private @Nullable Selection selection;
+  private @Nullable Selection unfinished;
   private int epoch;
 
   /** Comparisons in vain since the last selection, and how many it takes to make the next. */
@@ -53,12 +57,19 @@ final class SubjectFilter implements StoredMessages.Filter, MessageIndex.Choice 
     this.isOfConsumer = isOfConsumer;
     subjects = search.subjects();
     isAll = texts.isEmpty() || texts.contains(">");
-    patterns = isAll ? new SubjectPattern[] {EVERYTHING} : compile(texts);
-    boolean areLiteral = true;
-    for (SubjectPattern pattern : patterns) {
-      areLiteral &= pattern.isLiteral();
-    }
-    isLiteral = areLiteral;
+    patterns = isAll ? new PatternSet(EVERYTHING) : new PatternSet(compile(texts));
+    isLiteral = patterns.wildcards() == 0;
+    search.spend((long) COMPILE * (patterns.size() - 1));
+  }
+
+  /** Makes a filter for a subject as a message has it, which need not be valid UTF-8. */
+  SubjectFilter(MessageSearch search, SubjectPattern pattern) {
+    this.search = search;
+    subjects = search.subjects();
+    patterns = new PatternSet(pattern);
+    isLiteral = pattern.isLiteral();
+    isAll = false;
+    isOfConsumer = false;
   }
 
   private static SubjectPattern[] compile(List<String> texts) {
@@ -83,12 +94,8 @@ final class SubjectFilter implements StoredMessages.Filter, MessageIndex.Choice 
   @Override
   public boolean matches(Record record) {
     Message message = record.message();
-    for (SubjectPattern pattern : patterns) {
-      if (pattern.matches(message.buffer(), message.subjectOffset(), message.subjectLength())) {
-        return true;
-      }
-    }
-    return isAll;
+    return isAll
+        || patterns.matches(message.buffer(), message.subjectOffset(), message.subjectLength());
   }
 
   @Override
@@ -103,25 +110,18 @@ final class SubjectFilter implements StoredMessages.Filter, MessageIndex.Choice 
 
   /** About how many subjects {@link #forEach} visits. */
   long cost() {
-    long cost = 0;
-    for (SubjectPattern pattern : patterns) {
-      cost += subjects.cost(pattern);
-    }
-    return cost;
+    return subjects.cost(patterns);
+  }
+
+  /** Whether one slice visits all its subjects. */
+  boolean isNarrow() {
+    return cost() <= 2L * MessageSearch.SLICE_SUBJECTS;
   }
 
   /** Passes each chosen subject once, also if its only message is in flight. */
   void forEach(IntConsumer action) {
-    SubjectSet seen = patterns.length == 1 || isLiteral ? null : new SubjectSet(subjects.end());
-    IntConsumer once =
-        subject -> {
-          search.spend(COMPARE);
-          if (seen == null || seen.add(subject)) {
-            action.accept(subject);
-          }
-        };
-    for (SubjectPattern pattern : patterns) {
-      subjects.forEach(pattern, once);
+    for (SubjectScan scan = scan(); !scan.isDone(); ) {
+      search.advance(scan, Long.MAX_VALUE, action);
     }
   }
 
@@ -133,12 +133,13 @@ final class SubjectFilter implements StoredMessages.Filter, MessageIndex.Choice 
     if (isAll) {
       return search.index().nextSequence(cursor.sequence, cursor);
     }
-    if (isLiteral && patterns.length == 1) {
-      int subject = subjects.find(patterns[0]);
+    if (isLiteral && patterns.size() == 1) {
+      int subject = subjects.find(patterns.get(0));
       return subject == SubjectIndex.NONE ? Lookup.ABSENT : search.seek(subject, cursor, maxSteps);
     }
     long start = search.steps();
     long last = search.totals().last;
+    cursor.at(Math.max(1, cursor.sequence));
     Lookup result = Lookup.ABSENT;
     while (result == Lookup.ABSENT && cursor.sequence <= last) {
       long left = maxSteps - (search.steps() - start);
@@ -173,34 +174,57 @@ final class SubjectFilter implements StoredMessages.Filter, MessageIndex.Choice 
     if (misses >= maxMisses) {
       maxMisses = Math.max(MIN_MISSES, cost());
       if (misses >= maxMisses) {
-        select(from, last);
-        return Lookup.ABSENT;
+        if (unfinished == null && isNarrow()) {
+          selectAtOnce(from);
+        } else {
+          search.selections().advance(this, from);
+        }
+        if (unfinished != null || misses == 0) {
+          return Lookup.ABSENT;
+        }
+        // It has helped another filter, and makes progress of its own before it asks again.
+        misses = Math.max(0, maxMisses - MessageSearch.SLICE_SUBJECTS);
       }
     }
-    long more = Math.min(maxMisses - misses, maxSteps / COMPARE) / patterns.length;
+    long more = Math.min(maxMisses - misses, maxSteps / COMPARE) / patterns.comparisons();
     long to = from + Math.min(last - from, more);
     Lookup result = search.next(cursor, to, this);
-    long missed = (cursor.sequence - from) * patterns.length;
+    long missed = (cursor.sequence - from) * patterns.comparisons();
     misses += missed;
     search.spend((missed + 1) * COMPARE);
     return result;
   }
 
-  private void select(long wanted, long last) {
-    // Consumers at different positions share a filter.
-    long from = selection == null ? wanted : Math.min(wanted, selection.from());
-    SubjectSet chosen = new SubjectSet(subjects.end());
-    forEach(
-        subject -> {
-          if (subjects.last(subject) >= from) {
-            chosen.add(subject);
-          }
-        });
-    Selection made = new Selection(subjects, chosen, from, last);
-    search.selections().add(this, made.memory(), subjects.size());
-    selection = made;
+  private void selectAtOnce(long wanted) {
+    boolean isMade;
+    do {
+      isMade = select(wanted);
+    } while (!isMade);
+  }
+
+  /**
+   * Does a slice of making a selection, which begins at a sequence if it is new; true at the end.
+   */
+  boolean select(long wanted) {
+    if (unfinished == null) {
+      // Consumers at different positions share a filter.
+      long from = selection == null ? wanted : Math.min(wanted, selection.from());
+      unfinished = new Selection(subjects, scan(), Math.max(1, from), search.totals().last);
+    }
+    if (!unfinished.advance(search)) {
+      return false;
+    }
+    search.selections().add(this, unfinished.memory(), subjects.size());
+    selection = unfinished;
+    unfinished = null;
     epoch = search.epoch();
     misses = 0;
+    return true;
+  }
+
+  /** Drops an unfinished selection. */
+  void abandon() {
+    unfinished = null;
   }
 
   SubjectScan scan() {
@@ -209,16 +233,16 @@ final class SubjectFilter implements StoredMessages.Filter, MessageIndex.Choice 
 
   /** Whether it can tell quickly that it chooses every message at this moment. */
   boolean matchesAll() {
-    return isAll || subjects.matchesAll(patterns[0]);
+    return isAll || subjects.matchesAll(patterns.get(0));
   }
 
   /** Whether comparing so many messages costs less than visiting the matching subjects. */
   boolean isCheaperToCompare(long messages) {
-    return messages < cost() / patterns.length / 4;
+    return messages < cost() / patterns.comparisons() / 4;
   }
 
   long stepsPerMessage() {
-    return (long) COMPARE * patterns.length;
+    return (long) COMPARE * patterns.comparisons();
   }
 
   /** Counts all chosen messages in one piece, from the subject index alone. */
@@ -244,29 +268,5 @@ final class SubjectFilter implements StoredMessages.Filter, MessageIndex.Choice 
           }
         });
     return min[0];
-  }
-
-  /** The last chosen message in a stream with a last sequence, 0 if there is none. */
-  long last(long last) {
-    if (!isLiteral && search.next(new Cursor().at(last), last, this) == Lookup.FOUND) {
-      return last;
-    }
-    long[] max = {0};
-    forEach(subject -> max[0] = Math.max(max[0], subjects.last(subject)));
-    return max[0];
-  }
-
-  /** Likewise, but of the messages in flight if there are any. */
-  long latest(long last) {
-    int newest = subjects.lastInFlight();
-    if (newest == SubjectIndex.NONE) {
-      return last(last);
-    }
-    if (!isLiteral && chooses(newest)) {
-      return subjects.latest(newest);
-    }
-    long[] max = {0};
-    forEach(subject -> max[0] = Math.max(max[0], subjects.latest(subject)));
-    return max[0];
   }
 }

@@ -22,6 +22,7 @@ import io.natrium.shared.raft.PieceSource;
 import io.natrium.shared.raft.ReplicatedState;
 import io.natrium.shared.raft.UncleanElection;
 import io.natrium.spi.session.Message;
+import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -40,6 +41,9 @@ final class StreamReplica implements ReplicatedState, Replica {
   private static final String DIRECT_GET = "natrium.direct_get";
 
   private static final byte[] NO_RESPONDERS = "NATS/1.0 503\r\n\r\n".getBytes(UTF_8);
+
+  /** In records of settled messages in place of a ticket. */
+  private static final long SETTLED = -2;
 
   private enum Role {
     FOLLOWER,
@@ -64,6 +68,11 @@ final class StreamReplica implements ReplicatedState, Replica {
 
   private final Map<Long, CompletableFuture<Long>> tickets = new HashMap<>();
   private final NavigableSet<Long> settled = new TreeSet<>();
+
+  /** How many settled messages each record in flight has, and their sum. */
+  private final ArrayDeque<Integer> leavingByRecord = new ArrayDeque<>(0);
+
+  private long leaving;
   private Stream stream;
   private ConsumerReplica consumers;
   private StreamSnapshot snapshot;
@@ -144,6 +153,9 @@ final class StreamReplica implements ReplicatedState, Replica {
       turnAway(message);
       return role != Role.FOUNDER;
     }
+    if (!settled.isEmpty() && stream.changes().displaces(stream.config())) {
+      writeSettled(); // or a limit could remove another message although there is room
+    }
     group.boundary();
     group.wake();
     return stream.publish(message, now, answers);
@@ -170,10 +182,15 @@ final class StreamReplica implements ReplicatedState, Replica {
 
   @Override
   public void settle(long sequence) {
-    if (decides() && stream.messages().queries().mayContain(sequence)) {
-      settled.add(sequence);
+    if (decides() && stream.messages().queries().mayContain(sequence) && settled.add(sequence)) {
+      stream.changes().pendingRemovals().settling();
       group.wake();
     }
+  }
+
+  @Override
+  public long leaving() {
+    return leaving + settled.size();
   }
 
   @Override
@@ -181,14 +198,20 @@ final class StreamReplica implements ReplicatedState, Replica {
     if (role == Role.OFFLINE && stream.lifecycle().offlineReason().isEmpty()) {
       lead();
     }
+    writeSettled();
+    applied(); // rejections wait for no entry
+  }
+
+  private void writeSettled() {
     if (!settled.isEmpty()) {
       consumers.flush(); // an ack is committed with the removal that it causes
       Removal removal = new Removal().begin();
       settled.forEach(sequence -> removal.add(sequence, sequence));
+      leavingByRecord.add(settled.size());
+      leaving += settled.size();
       settled.clear();
-      shard.log().add(removal.finish(new Record(), stream.number(), 0, shard.now()));
+      shard.log().add(removal.finish(new Record(), stream.number(), SETTLED, shard.now()));
     }
-    applied(); // rejections wait for no entry
   }
 
   @Override
@@ -219,6 +242,9 @@ final class StreamReplica implements ReplicatedState, Replica {
     } else if (record.type() != RecordType.MESSAGE) {
       CompletableFuture<Long> waiting = tickets.remove(record.sequence());
       long result = shard.table().put(stream, record, position);
+      if (record.type() == RecordType.REMOVED && record.sequence() == SETTLED && leaving > 0) {
+        leaving -= leavingByRecord.remove();
+      }
       if (waiting != null) {
         waiting.complete(result);
       }
@@ -304,6 +330,8 @@ final class StreamReplica implements ReplicatedState, Replica {
     // Nobody knows yet what becomes of the publishes in flight, so they get no answer.
     answers = new Answers();
     settled.clear();
+    leavingByRecord.clear();
+    leaving = 0;
     become(Role.FOLLOWER);
     consumers.follow();
     stream.follow();
@@ -368,6 +396,7 @@ final class StreamReplica implements ReplicatedState, Replica {
   @Override
   public void acceptLoss() {
     stream.applied().restored();
+    stream.messages().deferred().finish();
     snapshot.dropAllCorrupt();
     StreamMessages messages = stream.messages();
     messages.restored(0, messages.lastSequence(), messages.lastTime(), 0);
@@ -409,6 +438,7 @@ final class StreamReplica implements ReplicatedState, Replica {
 
   @Override
   public void install(Record record, long position) {
+    stream.messages().deferred().finish();
     snapshot.install(record, position);
   }
 

@@ -100,7 +100,18 @@ final class StreamSnapshot {
 
   /** The intact ones of the messages that another replica has lost. */
   PieceSource supply(byte[] losses, int full) {
-    return new WantedMessages(messages, losses, full, null);
+    return afterRemovals(new WantedMessages(messages, losses, full, null));
+  }
+
+  /** A piece must have no message that an applied record removes. */
+  private PieceSource afterRemovals(PieceSource source) {
+    return (piece, whenLoaded) -> {
+      if (!messages.isRemoving()) {
+        return source.fill(piece, whenLoaded);
+      }
+      messages.queries().defer(Waiter.retrying(whenLoaded));
+      return PieceSource.Outcome.LOADING;
+    };
   }
 
   /**
@@ -165,16 +176,17 @@ final class StreamSnapshot {
   /** The piece for a wish, with about {@code full} bytes of messages and of ids at most. */
   PieceSource serve(byte[] wish, int full) {
     WantedMessages wanted = new WantedMessages(messages, wish, full, chunks.wanted(wish));
-    return (piece, whenLoaded) -> {
-      PieceSource.Outcome outcome = wanted.read(whenLoaded);
-      if (outcome == PieceSource.Outcome.FILLED && wanted.isComplete()) {
-        outcome = wanted.prepareManifest();
-      }
-      if (outcome == PieceSource.Outcome.FILLED) {
-        fill(piece, wanted, IdTransfer.Wish.read(wish), full);
-      }
-      return outcome;
-    };
+    return afterRemovals(
+        (piece, whenLoaded) -> {
+          PieceSource.Outcome outcome = wanted.read(whenLoaded);
+          if (outcome == PieceSource.Outcome.FILLED && wanted.isComplete()) {
+            outcome = wanted.prepareManifest();
+          }
+          if (outcome == PieceSource.Outcome.FILLED) {
+            fill(piece, wanted, IdTransfer.Wish.read(wish), full);
+          }
+          return outcome;
+        });
   }
 
   private void fill(Records piece, WantedMessages wanted, IdTransfer.Wish wantedIds, int full) {

@@ -2,6 +2,7 @@ package io.natrium.jetstream.shard;
 
 import io.natrium.jetstream.ingest.Parcel;
 import io.natrium.jetstream.ingest.Receiver;
+import io.natrium.jetstream.work.FairQueue;
 import io.natrium.spi.memory.HeapMeter;
 import io.natrium.spi.session.Message;
 import io.natrium.spi.session.MessageSink;
@@ -40,6 +41,10 @@ final class Inbox {
     /** Bytes of heap of the messages that were taken last, until all of them are passed. */
     private long takenHeap;
 
+    /** Bytes that it counts for its account: of the messages that wait, and of those taken. */
+    private long charged;
+
+    private long takenCharged;
     private long refused;
   }
 
@@ -148,6 +153,8 @@ final class Inbox {
       entrance.bytes += length;
       reserve(box, length).add(entrance.receiver, message);
       countHeap(box, length + OVERHEAD);
+      box.charged += length + OVERHEAD;
+      entrance.queue.account().inboxBytes += length + OVERHEAD;
       if (!wasHalfFull && isHalfFull(entrance)) {
         wasHalfFull = true;
       }
@@ -171,7 +178,15 @@ final class Inbox {
     if (heap == 0 && takenHeap <= limits.inbox()) {
       return length <= limits.message();
     }
-    return HeapMeter.isFair(entrance.bytes, free() - length);
+    long left = free() - length;
+    return HeapMeter.isFair(entrance.bytes, left)
+        && ShardShare.leavesRoom(entrance.queue.account().inboxBytes, left);
+  }
+
+  /** Says whose queue it is. Thread: the shard. */
+  synchronized void assign(StreamQueue queue, ShardShare account) {
+    account.inboxBytes += queue.mailbox().charged + queue.mailbox().takenCharged;
+    queue.writer().account = account;
   }
 
   /** What the shard has taken may be as much again as what waits here. */
@@ -254,19 +269,19 @@ final class Inbox {
   }
 
   /** Gives the empty queues their new messages, and appends them to those that are served. */
-  void takeArrivals(ArrayDeque<StreamQueue> active) {
+  void takeArrivals(FairQueue<StreamQueue> active) {
     if (hasArrivals) {
       moveArrivals(active).forEach(Runnable::run);
     }
   }
 
   /** Returns the publishers that may go on. */
-  private synchronized List<Runnable> moveArrivals(ArrayDeque<StreamQueue> active) {
+  private synchronized List<Runnable> moveArrivals(FairQueue<StreamQueue> active) {
     List<Runnable> resumed = Collections.emptyList();
     for (StreamQueue queue = arrivals.poll(); queue != null; queue = arrivals.poll()) {
       Mailbox box = queue.mailbox();
       queue.fill(Objects.requireNonNull(box.first));
-      active.add(queue);
+      active.add(queue.account().name, queue);
       if (box.pausedPublishers != null) {
         box.pausedPublishers.addAll(resumed);
         resumed = box.pausedPublishers;
@@ -286,6 +301,8 @@ final class Inbox {
     // Capped, so that one large message does not shut all others out.
     box.takenHeap = Math.min(limits.inbox(), box.heap + box.refused);
     takenHeap += box.takenHeap;
+    box.takenCharged = box.charged;
+    box.charged = 0;
     box.first = null;
     box.last = null;
     box.bytes = 0;
@@ -307,6 +324,8 @@ final class Inbox {
     Mailbox box = queue.mailbox();
     takenHeap -= box.takenHeap;
     box.takenHeap = 0;
+    queue.account().inboxBytes -= box.takenCharged;
+    box.takenCharged = 0;
     meter();
     box.isAnnounced = false;
     if (box.first != null) {

@@ -23,6 +23,9 @@ final class Intake implements Receiver, Parking.Target {
   /** For a stream without a group. */
   private final Answers answers;
 
+  /** The {@link #arrival} of the publish that is offered next. */
+  private long arrival;
+
   Intake(StreamQueues queues, Stream stream, Answers answers) {
     this.queues = queues;
     this.stream = stream;
@@ -31,7 +34,18 @@ final class Intake implements Receiver, Parking.Target {
 
   @Override
   public void receive(Message publish, long now) {
+    arrival = arrival();
     queues.offer(stream, this, publish, now);
+  }
+
+  @Override
+  public long arrival() {
+    return stream.changes().pendingRemovals().settled();
+  }
+
+  @Override
+  public void resumeFrom(long parkedAt) {
+    arrival = parkedAt;
   }
 
   @Override
@@ -43,6 +57,7 @@ final class Intake implements Receiver, Parking.Target {
   public boolean offer(Message publish, long now) {
     Replica replica = stream.replica();
     long lastGiven = stream.lastGiven();
+    stream.changes().pendingRemovals().arrivedAfter(arrival);
     try {
       return replica == null
           ? stream.publish(publish, now, answers)
@@ -52,6 +67,8 @@ final class Intake implements Receiver, Parking.Target {
         throw new StoreError("store a message in " + stream.name(), e);
       }
       throw e;
+    } finally {
+      stream.changes().pendingRemovals().arrivedAfter(0);
     }
   }
 

@@ -4,6 +4,8 @@ import io.natrium.jetstream.config.ApiError;
 import io.natrium.jetstream.ingest.PublishOrder;
 import io.natrium.jetstream.ingest.Stall;
 import io.natrium.jetstream.stream.Stream;
+import io.natrium.jetstream.work.FairQueue;
+import io.natrium.jetstream.work.WorkMeter;
 import io.natrium.spi.memory.HeapMeter;
 import io.natrium.spi.session.Message;
 import java.util.ArrayDeque;
@@ -28,6 +30,14 @@ public final class Parking {
 
     /** Takes a message; false if it has to come again. */
     boolean offer(Message message, long now);
+
+    /** Stands for what has come before a message that is being parked. */
+    default long arrival() {
+      return 0;
+    }
+
+    /** Says that the next {@link #offer} is of a message that was parked at an {@link #arrival}. */
+    default void resumeFrom(long arrival) {}
 
     /** Whether it waits for a read. If not, it waits until what is in flight is applied. */
     boolean isLoading();
@@ -79,8 +89,11 @@ public final class Parking {
   /** Bytes of heap that an API request takes, roughly. */
   private static final int REQUEST_BYTES = 2 << 10;
 
+  /** What a parked message costs at least, in the steps of a {@link WorkMeter}. */
+  private static final int MESSAGE_STEPS = 128;
+
   /** A message, or a request that must not overtake the messages before it. */
-  private record Parked(Target target, Message message, Runnable request) {}
+  private record Parked(Target target, Message message, long arrival, Runnable request) {}
 
   private final class Line {
     final Object key;
@@ -88,6 +101,7 @@ public final class Parking {
     final WriteWindow.Writer writer;
     long bytes;
     long passed;
+    boolean awaitsTurn;
 
     Line(Object key, WriteWindow.Writer writer) {
       this.key = key;
@@ -103,13 +117,16 @@ public final class Parking {
 
   private final long maxBytes;
   private final HeapMeter meter;
+  private final WorkMeter work;
+  private final FairQueue<Line> turns = new FairQueue<>();
   private final Map<Object, Line> lines = new LinkedHashMap<>();
   private final Map<Object, StalledLine> stalled = new LinkedHashMap<>();
   private final Set<Holder> holders = new LinkedHashSet<>();
   private final StallBudget stallBudget;
   private long bytes;
 
-  Parking(long maxBytes, HeapMeter meter) {
+  Parking(long maxBytes, HeapMeter meter, WorkMeter work) {
+    this.work = work;
     this.meter = meter;
     this.maxBytes = maxBytes;
     stallBudget = new StallBudget(maxBytes / 2, meter);
@@ -134,8 +151,12 @@ public final class Parking {
    *
    * @param own bytes that the holder has {@linkplain #count counted}
    */
-  public boolean hasRoom(long own, long more) {
-    return bytes == 0 || own + more <= Math.min(maxBytes - bytes, meter.free()) - more;
+  public boolean hasRoom(ShardShare account, long own, long more) {
+    if (bytes == 0) {
+      return true;
+    }
+    long left = Math.min(maxBytes - bytes, meter.free()) - more;
+    return own + more <= left && ShardShare.leavesRoom(account.parkedBytes, left);
   }
 
   /** Notes that a holder has requests, until it is removed. */
@@ -148,7 +169,8 @@ public final class Parking {
   }
 
   /** Counts bytes that begin to wait, or end to if the number is negative. */
-  public void count(long more) {
+  public void count(ShardShare account, long more) {
+    account.parkedBytes += more;
     bytes += more;
     meter.add(more);
   }
@@ -164,11 +186,11 @@ public final class Parking {
       return true;
     }
     long size = size(message);
-    if (hasRoom(line == null ? 0 : line.bytes, size)) {
+    if (hasRoom(writer.account, line == null ? 0 : line.bytes, size)) {
       line = lines.computeIfAbsent(key, any -> new Line(key, writer));
-      line.parked.add(new Parked(target, message.copy(), null));
+      line.parked.add(new Parked(target, message.copy(), target.arrival(), null));
       line.bytes += size;
-      count(size);
+      count(line.writer.account, size);
     } else if (!target.answers(message) || !isLoading(key, target)) {
       return false; // the wait is short, or nobody could be told: publishers are slowed down
       // instead
@@ -208,33 +230,53 @@ public final class Parking {
    */
   boolean follow(Object key, Runnable request) {
     Line line = lines.get(key);
-    if (line == null || !hasRoom(line.bytes, REQUEST_BYTES)) {
+    if (line == null || !hasRoom(line.writer.account, line.bytes, REQUEST_BYTES)) {
       return false;
     }
-    line.parked.add(new Parked(null, null, request));
+    line.parked.add(new Parked(null, null, 0, request));
     line.bytes += REQUEST_BYTES;
-    count(REQUEST_BYTES);
+    count(line.writer.account, REQUEST_BYTES);
     return true;
   }
 
-  /** Offers the parked messages again, as far as the window has room. */
-  void run(long now, WriteWindow window) {
+  /**
+   * Offers the parked messages again, as far as the window has room; true if more can go at once.
+   */
+  boolean run(long now, WriteWindow window) {
     if (!stalled.isEmpty()) {
       stalled.values().forEach(line -> line.run(now, window));
       stalled.values().removeIf(StalledLine::isFinished);
     }
     if (lines.isEmpty()) {
-      return;
+      return false;
     }
-    for (Object key : List.copyOf(lines.keySet())) {
-      Line line = lines.get(key);
-      while (!line.parked.isEmpty() && pass(line, window, now)) {
-        line.parked.remove();
-        line.passed++;
+    lines.values().forEach(this::awaitTurn);
+    turns.runRound(work, 0, line -> serve(line, window, now));
+    return !turns.isEmpty();
+  }
+
+  private void awaitTurn(Line line) {
+    if (!line.awaitsTurn) {
+      line.awaitsTurn = true;
+      turns.add(line.writer.account.name, line);
+    }
+  }
+
+  private void serve(Line line, WriteWindow window, long now) {
+    line.awaitsTurn = false;
+    long maxSteps = work.steps() + WorkMeter.ROUND / 2;
+    while (!line.parked.isEmpty() && work.steps() < maxSteps) {
+      if (!pass(line, window, now)) {
+        return;
       }
-      if (line.parked.isEmpty()) {
-        lines.remove(key);
-      }
+      line.parked.remove();
+      line.passed++;
+      work.spend(MESSAGE_STEPS);
+    }
+    if (line.parked.isEmpty()) {
+      lines.remove(line.key);
+    } else {
+      awaitTurn(line);
     }
   }
 
@@ -280,10 +322,13 @@ public final class Parking {
     try {
       if (next.request() != null) {
         next.request().run();
-      } else if (next.target().isLoading()
-          || !window.admit(line.writer, size(next.message()))
-          || !offer(line.key, line.writer, next.target(), next.message(), now)) {
+      } else if (next.target().isLoading() || !window.admit(line.writer, size(next.message()))) {
         return false;
+      } else {
+        next.target().resumeFrom(next.arrival());
+        if (!offer(line.key, line.writer, next.target(), next.message(), now)) {
+          return false;
+        }
       }
     } catch (RuntimeException e) {
       LOG.error("A message to JetStream failed", e);
@@ -293,7 +338,7 @@ public final class Parking {
     }
     long size = next.message() == null ? REQUEST_BYTES : size(next.message());
     line.bytes -= size;
-    count(-size);
+    count(line.writer.account, -size);
     return true;
   }
 }

@@ -12,8 +12,8 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The order of a shard's work: Raft, new messages, timers, consumers, the commit, sources and API
- * requests. Owner: the shard.
+ * The order of a shard's work: Raft, API requests, new messages, timers, consumers, the commit,
+ * sources and API requests again. Each part of it is bounded. Owner: the shard.
  */
 @NullMarked
 final class Round {
@@ -68,15 +68,20 @@ final class Round {
 
   /**
    * Does what there is to do; gives whether there is more to do at once. A guest runs no API
-   * request.
+   * request and no timer of a stream.
    */
   boolean run(long now, boolean isGuest) {
     window.observe(now);
     if (replicas != null) {
       replicas.log().run();
     }
-    boolean isMore = receive(now);
-    alarms.run(now);
+    // Ahead of the publishes, which could make them wait again.
+    boolean isMore = !isGuest && queues.runRequests();
+    isMore |= receive(now);
+    if (!isGuest) {
+      alarms.run(now);
+    }
+    isMore |= alarms.due() <= now;
     boolean isBusy = runConsumers(now);
     if (consumers.due() == 0 || !log.isEmpty() && replicas == null) {
       // What is committed in memory is in effect at once, and may wake consumers or add records.
@@ -162,8 +167,9 @@ final class Round {
 
   /** Takes messages before the end; gives whether some need another round. */
   boolean receiveLast(long now) {
+    boolean hadRequests = queues.runRequests();
     receive(now);
-    return queues.hasLeftovers() || queues.parking().awaitsCommit();
+    return hadRequests || queues.hasLeftovers() || queues.parking().awaitsCommit();
   }
 
   /** Stores the last records, and closes the log. */

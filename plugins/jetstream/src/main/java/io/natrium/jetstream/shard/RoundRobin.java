@@ -2,6 +2,8 @@ package io.natrium.jetstream.shard;
 
 import io.natrium.jetstream.config.ApiError;
 import io.natrium.jetstream.ingest.Parcel;
+import io.natrium.jetstream.work.FairQueue;
+import io.natrium.jetstream.work.WorkMeter;
 import io.natrium.spi.session.Message;
 import java.util.ArrayDeque;
 import java.util.Objects;
@@ -11,8 +13,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Passes the messages of the streams' queues to their receivers by deficit round robin. Owner: the
- * shard.
+ * Passes the messages of the streams' queues to their receivers by deficit round robin: among
+ * accounts, and among the streams of each. A message costs its bytes and the work that it causes.
+ * Owner: the shard.
  */
 @NullMarked
 final class RoundRobin {
@@ -32,9 +35,13 @@ final class RoundRobin {
   /** Bytes of one turn. */
   private static final int QUANTUM = 8 << 10;
 
+  /** So many steps of work count like one byte of a publish. */
+  private static final int STEPS_PER_BYTE = 4;
+
   private final Inbox inbox;
+  private final WorkMeter meter;
   private final Message message = new Message();
-  private final ArrayDeque<StreamQueue> active = new ArrayDeque<>();
+  private final FairQueue<StreamQueue> active = new FairQueue<>();
 
   /** The queues that sit out the rest of a round. */
   private final ArrayDeque<StreamQueue> held = new ArrayDeque<>();
@@ -43,10 +50,12 @@ final class RoundRobin {
   private long received;
   private long messagesLeft;
   private long bytesLeft;
+  private long stepsLeft;
   private boolean isMessageHeld;
   private boolean isRefilled;
 
-  RoundRobin(Inbox inbox) {
+  RoundRobin(Inbox inbox, WorkMeter meter) {
+    this.meter = meter;
     this.inbox = inbox;
   }
 
@@ -74,16 +83,21 @@ final class RoundRobin {
   Stop receive(long maxMessages, long maxBytes, WriteWindow window, long now) {
     boolean hadLeftovers = hasLeftovers();
     inbox.takeArrivals(active);
-    window.share(active.size());
+    stepsLeft = WorkMeter.ROUND;
+    int accounts = active.accounts();
     messagesLeft = maxMessages;
     bytesLeft = maxBytes;
     isRefilled = false;
-    while (!active.isEmpty() && messagesLeft > 0 && bytesLeft > 0) {
-      StreamQueue queue = active.element(); // it stays there for failAll if the shard stops
+    while (!active.isEmpty() && messagesLeft > 0 && bytesLeft > 0 && stepsLeft > 0) {
+      StreamQueue queue = active.next();
+      String account = queue.account().name;
+      window.share(accounts * (active.size(account) + queue.account().held + 1));
       Stop stop = serve(queue, window, now);
-      active.remove();
-      if (stop != Stop.EMPTY) {
-        (stop == Stop.HELD ? held : active).add(queue);
+      if (stop == Stop.HELD) {
+        queue.account().held++;
+        held.add(queue);
+      } else if (stop == Stop.MORE) {
+        active.add(account, queue);
       }
     }
     current = null;
@@ -98,7 +112,9 @@ final class RoundRobin {
 
   private void release() {
     while (!held.isEmpty()) {
-      active.addFirst(held.removeLast());
+      StreamQueue queue = held.removeLast();
+      queue.account().held = 0;
+      active.addFirst(queue.account().name, queue);
     }
   }
 
@@ -114,7 +130,13 @@ final class RoundRobin {
           queue.parcel().isToBeStored(queue.index())
               ? window.admit(queue.writer(), cost)
               : !window.isExhausted();
-      if (!hasRoom || !pass(queue.parcel(), queue.index(), now)) {
+      long before = meter.steps();
+      boolean isPassed = hasRoom && pass(queue.parcel(), queue.index(), now);
+      long steps = meter.steps() - before;
+      stepsLeft -= steps;
+      queue.charge(steps / STEPS_PER_BYTE);
+      active.charge(steps / STEPS_PER_BYTE + (isPassed ? cost : 0));
+      if (!isPassed) {
         return Stop.HELD;
       }
       messagesLeft--;
@@ -147,14 +169,19 @@ final class RoundRobin {
   /** Has up to {@code max} new messages answered from caches; false if any is left. */
   boolean tryAnswer(int max) {
     inbox.takeArrivals(active);
+    long maxSteps = meter.steps() + WorkMeter.ROUND;
     for (int left = max; left > 0 && !active.isEmpty(); left--) {
-      StreamQueue queue = active.element();
-      if (!queue.parcel().tryAnswer(queue.index(), message)) {
-        break;
+      StreamQueue queue = active.next();
+      boolean isAnswered =
+          meter.steps() < maxSteps && queue.parcel().tryAnswer(queue.index(), message);
+      if (isAnswered) {
+        advance(queue);
       }
-      advance(queue);
-      if (queue.isEmpty()) {
-        active.remove();
+      if (!queue.isEmpty()) {
+        active.addFirst(queue.account().name, queue);
+      }
+      if (!isAnswered) {
+        break;
       }
     }
     return active.isEmpty();
@@ -162,6 +189,9 @@ final class RoundRobin {
 
   /** Answers all messages that wait with an error. */
   void failAll(ApiError error) {
+    if (current != null) { // the shard has stopped in its turn
+      held.add(current);
+    }
     release();
     failTaken(error);
     inbox.takeArrivals(active);
@@ -169,7 +199,8 @@ final class RoundRobin {
   }
 
   private void failTaken(ApiError error) {
-    for (StreamQueue queue = active.poll(); queue != null; queue = active.poll()) {
+    while (!active.isEmpty()) {
+      StreamQueue queue = active.next();
       while (!queue.isEmpty()) {
         queue.parcel().fail(queue.index(), message, error);
         advance(queue);

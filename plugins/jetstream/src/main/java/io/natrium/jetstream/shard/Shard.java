@@ -34,8 +34,9 @@ import org.slf4j.LoggerFactory;
  * Decides which thread runs the {@linkplain Round rounds} of a log, its streams and their
  * consumers, from the recovery until it is closed or fails. One thread at a time works here, so
  * nothing in them has a lock. It is the shard's own thread; where the log never waits for a disk,
- * also that of a publisher who finds the shard idle, which saves two changes of threads. Where it
- * may wait, such a guest only answers gets of cached messages.
+ * also that of a publisher who finds the shard idle, which saves two changes of threads. A guest
+ * leaves searches and long removals to the own thread. Where it may wait, such a guest only answers
+ * gets of cached messages.
  */
 public final class Shard implements Executor {
 
@@ -127,7 +128,8 @@ public final class Shard implements Executor {
   private final Answers answers = new Answers();
   private final LongSupplier clock;
   private final Outboxes outboxes;
-  private final Alarms alarms = new Alarms();
+  private final ReadQueue readers = new ReadQueue(this);
+  private final Alarms alarms = new Alarms(readers.meter());
   private RecordLog log;
 
   private Round round;
@@ -154,7 +156,8 @@ public final class Shard implements Executor {
     this.setting = setting;
     this.takesGuests = takesGuests;
     limits = ShardLimits.of(heapSize(), takesGuests ? MEMORY_SHARDS : fileShards(), fileShards());
-    queues = new StreamQueues(limits, setting.memory().meter(HeapShare.STREAM_QUEUES));
+    queues =
+        new StreamQueues(limits, setting.memory().meter(HeapShare.STREAM_QUEUES), readers.meter());
     outboxes = new Outboxes(setting::client);
     clock = setting.clock();
     inlineFsync =
@@ -175,9 +178,7 @@ public final class Shard implements Executor {
     replicas = setting.replicas(this, journal);
     log = replicas == null ? journal : replicas.log();
 
-    table =
-        new StreamTable(
-            log, answers, setting.listener(this), setting.indexCache(), new ReadQueue(this));
+    table = new StreamTable(log, answers, setting.listener(this), setting.indexCache(), readers);
     consumers = setting.consumers(this);
     sources = setting.sources(this);
     table.consumers(consumers);
@@ -292,7 +293,7 @@ public final class Shard implements Executor {
 
   /** Makes what takes the publishes to a stream. */
   public MessageSink entrance(Stream stream, int maxMessages, long maxBytes) {
-    queues.add(stream.number(), stream::bytesInFlight);
+    queues.add(stream.number(), stream.account(), stream::bytesInFlight);
     return queues.entrance(
         stream.number(), new Intake(queues, stream, answers), wake, maxMessages, maxBytes);
   }
@@ -470,6 +471,7 @@ public final class Shard implements Executor {
 
   /** Does what there is to do; gives whether there is more to do at once. */
   public boolean round(boolean isGuest) {
+    readers.meter().beginRound(isGuest);
     now = clock.getAsLong();
     if (!isGuest) {
       tasks.run();

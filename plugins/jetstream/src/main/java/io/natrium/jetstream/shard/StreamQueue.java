@@ -29,6 +29,10 @@ final class StreamQueue {
     return writer;
   }
 
+  ShardShare account() {
+    return writer.account;
+  }
+
   /** Takes a chain of parcels. */
   void fill(Parcel first) {
     assert parcel == null : "The earlier messages are not passed";
@@ -63,6 +67,11 @@ final class StreamQueue {
   /** Begins a turn. What was left of the last one is not saved up. */
   void credit(long quantum) {
     deficit = Math.min(deficit, 0) + quantum;
+  }
+
+  /** Charges work that is worth so many bytes. */
+  void charge(long bytes) {
+    deficit -= bytes;
   }
 
   boolean hasCredit() {

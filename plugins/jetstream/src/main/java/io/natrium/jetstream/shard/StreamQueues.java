@@ -3,9 +3,11 @@ package io.natrium.jetstream.shard;
 import io.natrium.jetstream.config.ApiError;
 import io.natrium.jetstream.ingest.Receiver;
 import io.natrium.jetstream.stream.Stream;
+import io.natrium.jetstream.work.WorkMeter;
 import io.natrium.spi.memory.HeapMeter;
 import io.natrium.spi.session.Message;
 import io.natrium.spi.session.MessageSink;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -32,6 +34,7 @@ public final class StreamQueues {
   private static final long IDLE_NANOS = 5_000_000_000L;
 
   private final Map<Long, StreamQueue> byStream = new ConcurrentHashMap<>();
+  private final Map<String, ShardShare> accounts = new HashMap<>();
   private final Inbox inbox;
   private final RoundRobin roundRobin;
   private final Parking parking;
@@ -39,11 +42,11 @@ public final class StreamQueues {
   private RoundRobin.Stop lastStop = RoundRobin.Stop.EMPTY;
   private long trimTime = Long.MAX_VALUE;
 
-  StreamQueues(ShardLimits limits, HeapMeter meter) {
+  StreamQueues(ShardLimits limits, HeapMeter meter, WorkMeter work) {
     inbox = new Inbox(limits, meter);
-    roundRobin = new RoundRobin(inbox);
-    parking = new Parking(limits.parking(), meter);
-    requests = new WaitingRequests(parking);
+    roundRobin = new RoundRobin(inbox, work);
+    parking = new Parking(limits.parking(), meter, work);
+    requests = new WaitingRequests(parking, work);
   }
 
   /** See {@link Inbox#entrance}. Thread: any. */
@@ -56,14 +59,25 @@ public final class StreamQueues {
     return byStream.computeIfAbsent(stream, any -> new StreamQueue());
   }
 
-  /** Lets the write window see what a stream has in flight. */
-  void add(long stream, LongSupplier bytesInFlight) {
+  /** Tells the account of a stream, and lets the write window see what it has in flight. */
+  void add(long stream, String account, LongSupplier bytesInFlight) {
+    ShardShare share = accounts.computeIfAbsent(account, ShardShare::new);
+    share.streams++;
+    inbox.assign(of(stream), share);
     of(stream).writer().inFlight(bytesInFlight);
+  }
+
+  /** The share of a stream's account, once the stream has its {@link Shard#entrance}. */
+  public ShardShare share(Stream stream) {
+    return of(stream.number()).account();
   }
 
   /** Forgets a stream. What its sinks still get is passed on, so that it is answered. */
   public void remove(Stream stream) {
-    byStream.remove(stream.number());
+    StreamQueue queue = byStream.remove(stream.number());
+    if (queue != null && --queue.account().streams == 0) {
+      accounts.remove(queue.account().name);
+    }
   }
 
   Parking parking() {
@@ -80,7 +94,7 @@ public final class StreamQueues {
     }
   }
 
-  /** Runs a request behind the messages of its stream, which may be now. */
+  /** Runs a request behind the messages of its stream. */
   void follow(Stream stream, Runnable request) {
     StreamQueue queue = byStream.get(stream.number());
     long drains = queue == null ? 0 : inbox.drainsBehindWaiting(queue);
@@ -111,7 +125,7 @@ public final class StreamQueues {
     if (inbox.takeHalfFull()) {
       window.open();
     }
-    parking.run(now, window);
+    boolean isMoreParked = parking.run(now, window);
     long before = roundRobin.received();
     lastStop =
         roundRobin.receive(
@@ -119,6 +133,7 @@ public final class StreamQueues {
             window.size(),
             window,
             now);
+    lastStop = isMoreParked ? RoundRobin.Stop.MORE : lastStop;
     if (roundRobin.received() != before) {
       trimTime = now + IDLE_NANOS;
     } else if (trimTime <= now) {

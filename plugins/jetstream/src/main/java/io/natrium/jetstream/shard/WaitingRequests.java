@@ -1,11 +1,16 @@
 package io.natrium.jetstream.shard;
 
+import io.natrium.jetstream.index.ReadQueue;
 import io.natrium.jetstream.stream.Stream;
 import io.natrium.jetstream.stream.StreamLifecycle;
+import io.natrium.jetstream.work.FairQueue;
+import io.natrium.jetstream.work.WorkMeter;
 import java.util.ArrayDeque;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -21,11 +26,21 @@ final class WaitingRequests {
   /** A request that waits for the last sequence that was given out before it. */
   private record Queued(long sequence, Runnable request) {}
 
+  /** What a request costs at least, in the steps of a {@link WorkMeter}. */
+  private static final long REQUEST_STEPS = 16 << 10;
+
   private final Parking parking;
+  private final WorkMeter meter;
+
+  /** The streams whose first requests are due. */
+  private final Set<Stream> due = new HashSet<>();
+
+  private final FairQueue<Stream> turns = new FairQueue<>();
   private final Map<Stream, ArrayDeque<Arrival>> arrivals = new LinkedHashMap<>();
   private final Map<Stream, ArrayDeque<Queued>> queues = new LinkedHashMap<>();
 
-  WaitingRequests(Parking parking) {
+  WaitingRequests(Parking parking, WorkMeter meter) {
+    this.meter = meter;
 
     this.parking = parking;
   }
@@ -34,29 +49,35 @@ final class WaitingRequests {
     return arrivals.isEmpty() && queues.isEmpty();
   }
 
-  /** Runs a request in its turn, which may be now. It must throw no exception. */
+  /** Runs a request in its turn. It must throw no exception. */
   void add(Stream stream, BooleanSupplier isFirst, Runnable request) {
     arrivals.computeIfAbsent(stream, any -> new ArrayDeque<>(2)).add(new Arrival(isFirst, request));
-    admit();
-    run(stream);
+    if (admit(stream, arrivals.get(stream))) {
+      arrivals.remove(stream);
+    }
   }
 
   /** Runs the next step of a request that publishes may be waiting for, so ahead of those. */
   void resume(Stream stream, Runnable step) {
     enqueue(stream, step);
-    run(stream);
   }
 
   /** Runs those whose turn it is; gives whether there were any. */
   boolean run() {
     admit();
-    boolean isAny = false;
-    if (!queues.isEmpty()) {
-      for (Stream stream : List.copyOf(queues.keySet())) {
-        isAny |= run(stream);
-      }
+    if (queues.isEmpty()) {
+      return false;
     }
+    queues.keySet().forEach(this::awaitTurn);
+    boolean isAny = !turns.isEmpty();
+    turns.runRound(meter, 0, this::serve);
     return isAny;
+  }
+
+  private void awaitTurn(Stream stream) {
+    if (isDue(stream) && due.add(stream)) {
+      turns.add(stream.account(), stream);
+    }
   }
 
   private void admit() {
@@ -83,18 +104,23 @@ final class WaitingRequests {
         .add(new Queued(stream.lastGiven(), request));
   }
 
-  private boolean run(Stream stream) {
-    ArrayDeque<Queued> queue = queues.get(stream);
-    boolean isAny = false;
-    while (queue != null && !queue.isEmpty() && isDue(stream, queue.element().sequence())) {
+  private void serve(Stream stream) {
+    due.remove(stream);
+    long maxSteps = meter.steps() + ReadQueue.SLICE_STEPS;
+    while (meter.steps() < maxSteps && isDue(stream)) {
+      ArrayDeque<Queued> queue = queues.get(stream);
       Queued next = queue.remove();
       if (queue.isEmpty()) {
         queues.remove(stream);
       }
-      isAny = true;
+      meter.spend(REQUEST_STEPS);
       next.request().run();
     }
-    return isAny;
+  }
+
+  private boolean isDue(Stream stream) {
+    ArrayDeque<Queued> queue = queues.get(stream);
+    return queue != null && isDue(stream, queue.element().sequence());
   }
 
   private static boolean isDue(Stream stream, long sequence) {

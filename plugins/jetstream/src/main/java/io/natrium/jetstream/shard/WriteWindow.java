@@ -13,11 +13,28 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 final class WriteWindow {
 
+  /** Bytes that are counted from zero in each period. */
+  static final class Tally {
+    private long period;
+    private long bytes;
+
+    private long in(long current) {
+      return period == current ? bytes : 0;
+    }
+
+    private void add(long current, long more) {
+      bytes = in(current) + more;
+      period = current;
+    }
+  }
+
   /** One stream, as the window sees it. */
   static final class Writer {
     private LongSupplier inFlight = () -> 0;
-    private long throttling;
-    private long throttledBytes;
+    private final Tally throttled = new Tally();
+
+    /** Set under the lock of the {@link Inbox}, which reads it on other threads. */
+    ShardShare account = new ShardShare("");
 
     /** Sets what tells its bytes that are not applied yet. */
     void inFlight(LongSupplier bytes) {
@@ -31,6 +48,9 @@ final class WriteWindow {
   private static final long THROTTLED_BYTES = 1 << 20;
 
   private static final long MIN_SHARE = 2 << 10;
+
+  /** Beside other accounts, all streams of one exceed the window by this fraction in a commit. */
+  private static final int OVERDRAFT_PART = 16;
 
   /** Small commits cost throughput, so a stream that delays nobody gets so many windows. */
   private static final int WINDOWS_ALONE = 32;
@@ -53,6 +73,13 @@ final class WriteWindow {
   private long lastWrite;
   private long competitionEnd;
   private long openEnd;
+  private long accountCompetitionEnd;
+
+  /** Counts the times that the bytes in flight have become fewer. */
+  private long commits;
+
+  private long lastWaiting;
+
   private boolean isThrottled;
 
   /** Counts the times that the log was throttled. */
@@ -94,7 +121,10 @@ final class WriteWindow {
   void observe(long time) {
     now = time;
     lastWriter = now - lastWrite < OVERLAP_NANOS ? lastWriter : null;
-    throughput.observe(journal.waiting(), now);
+    long waiting = journal.waiting();
+    throughput.observe(waiting, now);
+    commits += waiting < lastWaiting || waiting == 0 ? 1 : 0;
+    lastWaiting = waiting;
     if (isThrottled != journal.isThrottled()) {
       isThrottled = !isThrottled;
       throttling++;
@@ -102,9 +132,9 @@ final class WriteWindow {
     }
   }
 
-  /** Sets the number of streams that share the window. */
-  void share(int streams) {
-    writers = Math.max(2, streams);
+  /** Says that the next stream to write gets one of so many parts of the window. */
+  void share(int parts) {
+    writers = Math.max(2, parts);
   }
 
   /** Whether so much is in flight that even acknowledgements and reads have to wait. */
@@ -126,26 +156,37 @@ final class WriteWindow {
   boolean admit(Writer writer, long bytes) {
     if (!writer.equals(lastWriter)) {
       competitionEnd = lastWriter == null ? competitionEnd : now + COMPETITION_NANOS;
+      if (lastWriter != null && !lastWriter.account.equals(writer.account)) {
+        accountCompetitionEnd = competitionEnd;
+      }
       lastWriter = writer;
     }
     lastWrite = now;
-    boolean fits =
-        hasRoom()
-            || writer.inFlight.getAsLong() < Math.max(MIN_SHARE, size() / writers)
-                && !isExhausted();
-    return fits && (!isThrottled || admitThrottled(writer, bytes));
+    boolean hasRoom = hasRoom();
+    if (!hasRoom && !mayOverdraw(writer) || isThrottled && !admitThrottled(writer, bytes)) {
+      return false;
+    }
+    if (!hasRoom) {
+      writer.account.overdraft.add(commits, bytes);
+    }
+    return true;
+  }
+
+  private boolean mayOverdraw(Writer writer) {
+    return writer.inFlight.getAsLong() < Math.max(MIN_SHARE, size() / writers)
+        && !isExhausted()
+        && (now >= accountCompetitionEnd
+            || writer.account.overdraft.in(commits) < size() / OVERDRAFT_PART);
   }
 
   private boolean admitThrottled(Writer writer, long bytes) {
-    if (writer.throttling != throttling) {
-      writer.throttling = throttling;
-      writer.throttledBytes = 0;
-    }
-    if (writer.throttledBytes + bytes
-        > Math.min(THROTTLED_STREAM_BYTES, (THROTTLED_BYTES - throttledBytes) / 8)) {
+    long left = THROTTLED_BYTES - throttledBytes;
+    if (writer.throttled.in(throttling) + bytes > Math.min(THROTTLED_STREAM_BYTES, left / 8)
+        || writer.account.throttled.in(throttling) > 3 * left) {
       return false;
     }
-    writer.throttledBytes += bytes;
+    writer.throttled.add(throttling, bytes);
+    writer.account.throttled.add(throttling, bytes);
     throttledBytes += bytes;
     return true;
   }

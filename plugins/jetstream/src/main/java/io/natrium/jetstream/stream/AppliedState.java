@@ -149,6 +149,7 @@ public final class AppliedState {
       subjects.landed(subject);
     }
     long last = subjects.last(subject);
+    last = messages.deferred().covers(last, subject) ? 0 : last;
     boolean isWithheld = message.headerLength() > 0 && schedules.withholds(headers.read(message));
     if (isWithheld) {
       messages.withhold(stored);
@@ -176,6 +177,8 @@ public final class AppliedState {
         messages.keep(subject, maxPerSubject);
       }
       if (config.discard() == Discard.OLD && !isStandby) {
+        messages.removeFor(RemovalCause.ORDINARY);
+        messages.revealRoom(config.maxMsgs(), config.maxBytes());
         messages.removeFor(RemovalCause.EVICTION);
         messages.keepWithin(config.maxMsgs(), config.maxBytes());
       }
@@ -203,7 +206,7 @@ public final class AppliedState {
       if (headers.rollsUpSubject()) {
         messages.rollUp(stored.message(), subject);
       } else {
-        messages.removeBefore(stored.sequence());
+        messages.rollUpAll();
       }
     }
     schedules.add(stored, headers);
@@ -262,6 +265,23 @@ public final class AppliedState {
     messages.purgeBefore(messages.lastSequence() + 1);
     storedIds.clear(ids.seeds()); // alarms and cached matches may keep the stream alive for long
     freeTimers();
+  }
+
+  /** Finishes deferred removals, unless they make no difference to a record and its result. */
+  void beginRecord(Record stored) {
+    if (!messages.isRemoving()) {
+      return;
+    }
+    boolean isIndependent =
+        switch (stored.type()) {
+          case MESSAGE, STREAM_DELETED -> true;
+          case REMOVED -> stored.sequence() <= 0;
+          case PURGED -> PurgeRecord.isDeferrable(stored);
+          default -> false;
+        };
+    if (!isIndependent) {
+      messages.deferred().finish();
+    }
   }
 
   /** Follows each record. */

@@ -17,6 +17,7 @@ import io.natrium.jetstream.messages.ReadResult;
 import io.natrium.jetstream.messages.Removal;
 import io.natrium.jetstream.messages.StreamMessages;
 import io.natrium.jetstream.messages.Timestamp;
+import io.natrium.jetstream.work.WorkMeter;
 import io.natrium.shared.log.Record;
 import io.natrium.shared.log.RecordLog;
 import io.natrium.spi.config.GoDuration;
@@ -155,6 +156,7 @@ public final class Expiry {
     batch = isMore ? RemovalPlan.batchAfter(batch) : batch;
     byTtl.forEach(expired::add);
     ending = expired.build().sorted().toArray();
+    spend((long) WorkMeter.REMOVAL * ending.length);
     if (ending.length > 0) {
       removal.begin();
       for (long sequence : ending) {
@@ -307,8 +309,13 @@ public final class Expiry {
 
   /** Indexes new subjects by token, on the stream's timer; gives the time of the next step. */
   long indexTokens(long now) {
+    spend(messages.subjects().isIndexingDue() ? WorkMeter.ROUND : 0);
     messages.subjects().indexTokens();
     return indexingDue(now);
+  }
+
+  private void spend(long steps) {
+    messages.queries().readers().meter().spend(steps);
   }
 
   private long indexingDue(long now) {

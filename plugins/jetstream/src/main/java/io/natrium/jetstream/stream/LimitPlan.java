@@ -49,12 +49,13 @@ public final class LimitPlan implements RemovalPlan {
     newest = last;
     long max = changed.maxMsgsPerSubject();
     if (max > 0 && max != stream.config().maxMsgsPerSubject()) {
-      for (int subject = 0; subject < subjects.end(); subject++) {
-        if (subjects.has(subject) && subjects.count(subject) > max) {
-          crowded.set(subject);
-          excess += subjects.count(subject) - max;
-        }
+      for (int subject = subjects.nextWithMore(0, max);
+          subject != SubjectIndex.NONE;
+          subject = subjects.nextWithMore(subject + 1, max)) {
+        crowded.set(subject);
+        excess += subjects.count(subject) - max;
       }
+      messages.queries().readers().meter().spend(subjects.size());
     }
   }
 

@@ -9,6 +9,7 @@ import io.natrium.jetstream.messages.StoredMessages;
 import io.natrium.jetstream.messages.StoredMessages.Filter;
 import io.natrium.jetstream.messages.StreamMessages;
 import io.natrium.jetstream.stream.AccountStreams.Purge;
+import io.natrium.jetstream.work.WorkMeter;
 import java.util.List;
 import java.util.function.LongConsumer;
 
@@ -57,11 +58,17 @@ public final class PurgePlan implements RemovalPlan {
     boolean isWhole =
         PurgeRecord.isAll(purge.subject())
             && (purge.before() == 0 ? purge.keep() == 0 : purge.before() > stream.lastGiven());
-    if (isWhole || stream.messages().count() <= BATCH && !stream.messages().pages().hasPaged()) {
+    StreamMessages messages = stream.messages();
+    WorkMeter meter = messages.queries().readers().meter();
+    if (isWhole || messages.count() <= BATCH && !messages.pages().hasPaged()) {
+      meter.spend(Math.min(BATCH, messages.count()) * WorkMeter.REMOVAL);
       return true;
     }
     PurgePlan trial = new PurgePlan(stream, purge);
-    trial.collect(BATCH, sequence -> {}, Waiter.detached());
+    if (!PurgeRecord.isAll(purge.subject()) && !messages.queries().isNarrow(trial.filter)) {
+      return false; // its record would visit all these subjects
+    }
+    trial.collect(BATCH, sequence -> meter.spend(WorkMeter.REMOVAL), Waiter.detached());
     return trial.cursor.sequence >= trial.end;
   }
 
@@ -128,6 +135,8 @@ public final class PurgePlan implements RemovalPlan {
 
   /** The purge behind the last batch. It finds no message, and moves the consumers on. */
   public Purge rest() {
-    return new Purge(purge.subject(), cursor.sequence, 0);
+    // It ends at the first message, so that it searches nothing. One that ends at 1 has no effect.
+    return new Purge(
+        purge.subject(), Math.min(cursor.sequence, Math.max(2, messages.firstSequence())), 0);
   }
 }

@@ -37,6 +37,17 @@ final class PurgeRecord {
         new String(packed.getBlock(), UTF_8), packed.get(), packed.get());
   }
 
+  /**
+   * Whether it is the purge of a subject whose result nobody waits for, as of an object's chunks.
+   */
+  static boolean isDeferrable(Record stored) {
+    AccountStreams.Purge purge = read(stored);
+    return stored.sequence() == 0
+        && purge.before() == 0
+        && purge.keep() == 0
+        && !isAll(purge.subject());
+  }
+
   /** Puts a purge into effect and gives the number of messages. */
   static long apply(Record stored, StreamMessages messages) {
     AccountStreams.Purge purge = read(stored);
@@ -44,6 +55,10 @@ final class PurgeRecord {
     long before = purge.before();
     long keep = purge.keep();
     if (before == 1) {
+      return 0;
+    }
+    if (isDeferrable(stored)) {
+      messages.purgeInSlices(filter, messages.lastSequence() + 1);
       return 0;
     }
     boolean isAll = isAll(filter);

@@ -38,6 +38,9 @@ public interface Replica {
   /** No consumer needs a message any more. It stays until its removal is committed. */
   void settle(long sequence);
 
+  /** How many of those are still there. */
+  long leaving();
+
   /**
    * Tells the publishers, consumers and sources of a leader that the stream ends, and does not just
    * move.

@@ -23,6 +23,7 @@ import io.natrium.jetstream.messages.StoredMessages;
 import io.natrium.jetstream.messages.StreamMessages;
 import io.natrium.jetstream.messages.Timestamp;
 import io.natrium.jetstream.schedule.Schedule;
+import io.natrium.jetstream.work.WorkMeter;
 import io.natrium.shared.log.Packed;
 import io.natrium.shared.log.Record;
 import io.natrium.shared.log.RecordLog;
@@ -142,6 +143,11 @@ final class Schedules {
       messages.keep(subject, 0);
       return;
     }
+    if (messages.deferred().covers(messages.subjects().first(subject), subject)) {
+      messages.deferred().finish();
+      follow(of);
+      return;
+    }
     long sequence = scheduleOn(subject);
     if (due.containsKey(sequence)) {
       // The header of a copied or restored message has passed no check.
@@ -184,7 +190,10 @@ final class Schedules {
 
   /** Adds records of what is due; gives the time at which to look again. */
   long fire(long now) {
-    while (queue.due() <= now && !waiter.isWaiting()) {
+    WorkMeter meter = messages.queries().readers().meter();
+    long maxSteps = meter.steps() + WorkMeter.ROUND;
+    while (queue.due() <= now && !waiter.isWaiting() && meter.steps() < maxSteps) {
+      meter.spend(WorkMeter.REMOVAL);
       long time = queue.due();
       long sequence = queue.poll();
       Long wanted = due.get(sequence);
@@ -274,6 +283,7 @@ final class Schedules {
       retry(sequence, time, now + SECOND);
       return;
     }
+    messages.queries().readers().meter().spend(WorkMeter.sending(1, copy.payloadLength()));
     Outcome outcome = publishing.accept(copy, headers.read(copy), now, record, new Answer());
     if (outcome == Outcome.STORE) {
       log.add(record);

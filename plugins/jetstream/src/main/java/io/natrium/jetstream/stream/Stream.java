@@ -98,7 +98,12 @@ public final class Stream implements PublishTarget {
     DuplicateWindow ids = storedIds.window();
     publishing = new Publishing(number, config, messages, ids, usage);
     inFlight = publishing.inFlight();
-    removals = new Removals(number, log, messages, inFlight);
+    removals = new Removals(number, log, messages, publishing);
+    publishing
+        .check()
+        .removals()
+        .unapplied(() -> replica == null ? removals.leaving() : replica.leaving());
+    messages.deferred().onStep(this::count);
     changes = new StreamChanges(number, account, created, log, removals, publishing, lifecycle);
     ingest = new Ingest(this, log, publishing, batches);
 
@@ -359,6 +364,7 @@ public final class Stream implements PublishTarget {
   /** Puts a record into effect. For a purge or a deletion it gives the number of messages. */
   long apply(Record stored, long position) {
     applied.restored();
+    applied.beginRecord(stored);
     long result = 0;
     switch (stored.type()) {
       case MESSAGE -> store(stored, position);
@@ -371,7 +377,9 @@ public final class Stream implements PublishTarget {
       default -> throw new IllegalArgumentException("No record of a stream: " + stored.type());
     }
     applied.endRecord();
-    if (!isRecovering) {
+    if (isRecovering) {
+      messages.deferred().finish();
+    } else {
       count();
     }
     return result;

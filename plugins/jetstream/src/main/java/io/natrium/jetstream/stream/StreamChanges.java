@@ -4,6 +4,7 @@ import io.natrium.jetstream.config.Discard;
 import io.natrium.jetstream.config.StreamConfig;
 import io.natrium.jetstream.ingest.InFlight;
 import io.natrium.jetstream.ingest.PendingChanges;
+import io.natrium.jetstream.ingest.PendingRemovals;
 import io.natrium.jetstream.ingest.Publishing;
 import io.natrium.jetstream.ingest.Removals;
 import io.natrium.shared.log.Record;
@@ -24,6 +25,7 @@ public final class StreamChanges {
   private final Removals removals;
   private final InFlight inFlight;
   private final PendingChanges pending;
+  private final PendingRemovals pendingRemovals;
   private final StreamLifecycle lifecycle;
   private final Record record = new Record();
   private @Nullable StreamConfig upcoming;
@@ -44,20 +46,26 @@ public final class StreamChanges {
     this.lifecycle = lifecycle;
     inFlight = publishing.inFlight();
     pending = publishing.check().changes();
+    pendingRemovals = publishing.check().removals();
+  }
+
+  public PendingRemovals pendingRemovals() {
+    return pendingRemovals;
   }
 
   public PendingChanges pending() {
     return pending;
   }
 
-  /** Whether every publish and copy has to wait, for an update or a deletion in flight. */
+  /** Whether every publish and copy has to wait, for an update, a deletion or a long rollup. */
   boolean holdsPublishes() {
     return lifecycle.state() == StreamLifecycle.State.DELETING
-        || pending.has(PendingChanges.Kind.UPDATE);
+        || pending.has(PendingChanges.Kind.UPDATE)
+        || pendingRemovals.isRollingUp();
   }
 
   /** Whether a new message or configuration may remove an old message to keep a limit. */
-  boolean displaces(StreamConfig config) {
+  public boolean displaces(StreamConfig config) {
     if (config.equals(upcoming)) {
       upcoming = config; // so that they compare at once from now on
     }

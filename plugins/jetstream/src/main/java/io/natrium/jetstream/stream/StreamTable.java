@@ -230,7 +230,10 @@ public final class StreamTable implements RecordLog.Applier {
     end = Math.max(end, at + 1);
     Stream stream = listener.make(number, state);
     streams[at] = stream;
-    stream.messages().pages().use(indexCache, readQueue, () -> isPaged(stream));
+    stream
+        .messages()
+        .pages()
+        .use(indexCache, readQueue.forStream(stream.account()), () -> isPaged(stream));
     stream.onSettled(settled::add);
     stream.onDue(time -> listener.alarm(stream, time));
     stream.listener(consumers.add(hosted(stream)));

@@ -57,6 +57,9 @@ final class StreamTimers {
       stream.count();
       return due;
     }
+    if (stream.messages().isRemoving()) {
+      return now + 1;
+    }
     isOverdue = awaitsChanges();
     if (isOverdue || !stream.lifecycle().isOpen()) {
       return due; // the end of a change runs them again

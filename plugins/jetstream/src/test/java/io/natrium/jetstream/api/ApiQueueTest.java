@@ -8,6 +8,7 @@ import io.natrium.jetstream.api.Endpoint.Lane;
 import io.natrium.spi.memory.MemoryBudget;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -21,7 +22,13 @@ class ApiQueueTest {
   private final Deque<CompletableFuture<Void>> unanswered = new ArrayDeque<>();
 
   private int add(Lane lane, String request) {
+    return add("A", lane, request);
+  }
+
+  private int add(String account, Lane lane, String request) {
     return queue.add(
+        account,
+        new Object(),
         lane,
         10,
         request.length(),
@@ -95,6 +102,7 @@ class ApiQueueTest {
     List<String> started = new ArrayList<>();
     for (int i = 0; i < 100; i++) {
       small.add(
+          "A",
           "SLOW",
           Lane.REQUEST,
           1000,
@@ -105,7 +113,12 @@ class ApiQueueTest {
           });
     }
     small.add(
-        "OTHER", Lane.INFO, 1000, 0, () -> CompletableFuture.completedStage(started.add("OTHER")));
+        "A",
+        "OTHER",
+        Lane.INFO,
+        1000,
+        0,
+        () -> CompletableFuture.completedStage(started.add("OTHER")));
     assertEquals(8, started.indexOf("OTHER"));
 
     CompletableFuture<Void> idle = small.whenIdle();
@@ -114,5 +127,32 @@ class ApiQueueTest {
     assertTrue(idle.isDone());
     assertEquals(101, started.size());
     assertEquals(0, small.inFlight());
+  }
+
+  @Test
+  void shouldAnswerAnotherAccountWhileOneHasAllPlaces() {
+    for (int i = 0; i < 260; i++) {
+      add(Lane.REQUEST, "x".repeat(5000));
+    }
+    add("B", Lane.INFO, "other");
+    run();
+    assertEquals(1, begun.indexOf("other"));
+  }
+
+  @Test
+  void shouldDropOnlyTheRequestsOfTheAccountThatFillsTheQueue() {
+    fill();
+    for (int i = 0; i < 18; i++) {
+      assertEquals(0, add("B", Lane.INFO, "other"));
+    }
+    for (int i = 0; i < 7; i++) {
+      assertEquals(0, add(Lane.INFO, "question"));
+    }
+    assertEquals(7, add("B", Lane.INFO, "other"));
+    while (!unanswered.isEmpty()) {
+      unanswered.remove().complete(null);
+      run();
+    }
+    assertEquals(Collections.nCopies(19, "other"), begun);
   }
 }

@@ -11,6 +11,7 @@ import io.natrium.jetstream.config.ConsumerConfig;
 import io.natrium.jetstream.config.Retention;
 import io.natrium.jetstream.config.StreamConfig;
 import io.natrium.jetstream.ingest.HeapBudget;
+import io.natrium.jetstream.work.WorkMeter;
 import io.natrium.shared.log.Record;
 import io.natrium.spi.memory.MemoryBudget;
 import io.natrium.spi.session.Message;
@@ -75,7 +76,7 @@ final class ConsumerSimulation implements Outlet, ConsumerEvents {
     schedule = new ConsumerSchedule();
     writer = new ConsumerLog(log);
     writer.begin(found.written());
-    stream.stepsPerMiss = ConsumerSchedule.ROUND_STEPS / 8; // so that searches take several turns
+    stream.stepsPerMiss = WorkMeter.ROUND / 8; // so that searches take several turns
     ConsumerIndex index = new ConsumerIndex(stream);
     RetentionCheck kept = new RetentionCheck(stream, index, schedule, retention);
     ConsumerContext context =
@@ -318,7 +319,7 @@ final class ConsumerSimulation implements Outlet, ConsumerEvents {
             .build();
     try {
       new ConsumerAdmin(consumers)
-          .create(config, AccountConsumers.Action.CREATE, 0, new StartTimes(), now);
+          .create(config, AccountConsumers.Action.CREATE, 0, new StartSearches(), now);
       note("create ", name, " for ", config.filterSubject(), " ", config.ackPolicy());
       models.put(name, new ModelConsumer(stream, config, stream.firstSequence()));
     } catch (ApiException e) {
@@ -357,7 +358,7 @@ final class ConsumerSimulation implements Outlet, ConsumerEvents {
               model.givenUp.clear();
               model.next = first;
               model.number = 0;
-              new ConsumerAdmin(consumers).reset(each.name(), first, new StartTimes(), now);
+              new ConsumerAdmin(consumers).reset(each.name(), first, new StartSearches(), now);
             });
   }
 

@@ -64,7 +64,7 @@ class DelayGaugeTest {
             .ackWait(Duration.ofMinutes(5))
             .maxWaiting(512);
     new ConsumerAdmin(consumers)
-        .create(changes.apply(ordinary).build(), Action.ANY, 0, new StartTimes(), it.now);
+        .create(changes.apply(ordinary).build(), Action.ANY, 0, new StartSearches(), it.now);
     sampler.schedule(it.now);
   }
 
@@ -233,7 +233,7 @@ class DelayGaugeTest {
     assertEquals(63 * SECOND, delay().age());
     fetch("C", 60);
     assertEquals(0, delay().age());
-    new ConsumerAdmin(consumers).reset("C", 11, new StartTimes(), it.now);
+    new ConsumerAdmin(consumers).reset("C", 11, new StartSearches(), it.now);
     assertEquals(53 * SECOND, delay().age());
   }
 

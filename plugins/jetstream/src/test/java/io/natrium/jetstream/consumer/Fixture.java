@@ -52,7 +52,8 @@ final class Fixture implements ConsumerEvents {
     FilterGroup group = new FilterGroup(subjects, stream.filter(subjects));
     ConsumerState state =
         new ConsumerState(
-            config.ackPolicy(), Start.of(config, stream, group.filter(), false, new StartTimes()));
+            config.ackPolicy(),
+            Start.of(config, stream, group.filter(), false, new StartSearches()));
     consumer = new Consumer(context(), "C", config, now, state, group, now);
     consumer.upcoming().countAtOnce(); // as whoever creates one is told
     return this;

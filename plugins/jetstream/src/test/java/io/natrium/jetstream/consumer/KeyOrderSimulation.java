@@ -10,6 +10,7 @@ import io.natrium.jetstream.config.ConsumerConfig;
 import io.natrium.jetstream.config.Retention;
 import io.natrium.jetstream.config.StreamConfig;
 import io.natrium.jetstream.ingest.HeapBudget;
+import io.natrium.jetstream.work.WorkMeter;
 import io.natrium.shared.log.Record;
 import io.natrium.spi.memory.MemoryBudget;
 import io.natrium.spi.session.HeaderBlock;
@@ -59,7 +60,7 @@ final class KeyOrderSimulation implements Outlet, ConsumerEvents {
     retention = Retention.values()[(int) (seed % 3)];
     stream.settled = this::onSettled;
     stream.isCold = () -> seed % 2 == 0 && random.nextInt(4) == 0;
-    stream.stepsPerMiss = ConsumerSchedule.ROUND_STEPS / 8;
+    stream.stepsPerMiss = WorkMeter.ROUND / 8;
   }
 
   String history() {
@@ -84,7 +85,7 @@ final class KeyOrderSimulation implements Outlet, ConsumerEvents {
     note(config.filterSubject(), config.metadata(), config.maxAckPending(), config.maxDeliver());
     model = new KeyOrderModel(stream, config);
     new ConsumerAdmin(consumers)
-        .create(config, AccountConsumers.Action.CREATE, 0, new StartTimes(), now);
+        .create(config, AccountConsumers.Action.CREATE, 0, new StartSearches(), now);
     store();
     for (int i = 0; i < steps; i++) {
       step(random.nextInt(100));
@@ -298,7 +299,7 @@ final class KeyOrderSimulation implements Outlet, ConsumerEvents {
     seen.clear();
     model.configure(config, consumer().state().next());
     new ConsumerAdmin(consumers)
-        .create(config, AccountConsumers.Action.UPDATE, 0, new StartTimes(), now);
+        .create(config, AccountConsumers.Action.UPDATE, 0, new StartSearches(), now);
     store();
   }
 
@@ -306,7 +307,7 @@ final class KeyOrderSimulation implements Outlet, ConsumerEvents {
     note("reset");
     seen.clear();
     model = new KeyOrderModel(stream, model.config);
-    new ConsumerAdmin(consumers).reset("C", stream.firstSequence(), new StartTimes(), now);
+    new ConsumerAdmin(consumers).reset("C", stream.firstSequence(), new StartSearches(), now);
     store();
   }
 

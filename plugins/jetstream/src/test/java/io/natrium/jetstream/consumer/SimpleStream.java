@@ -323,4 +323,29 @@ final class SimpleStream implements StoredMessages {
   public void settled(long sequence) {
     settled.accept(sequence);
   }
+
+  @Override
+  public ReadQueue readers() {
+    return queue;
+  }
+
+  @Override
+  public boolean isNarrow(Filter filter) {
+    return true;
+  }
+
+  @Override
+  public Query<Long> findLast(Filter filter) {
+    return new Query<>() {
+      @Override
+      public Lookup advance(Waiter waiter) {
+        return Lookup.of(result() != 0);
+      }
+
+      @Override
+      public Long result() {
+        return last(filter);
+      }
+    };
+  }
 }

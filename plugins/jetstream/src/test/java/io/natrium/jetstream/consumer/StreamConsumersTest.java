@@ -16,6 +16,7 @@ import io.natrium.jetstream.config.StreamConfig;
 import io.natrium.jetstream.consumer.AccountConsumers.Action;
 import io.natrium.jetstream.index.Lookup;
 import io.natrium.jetstream.index.Waiter;
+import io.natrium.jetstream.work.WorkMeter;
 import io.natrium.shared.log.Record;
 import java.time.Duration;
 import java.time.Instant;
@@ -52,7 +53,7 @@ class StreamConsumersTest {
             .maxWaiting(512);
     ConsumerConfig wanted = changes.apply(ordinary).build();
     ConsumerConfig complete = ConsumerRules.pause(wanted, wanted.pauseUntil()); // as by the API
-    return new ConsumerAdmin(consumers).create(complete, action, 3, new StartTimes(), it.now);
+    return new ConsumerAdmin(consumers).create(complete, action, 3, new StartSearches(), it.now);
   }
 
   private static int rejected(Runnable request) {
@@ -152,23 +153,24 @@ class StreamConsumersTest {
     publish("a");
     create("A", Action.ANY, config -> config.durableName("A"));
     assertEquals(
-        1, new ConsumerAdmin(consumers).reset("A", 0, new StartTimes(), it.now).sequence());
+        1, new ConsumerAdmin(consumers).reset("A", 0, new StartSearches(), it.now).sequence());
     assertEquals(
-        1, new ConsumerAdmin(consumers).reset("A", 2, new StartTimes(), it.now).info().pending());
+        1,
+        new ConsumerAdmin(consumers).reset("A", 2, new StartSearches(), it.now).info().pending());
     create(
         "B",
         Action.ANY,
         config -> config.deliverPolicy(DeliverPolicy.BY_START_SEQUENCE).optStartSeq(2));
     assertEquals(
         10204,
-        rejected(() -> new ConsumerAdmin(consumers).reset("B", 1, new StartTimes(), it.now)));
+        rejected(() -> new ConsumerAdmin(consumers).reset("B", 1, new StartSearches(), it.now)));
     create("C", Action.ANY, config -> config.deliverPolicy(DeliverPolicy.NEW));
     assertEquals(
         10204,
-        rejected(() -> new ConsumerAdmin(consumers).reset("C", 1, new StartTimes(), it.now)));
+        rejected(() -> new ConsumerAdmin(consumers).reset("C", 1, new StartSearches(), it.now)));
     assertEquals(
         10014,
-        rejected(() -> new ConsumerAdmin(consumers).reset("D", 1, new StartTimes(), it.now)));
+        rejected(() -> new ConsumerAdmin(consumers).reset("D", 1, new StartSearches(), it.now)));
   }
 
   @Test
@@ -279,7 +281,7 @@ class StreamConsumersTest {
 
   @Test
   void searchesOverSeveralRoundsAndNotAtAllOnceItHasCaughtUp() {
-    it.stream.stepsPerMiss = ConsumerSchedule.ROUND_STEPS / 40;
+    it.stream.stepsPerMiss = WorkMeter.ROUND / 40;
     for (int i = 0; i < 100; i++) {
       publish("s.b");
     }

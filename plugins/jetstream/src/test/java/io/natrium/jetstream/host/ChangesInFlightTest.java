@@ -13,6 +13,10 @@ import io.natrium.jetstream.config.Discard;
 import io.natrium.jetstream.config.Retention;
 import io.natrium.jetstream.config.StreamConfig;
 import io.natrium.jetstream.consumer.AccountConsumers;
+import io.natrium.jetstream.index.Waiter;
+import io.natrium.jetstream.messages.ReadResult;
+import io.natrium.jetstream.messages.StreamInfo;
+import io.natrium.jetstream.messages.StreamMessages;
 import io.natrium.jetstream.stream.AccountStreams;
 import io.natrium.jetstream.stream.RemovalPlan;
 import io.natrium.shared.log.Record;
@@ -32,6 +36,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Requests that meet a change whose fsync has not ended, with one replica and with three. */
@@ -419,5 +424,137 @@ class ChangesInFlightTest {
     ask("s.a", "");
     server.ask(server.streams.info("S"));
     assertEquals("", stallAfter(40));
+  }
+
+  private void fill(String subject, int count) {
+    IntStream.range(0, count)
+        .forEach(
+            key ->
+                world.publish(
+                    clients,
+                    subject.formatted(key),
+                    Message.of(subject.formatted(key), null, null, new byte[0])));
+    world.await("the messages", () -> count() >= count);
+  }
+
+  private long count() {
+    return server.streams.find("S").orElseThrow().messages().count();
+  }
+
+  private void acknowledgeNext() {
+    List<String> acks = new ArrayList<>();
+    world.subscribe(clients, "jobs", job -> acks.add(job.reply()));
+    world.publish(clients, PULL, Message.of(PULL, "jobs", null, new byte[0]));
+    world.await("a job", () -> !acks.isEmpty());
+    hang(true);
+    world.publish(clients, acks.get(0), Message.of(acks.get(0), null, null, new byte[0]));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, ''", "3, ''", "1, " + NO_KEY, "3, " + NO_KEY})
+  void shouldSeeTheRoomThatAnAcknowledgementHasMade(int replicas, String guard) {
+    found(
+        replicas,
+        SimulatedCluster.stream()
+            .retention(Retention.WORKQUEUE)
+            .maxMsgsPerSubject(1)
+            .discard(Discard.NEW)
+            .discardNewPerSubject(true));
+    await(createConsumer());
+    ask("s.a", "");
+    acknowledgeNext();
+    send("s.a", guard);
+    send("s.a", "");
+    assertEquals(List.of("seq 2", "error 10077"), release());
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 3})
+  void shouldEvictNothingWhereAnAcknowledgementHasMadeRoom(int replicas) {
+    found(replicas, SimulatedCluster.stream().retention(Retention.WORKQUEUE).maxMsgs(2));
+    await(
+        server.consumers.create(
+            "S",
+            SimulatedClients.worker().toBuilder().filterSubject("s.b").build(),
+            AccountConsumers.Action.ANY,
+            0));
+    ask("s.a", "");
+    ask("s.b", "");
+    acknowledgeNext();
+    send("s.b", "");
+    assertEquals(List.of("seq 3"), release());
+    assertEquals(2, count());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, s.k.%d, s.k.0, all, 1", "3, s.k.%d, s.k.*, sub, 2", "1, s.k.0, s.k.0, sub, 2"})
+  void shouldHideARollupThatTakesSeveralRounds(
+      int replicas, String keys, String subject, String kind, long left) {
+    found(
+        replicas,
+        SimulatedCluster.stream().allowRollupHdrs(true).maxMsgs(20_001).subjects(List.of("s.>")));
+    fill(keys, 20_000);
+    ask("s.a", "");
+    StreamMessages messages = server.streams.find("S").orElseThrow().messages();
+    List<CompletionStage<StreamInfo>> infos = new ArrayList<>();
+    Waiter reader = Waiter.detached();
+    messages
+        .deferred()
+        .onStep(
+            () -> {
+              if (messages.isRemoving()) {
+                infos.add(server.streams.info("S"));
+                assertEquals(
+                    ReadResult.PENDING, messages.queries().read(20_000, new Record(), reader));
+              }
+            });
+    send(subject, "Nats-Rollup: " + kind);
+    assertEquals(List.of("seq 20002"), answers());
+    assertTrue(infos.size() >= 2, infos.size() + " rounds");
+    infos.forEach(info -> assertEquals(left, await(info).state().messages()));
+    world.pass(2 * SECOND);
+    for (String name : SimulatedCluster.NAMES) {
+      cluster
+          .server(name)
+          .streams
+          .find("S")
+          .ifPresent(copy -> assertEquals(left, copy.messages().count()));
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 3})
+  void shouldCheckWildcardGuardsOverManySubjectsInOrder(int replicas) {
+    found(replicas, SimulatedCluster.stream().subjects(List.of("s.>")));
+    fill("s.k.%d", 40_000);
+    ask("s.a", "");
+    String guard =
+        "Nats-Expected-Last-Subject-Sequence-Subject: s.k.*\r\nNats-Expected-Last-Subject-Sequence: ";
+    hang(true);
+    send("s.b", guard + 39_999);
+    send("s.k.7", guard + 40_000);
+    send("s.b", "");
+    send("s.b", guard + 40_000);
+    send("s.b", guard + 40_002);
+    assertEquals(
+        List.of("error 10071", "seq 40002", "seq 40003", "error 10071", "seq 40004"), release());
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void shouldRecoverAWholeRollupAfterACrashAmidItsRounds(boolean wantsCheckpoint) {
+    found(1, SimulatedCluster.stream().allowRollupHdrs(true));
+    fill("s.%d", 20_000);
+    server.stream().orElseThrow().messages().deferred().onStep(() -> server.pause(SECOND));
+    send("s.a", "Nats-Rollup: all");
+    assertEquals(List.of("seq 20001"), answers());
+    assertTrue(count() > 1);
+    if (wantsCheckpoint) {
+      server.stream().orElseThrow().messages().deferred().onStep(() -> {});
+      server.checkpointNow();
+    }
+    server.crash(true);
+    cluster.start("a", server.store);
+    assertEquals(Set.of(20_001L), cluster.server("a").messages().keySet());
   }
 }

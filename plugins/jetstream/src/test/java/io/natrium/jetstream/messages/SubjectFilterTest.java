@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -68,7 +69,7 @@ class SubjectFilterTest {
 
   private List<String> patterns(int width) {
     List<String> patterns = new ArrayList<>();
-    for (int left = random.nextInt(3) == 0 ? 3 : 1; left > 0; left--) {
+    for (int left = random.nextInt(3) == 0 ? 2 + random.nextInt(8) : 1; left > 0; left--) {
       String[] tokens = subject(width).split("\\.", -1);
       int end = random.nextInt(4) == 0 ? random.nextInt(tokens.length) : tokens.length;
       StringBuilder pattern = new StringBuilder();
@@ -124,7 +125,7 @@ class SubjectFilterTest {
         what);
     assertArrayEquals(
         lasts(expected.headMap(from, true), 0),
-        Resident.finish(queries.lastsUpTo(patterns, from, Integer.MAX_VALUE)),
+        Resident.finish(queries.lastsUpTo(filter, () -> from, Integer.MAX_VALUE)),
         what);
   }
 
@@ -286,6 +287,83 @@ class SubjectFilterTest {
 
     assertTrue(slices >= 2, slices + " slices");
     assertEquals(matching(patterns).tailMap(from).size(), count.value());
+  }
+
+  /** The keys that a search has found are replaced or removed, and their numbers used again. */
+  @ParameterizedTest
+  @ValueSource(longs = {1, 2, 3})
+  void shouldEndSlicedSearchesWithOneStateOfTheStream(long seed) {
+    random = new Random(seed);
+    IntStream.range(0, 90_000).forEach(any -> addAnyKey());
+    List<String> patterns = List.of("k.*.7", "k.*.19000", "*.1.77");
+    Query<Long> last = queries.findLast(queries.filter(patterns));
+    assertEquals(churnUntilDone(last::advance, patterns).lastKey(), last.result());
+    messages.purgeBefore(messages.lastSequence() + 1); // so that no token index makes it quick
+    model.clear();
+    IntStream.range(0, 90_000).forEach(any -> addAnyKey());
+    Query<long[]> lasts = queries.lastsUpTo(queries.filter(patterns), () -> Long.MAX_VALUE, 100);
+    assertArrayEquals(lasts(churnUntilDone(lasts::advance, patterns), 0), lasts.result());
+  }
+
+  private TreeMap<Long, String> churnUntilDone(
+      Function<Waiter, Lookup> search, List<String> patterns) {
+    TreeMap<Long, String> expected = matching(patterns);
+    int slices = 0;
+    for (; search.apply(waiter) == Lookup.PENDING; slices++) {
+      if (slices < 3) {
+        Map.Entry<Long, String> gone =
+            random.nextBoolean() ? expected.pollFirstEntry() : expected.pollLastEntry();
+        messages.remove(gone.getKey(), false);
+        add("other." + slices);
+        add(gone.getValue());
+        if (random.nextBoolean()) {
+          messages.remove(messages.lastSequence(), false);
+        } else {
+          expected.put(messages.lastSequence(), gone.getValue());
+        }
+      }
+    }
+    assertTrue(slices > 0);
+    return expected;
+  }
+
+  @Test
+  void shouldSelectInSlicesWhileTheStreamChanges() {
+    random = new Random(1);
+    IntStream.range(0, 150_000).forEach(any -> add("old"));
+    IntStream.range(0, 120_000).forEach(any -> addAnyKey());
+    Filter filter = queries.filter(List.of("k.>"));
+    Cursor cursor = new Cursor();
+    long before = queries.searchSteps();
+    while (queries.seek(cursor, filter, 100_000, waiter) == Lookup.PENDING) {
+      assertTrue(queries.searchSteps() - before < 600_000);
+      for (int change = 0; change < 500; change++) {
+        messages.remove(
+            (change % 2 == 0 ? model.pollFirstEntry() : model.pollLastEntry()).getKey(), false);
+        add("other." + random.nextInt());
+      }
+      addAnyKey();
+      before = queries.searchSteps();
+    }
+    for (long sequence : model.keySet()) {
+      assertEquals(sequence, Resident.next(queries, cursor.sequence, filter));
+      cursor.at(sequence + 1);
+    }
+    assertEquals(0, Resident.next(queries, cursor.sequence, filter));
+  }
+
+  @Test
+  void shouldBoundASliceHoweverManyPatternsThereAre() {
+    IntStream.range(0, 40_000).forEach(key -> add("k." + key + ".x"));
+    Filter filter =
+        queries.filter(IntStream.range(0, 20_000).mapToObj(key -> "*." + key + ".*").toList());
+    Query<Long> last = queries.findLast(filter);
+    for (Lookup found = Lookup.PENDING; found == Lookup.PENDING; ) {
+      long before = queries.searchSteps();
+      found = last.advance(waiter);
+      assertTrue(queries.searchSteps() - before < 200_000);
+    }
+    assertEquals(20_000, last.result());
   }
 
   private void addAnyKey() {

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.natrium.jetstream.config.ApiError;
 import io.natrium.jetstream.ingest.Receiver;
+import io.natrium.jetstream.work.WorkMeter;
 import io.natrium.shared.log.RecordLog;
 import io.natrium.spi.memory.HeapShare;
 import io.natrium.spi.memory.MemoryBudget;
@@ -26,8 +27,9 @@ class StreamQueuesTest {
   private static final ShardLimits LIMITS =
       new ShardLimits(16 << 20, 32 << 20, 1 << 20, 1 << 20, 8 << 20);
 
+  private final WorkMeter work = new WorkMeter();
   private final StreamQueues queues =
-      new StreamQueues(LIMITS, MemoryBudget.of(1 << 30).meter(HeapShare.STREAM_QUEUES));
+      new StreamQueues(LIMITS, MemoryBudget.of(1 << 30).meter(HeapShare.STREAM_QUEUES), work);
   private final List<Writer> writers = new ArrayList<>();
   private final List<String> passed = new ArrayList<>();
   private boolean isThrottled;
@@ -56,9 +58,15 @@ class StreamQueuesTest {
     int failed;
     boolean isBlocked;
 
+    long steps;
+
     Writer() {
+      this("A");
+    }
+
+    Writer(String account) {
       writers.add(this);
-      queues.add(number, () -> inFlight);
+      queues.add(number, account, () -> inFlight);
     }
 
     Writer send(int count, int size) {
@@ -85,6 +93,7 @@ class StreamQueuesTest {
         inFlight += message.payloadLength();
         taken.add(Integer.valueOf(message.reply()));
         passed.add("publish");
+        work.spend(steps);
       }
       return !isBlocked;
     }
@@ -180,6 +189,45 @@ class StreamQueuesTest {
       small.inFlight = 0;
     }
     assertEquals(large.taken.size(), small.taken.size() / 16.0, 2);
+  }
+
+  @Test
+  void shouldShareByWorkAndNotOnlyByBytes() {
+    Writer searching = new Writer().send(300, 10);
+    searching.steps = WorkMeter.ROUND;
+    Writer other = new Writer().send(30, 10);
+    round();
+    round();
+    assertEquals(30, other.taken.size());
+    assertEquals(2, searching.taken.size());
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {100, 4000})
+  void shouldGiveAnAccountNoLargerShareForMoreStreams(int size) {
+    List<Writer> many =
+        IntStream.range(0, 100).mapToObj(any -> new Writer().send(30_000 / size, size)).toList();
+    Writer one = new Writer("B").send(2_000_000 / size, size);
+    while (one.taken.size() < one.sent / 3) {
+      runUntilHeld();
+      round();
+      writers.forEach(writer -> writer.inFlight = 0);
+    }
+    double ratio =
+        many.stream().mapToDouble(writer -> writer.taken.size()).sum() / one.taken.size();
+    assertEquals(1, ratio, 0.25);
+  }
+
+  @Test
+  void shouldLeaveOtherAccountsRoomInTheInbox() {
+    for (int size = LARGE; size > 100; size /= 2) {
+      for (int i = 0; i < 10; i++) {
+        new Writer().send(20, size);
+      }
+    }
+    Writer other = new Writer("B").send(2, LARGE);
+    drain();
+    assertEquals(2, other.taken.size());
   }
 
   @Test

@@ -36,7 +36,7 @@ class JetStreamLayerRulesTest {
           List.of("shared.log.engine"),
           List.of("shared.log.tool"),
           List.of("shared.raft"),
-          List.of("jetstream.config", "jetstream.advisory", "jetstream.schedule"),
+          List.of("jetstream.config", "jetstream.advisory", "jetstream.schedule", "jetstream.work"),
           List.of("jetstream.declared"),
           List.of("jetstream.options", "jetstream.peer", "jetstream.cold"),
           List.of("jetstream.index"),

@@ -25,6 +25,7 @@ class JetStreamReadRulesTest {
   private static final Set<String> APPLY_AND_RECOVERY =
       Set.of(
           "StreamTable.apply",
+          "DeferredRemovals.step", // the log goes on with a record
           "StreamTable.moved",
           "StreamTable.damaged",
           "StreamTable.restore",

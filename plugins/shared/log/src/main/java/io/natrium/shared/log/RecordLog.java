@@ -235,6 +235,14 @@ public interface RecordLog extends AutoCloseable {
     releaseNow(step);
   }
 
+  /**
+   * Goes on with the effect of a record likewise, and finishes it before a checkpoint. The applier
+   * still knows the messages that are left, so they may move meanwhile.
+   */
+  default void applyInSteps(BooleanSupplier step) {
+    releaseInSteps(step);
+  }
+
   /** Runs all steps of a {@link #releaseInSteps} at once. */
   static void releaseNow(BooleanSupplier step) {
     boolean hasMore;

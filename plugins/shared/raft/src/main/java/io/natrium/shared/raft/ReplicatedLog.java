@@ -289,6 +289,11 @@ public final class ReplicatedLog implements RecordLog {
   }
 
   @Override
+  public void applyInSteps(BooleanSupplier step) {
+    journal.applyInSteps(step);
+  }
+
+  @Override
   public void erase(long position) {
     journal.erase(position);
   }

@@ -11,6 +11,8 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 
 /**
  * Records on heap, gone with the process. They lie in blocks, so the collector sees few objects; a
@@ -56,6 +58,14 @@ public final class MemoryLog implements RecordLog {
   private final ArrayDeque<Integer> unused = new ArrayDeque<>();
   private final ArrayDeque<Block> sparse = new ArrayDeque<>();
   private final FreeBlocks free = new FreeBlocks();
+  private final ArrayDeque<BooleanSupplier> steps = new ArrayDeque<>();
+
+  /** How many of those release messages that the applier has forgotten, and that must not move. */
+  private int purges;
+
+  /** Null if all steps run at once. */
+  private Executor nextRound;
+
   private Applier applier;
   private Block open;
   private Block survivors;
@@ -233,7 +243,55 @@ public final class MemoryLog implements RecordLog {
 
   @Override
   public void close() {
+    nextRound = null;
     commit();
+    while (!steps.isEmpty()) {
+      RecordLog.releaseNow(steps.remove());
+    }
+  }
+
+  /** Has long work done in steps, each a task of the owner. */
+  public void stepOn(Executor owner) {
+    nextRound = owner;
+  }
+
+  @Override
+  public void releaseInSteps(BooleanSupplier step) {
+    purges++;
+    applyInSteps(
+        () -> {
+          boolean hasMore = step.getAsBoolean();
+          purges -= hasMore ? 0 : 1;
+          return hasMore;
+        });
+  }
+
+  @Override
+  public void applyInSteps(BooleanSupplier step) {
+    if (nextRound == null) {
+      RecordLog.releaseNow(step);
+    } else if (step.getAsBoolean()) {
+      steps.add(step);
+      if (steps.size() == 1) {
+        nextRound.execute(this::step);
+      }
+    }
+  }
+
+  private void step() {
+    BooleanSupplier step = steps.poll();
+    try {
+      if (step != null && step.getAsBoolean()) {
+        steps.add(step);
+      }
+    } catch (RuntimeException e) {
+      throw new StoreError("apply", e);
+    }
+    if (!steps.isEmpty()) {
+      nextRound.execute(this::step);
+    } else if (step != null) {
+      commit(); // to free the blocks
+    }
   }
 
   /** Bytes on heap. */
@@ -279,7 +337,7 @@ public final class MemoryLog implements RecordLog {
 
   private void emptySparse() {
     int left = allocated > tight ? 8 * EMPTIED : EMPTIED;
-    while (left > 0 && !sparse.isEmpty()) {
+    while (purges == 0 && left > 0 && !sparse.isEmpty()) {
       Block from = sparse.poll();
       if (from.live == 0) {
         continue;

@@ -46,8 +46,12 @@ public final class PendingReleases {
   }
 
   private void step() {
-    if (!isEmpty() && !purges.element().getAsBoolean()) {
-      purges.remove();
+    if (!isEmpty()) {
+      boolean hasMore = purges.element().getAsBoolean();
+      BooleanSupplier purge = purges.remove();
+      if (hasMore) {
+        purges.add(purge); // a short one must not wait for a long one
+      }
     }
   }
 }
