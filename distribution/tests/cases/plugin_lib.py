@@ -1,4 +1,4 @@
-"""What the cases plugin_* share: building a plugin, and reading monitoring pages. Not a case."""
+"""What the cases plugin_* share: building and failing a plugin, and reading monitoring pages. Not a case."""
 
 import subprocess
 import sys
@@ -6,6 +6,8 @@ import tempfile
 import urllib.error
 import urllib.request
 from pathlib import Path
+
+from peer import Client
 
 HOME = Path(sys.argv[1]).resolve().parent.parent
 SABOTEUR = (Path(__file__).resolve().parent.parent / "churn" / "Saboteur.java").read_text()
@@ -22,6 +24,13 @@ def build(plugins, name, source):
     (work / "manifest").write_text(f"Plugin-Id: {name.lower()}\nPlugin-Version: 1.0.0\nPlugin-Class: {name}\n")
     subprocess.run(["javac", "-proc:none", "--release", "17", "-cp", f"{HOME}/lib/*", "-d", "classes", f"{name}.java"], cwd=work, check=True)
     subprocess.run(["jar", "cfm", f"{plugins}/{name}.jar", "manifest", "-C", "classes", "."], cwd=work, check=True)
+
+
+def fail(server, plugin):
+    """Needs the saboteur. Keep the returned client open until the plugin has failed."""
+    admin = Client(server.port, ADMIN, timeout=30)
+    admin.send(f"PUB fail.{admin.info['server_id']}.{plugin} 0\r\n\r\n")
+    return admin
 
 
 def page(server, path):

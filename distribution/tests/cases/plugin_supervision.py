@@ -5,7 +5,7 @@ import tempfile
 import time
 
 from peer import Client, Server, check, done
-from plugin_lib import ADMIN, CONFIG, SABOTEUR, USER, build, page
+from plugin_lib import CONFIG, SABOTEUR, USER, build, fail, page
 
 SLOW = """import io.natrium.spi.plugin.*;
 public class Slow implements ServerPlugin {
@@ -25,12 +25,6 @@ def pause(server):
     server.process.send_signal(signal.SIGSTOP)
     time.sleep(2.5)
     server.process.send_signal(signal.SIGCONT)
-
-
-def fail(server, plugin):
-    admin = Client(server.port, ADMIN, timeout=30)
-    admin.send(f"PUB fail.{admin.info['server_id']}.{plugin} 0\r\n\r\n")
-    return admin
 
 
 plugins = tempfile.mkdtemp()

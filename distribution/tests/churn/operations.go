@@ -35,6 +35,7 @@ func availableOperations() []operation {
 	all := []operation{
 		{"plugin", 2, wholeServer, nil, turn.reloadPlugin},
 		{"plugin-failure", 1, wholeServer, nil, turn.failPlugin},
+		{"files-vanish", 1, wholeServer, nil, turn.hidePlugins},
 		{"delete", 20, oneStream, nil, turn.deleteStream},
 		{"purge", 40, oneStream, nil, turn.purge},
 		{"seal", 6, oneStream, kind.isPublishedTo, turn.seal},

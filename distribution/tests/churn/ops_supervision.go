@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
+	"path/filepath"
 	"time"
 )
 
@@ -34,6 +35,25 @@ func (d *deployment) installSaboteur() error {
 		}
 	}
 	return nil
+}
+
+// hidePlugins deletes the servers' copies of their plugins, and has one fail while the plugins directory is away.
+func (t turn) hidePlugins() error {
+	s := t.servers[0]
+	plugins, away := s.deployment.path("natrium/plugins"), s.deployment.path("natrium/away")
+	before, logErr := s.log()
+	copies, err := filepath.Glob(s.deployment.path("natrium-plugins-*"))
+	for _, folder := range copies {
+		err = errors.Join(err, os.RemoveAll(folder))
+	}
+	// The rename of a watched directory raises no event in it.
+	if !t.require("hide the plugins", errors.Join(logErr, err, os.Rename(plugins, away), os.WriteFile(away+"/event", nil, 0o644))) {
+		return nil
+	}
+	defer sleep(t.ctx, 4*time.Second) // the servers see the jars again before a next turn hides them
+	defer func() { t.require("bring the plugins back", os.Rename(away, plugins)) }()
+	t.require("keep the plugins", s.awaitLog(len(before), "run on without their jars", *patience))
+	return t.failPlugin()
 }
 
 // failPlugin stops a plugin without a drain, and waits until the server has restarted it.

@@ -79,12 +79,17 @@ final class CallerTypes extends ClassValue<Set<CallerTypes.Former>> {
   private static @Nullable String requiredSpi(Class<?> type) {
     URL file = classFile(type, sourceName(type));
     try {
-      if (file == null || !(open(file) instanceof JarURLConnection entry)) {
+      if (file == null || !(open(type, file) instanceof JarURLConnection entry)) {
         return null;
       }
-      try (JarFile jar = entry.getJarFile()) {
+      JarFile jar = entry.getJarFile();
+      try {
         Manifest manifest = jar.getManifest();
         return manifest == null ? null : manifest.getMainAttributes().getValue("Plugin-Requires");
+      } finally {
+        if (!entry.getUseCaches()) {
+          jar.close();
+        }
       }
     } catch (IOException e) {
       throw new UncheckedIOException("cannot read the manifest for " + file, e);
@@ -138,9 +143,10 @@ final class CallerTypes extends ClassValue<Set<CallerTypes.Former>> {
     return near.getResource('/' + name + ".class");
   }
 
-  private static URLConnection open(URL file) throws IOException {
+  private static URLConnection open(Class<?> near, URL file) throws IOException {
     URLConnection connection = file.openConnection();
-    connection.setUseCaches(false); // the JDK would keep the jar open after its plugin is unloaded
+    // A cached jar stays readable when its file is deleted, but would outlive an unloaded plugin.
+    connection.setUseCaches(near.getClassLoader() == ClassLoader.getSystemClassLoader());
     return connection;
   }
 
@@ -150,7 +156,7 @@ final class CallerTypes extends ClassValue<Set<CallerTypes.Former>> {
     if (file == null) {
       return List.of();
     }
-    try (InputStream bytes = open(file).getInputStream()) {
+    try (InputStream bytes = open(near, file).getInputStream()) {
       DataInputStream in = new DataInputStream(new BufferedInputStream(bytes));
       in.skipNBytes(8);
       String[] pool = new String[in.readUnsignedShort()];

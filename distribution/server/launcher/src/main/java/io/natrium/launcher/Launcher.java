@@ -8,6 +8,7 @@ import io.natrium.kernel.config.ConfigException;
 import io.natrium.kernel.config.ConfigRejectedException;
 import io.natrium.launcher.bundle.BundleCommand;
 import io.natrium.launcher.cache.ClassCache;
+import io.natrium.launcher.cache.OwnFiles;
 import io.natrium.launcher.cache.Preloading;
 import io.natrium.launcher.cache.Training;
 import io.natrium.launcher.cli.CommandLine;
@@ -191,6 +192,7 @@ final class Launcher {
       log.flush();
       return FAILED;
     }
+    OwnFiles.open();
     HeapKeeper.begin(process::activity);
     ClassCache.ofInstallation().ifPresent(ClassCache::refreshInBackground);
     if (Training.wanted()) {

@@ -1,5 +1,6 @@
 package io.natrium.kernel.plugin.lifecycle;
 
+import java.nio.file.Files;
 import io.natrium.kernel.auth.AuthenticatorSlots;
 import io.natrium.kernel.intercept.InterceptorSlots;
 import io.natrium.kernel.plugin.PluginResult;
@@ -146,7 +147,8 @@ final class HotOperations {
       return refused(id, BUILTIN);
     }
     PluginUnit unit = null;
-    Optional<Path> jar = otherJar.or(old.unit()::jar);
+    // A failed plugin that has lost its jar can still come back with the build that it has.
+    Optional<Path> jar = otherJar.or(() -> old.unit().jar().filter(own -> !failed(old) || Files.exists(own)));
     if (jar.isPresent()) {
       try {
         unit = inspectAgain(old, jar.get());

@@ -2,10 +2,15 @@ package io.natrium.kernel.plugin.pf4j;
 
 import io.natrium.kernel.plugin.source.PluginManifest;
 import io.natrium.spi.plugin.ServerPlugin;
+import java.io.IOException;
+import java.io.InputStream;
 import java.lang.reflect.InvocationTargetException;
 import java.net.URL;
-import java.nio.file.Path;
+import java.security.CodeSigner;
+import java.security.CodeSource;
 import java.util.Collection;
+import java.util.Collections;
+import java.util.Enumeration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -21,6 +26,11 @@ final class IsolatedClassLoader extends PluginClassLoader {
   private static final String KERNEL = "io.natrium.kernel.";
   private static final ClassLoader PARENT = new FilteringClassLoader();
 
+  private final HeldJar jar;
+
+  /** Whether the jar had lost its file before this loader could open it by name. */
+  private final boolean isOrphan;
+
   private final JarDescriptor descriptor;
   private final Function<String, Optional<ClassLoader>> peers;
 
@@ -34,7 +44,7 @@ final class IsolatedClassLoader extends PluginClassLoader {
    *     those of the plugins that this one builds on are as well
    */
   IsolatedClassLoader(
-      Path jar,
+      HeldJar jar,
       JarDescriptor descriptor,
       Function<String, Optional<ClassLoader>> peers,
       boolean prepared) {
@@ -46,7 +56,11 @@ final class IsolatedClassLoader extends PluginClassLoader {
             && descriptor.manifest().dependencies().stream()
                 .map(dependency -> peers.apply(dependency.id()).orElse(null))
                 .noneMatch(peer -> peer instanceof IsolatedClassLoader other && !other.prepared);
-    addFile(jar.toFile());
+    this.jar = jar;
+    isOrphan = !jar.isInPlace();
+    if (!isOrphan) {
+      addFile(jar.path().toFile());
+    }
   }
 
   /** Makes the entry object. Runs code of the plugin, so on its control thread only. */
@@ -75,6 +89,41 @@ final class IsolatedClassLoader extends PluginClassLoader {
     return prepared
         ? IsolatedClassLoader.class.getClassLoader().loadClass(name)
         : super.loadClass(name);
+  }
+
+  @Override
+  protected Class<?> findClass(String name) throws ClassNotFoundException {
+    if (!isOrphan) {
+      return super.findClass(name);
+    }
+    try (InputStream in = jar.read(name.replace('.', '/') + ".class")) {
+      byte[] bytes = in.readAllBytes();
+      URL location = jar.path().toUri().toURL();
+      String itsPackage = name.substring(0, Math.max(0, name.lastIndexOf('.')));
+      if (getDefinedPackage(itsPackage) == null) {
+        definePackage(itsPackage, jar.getManifest(), location);
+      }
+      CodeSource source = new CodeSource(location, (CodeSigner[]) null);
+      return defineClass(name, bytes, 0, bytes.length, source);
+    } catch (IOException e) {
+      throw new ClassNotFoundException(name, e);
+    }
+  }
+
+  @Override
+  public URL findResource(String name) {
+    return readsByName() ? super.findResource(name) : jar.resource(name).orElse(null);
+  }
+
+  @Override
+  public Enumeration<URL> findResources(String name) throws IOException {
+    return readsByName()
+        ? super.findResources(name)
+        : Collections.enumeration(jar.resource(name).stream().toList());
+  }
+
+  private boolean readsByName() {
+    return !isOrphan && jar.isInPlace();
   }
 
   @Override

@@ -10,11 +10,9 @@ import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFilePermission;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -157,6 +155,7 @@ public final class JarPluginSource implements PluginSource {
 
     private final Object build;
     private volatile String checksum;
+    private HeldJar held;
     private IsolatedClassLoader loader;
 
     JarUnit(Path jar, Path copy, JarDescriptor descriptor, boolean prepared) {
@@ -164,17 +163,7 @@ public final class JarPluginSource implements PluginSource {
       this.copy = copy;
       this.descriptor = descriptor;
       this.prepared = prepared;
-      this.build = fileNow();
-    }
-
-    /** Tells one file from another that took its place, which happens to a jar without a copy. */
-    private Object fileNow() {
-      try {
-        BasicFileAttributes facts = Files.readAttributes(copy, BasicFileAttributes.class);
-        return Arrays.asList(facts.size(), facts.lastModifiedTime(), facts.fileKey());
-      } catch (IOException e) {
-        return "gone";
-      }
+      this.build = HeldJar.stamp(copy);
     }
 
     @Override
@@ -196,7 +185,7 @@ public final class JarPluginSource implements PluginSource {
     public Optional<String> checksum() {
       if (checksum == null) {
         try {
-          if (!fileNow().equals(build)) {
+          if (!HeldJar.stamp(copy).equals(build)) {
             return Optional.empty();
           }
           checksum = JarInspection.checksum(copy);
@@ -223,10 +212,16 @@ public final class JarPluginSource implements PluginSource {
 
     @Override
     public ClassLoader open(Function<String, Optional<ClassLoader>> peers) throws PluginRefused {
-      if (!fileNow().equals(build)) {
+      boolean mayBeOverwritten = copy.equals(jar) && Files.exists(jar);
+      if ((held == null || mayBeOverwritten) && !HeldJar.stamp(copy).equals(build)) {
         throw new PluginRefused("its jar was replaced, and the server has no copy of it");
       }
-      loader = new IsolatedClassLoader(copy, descriptor, peers, prepared);
+      try {
+        held = held == null ? new HeldJar(copy) : held;
+      } catch (IOException e) {
+        throw new PluginRefused("its jar cannot be read: " + e);
+      }
+      loader = new IsolatedClassLoader(held, descriptor, peers, prepared);
       // Once only: the end of another build may take native methods of the class path with it.
       prepared = false;
       return loader;
@@ -258,6 +253,13 @@ public final class JarPluginSource implements PluginSource {
     @Override
     public void discard() {
       close();
+      try {
+        if (held != null) {
+          held.release();
+        }
+      } catch (IOException e) {
+        LOG.debug("cannot close {}: {}", copy, e.toString());
+      }
       copies.remove(copy);
     }
   }

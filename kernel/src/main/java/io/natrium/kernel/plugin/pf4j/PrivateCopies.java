@@ -39,6 +39,7 @@ final class PrivateCopies implements AutoCloseable {
 
   private Path directory;
   private FileChannel lock;
+  private Object lockStamp;
   private Thread sweep;
   private int number;
   private boolean told;
@@ -49,6 +50,7 @@ final class PrivateCopies implements AutoCloseable {
    */
   Path copyOrSame(Path jar) {
     try {
+      forgetIfCleaned();
       if (directory == null) {
         open();
       }
@@ -68,6 +70,22 @@ final class PrivateCopies implements AutoCloseable {
     }
   }
 
+  /** Once a cleaner has been there, a directory of that name may be anybody's. */
+  private void forgetIfCleaned() {
+    if (directory != null && !HeldJar.stamp(directory.resolve(LOCK)).equals(lockStamp)) {
+      unlock();
+      directory = null;
+    }
+  }
+
+  private void unlock() {
+    try {
+      lock.close();
+    } catch (IOException e) {
+      LOG.debug("cannot unlock {}: {}", directory, e.toString());
+    }
+  }
+
   private void open() throws IOException {
     Path made = create(Path.of(System.getProperty(TEMPORARY)));
     try {
@@ -78,6 +96,7 @@ final class PrivateCopies implements AutoCloseable {
       delete(made);
       throw e;
     }
+    lockStamp = HeldJar.stamp(made.resolve(LOCK));
     directory = made;
     Path own = directory;
     sweep = new Thread(null, () -> sweep(own), "natrium-plugin-sweep", 0, false);
@@ -114,6 +133,7 @@ final class PrivateCopies implements AutoCloseable {
    * stays until the process ends.
    */
   void remove(Path copy) {
+    forgetIfCleaned();
     if (directory == null || !copy.startsWith(directory)) {
       return;
     }
@@ -170,6 +190,7 @@ final class PrivateCopies implements AutoCloseable {
 
   @Override
   public void close() {
+    forgetIfCleaned();
     if (directory == null) {
       return;
     }
@@ -178,11 +199,7 @@ final class PrivateCopies implements AutoCloseable {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
-    try {
-      lock.close();
-    } catch (IOException e) {
-      LOG.debug("cannot unlock {}: {}", directory, e.toString());
-    }
+    unlock();
     delete(directory);
     directory = null;
   }

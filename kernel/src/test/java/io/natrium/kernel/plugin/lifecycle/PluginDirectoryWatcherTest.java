@@ -64,6 +64,74 @@ class PluginDirectoryWatcherTest {
   }
 
   @Test
+  void shouldKeepPluginsWhileTheirDirectoryIsAway(@TempDir Path elsewhere) throws Exception {
+    Path jar = SourceJar.of("alpha", "").write(directory, "a.jar");
+    settle();
+    var started = kit.plugin("alpha").startedAt();
+    Path away = Files.move(directory, elsewhere.resolve("away"));
+    Files.createDirectory(directory); // as the mount point of a mount that is gone
+    settle();
+    Files.delete(directory);
+    settle();
+    Files.move(away, directory);
+    settle();
+    assertEquals(started, kit.plugin("alpha").startedAt());
+    Files.delete(jar);
+    settle();
+    assertTrue(kit.host.plugin("alpha").isEmpty());
+  }
+
+  @Test
+  void shouldKeepPluginsWhoseJarsVanishOneByOneWithThatOfTcp() throws Exception {
+    List<String> ids = List.of("alpha", "beta", "tcp");
+    for (String id : ids) {
+      SourceJar.of(id, "").write(directory, id + ".jar");
+    }
+    settle();
+    for (String id : ids) {
+      Files.delete(directory.resolve(id + ".jar"));
+      watcher.poll();
+    }
+    settle();
+    SourceJar.of("tcp", "").write(directory, "tcp.jar");
+    settle();
+    ids.forEach(id -> assertEquals(PluginState.ACTIVE, kit.state(id)));
+  }
+
+  @Test
+  void shouldUnloadSeveralPluginsThatAreRemovedTogether() throws Exception {
+    Path first = SourceJar.of("alpha", "").write(directory, "a.jar");
+    Path second = SourceJar.of("beta", "").write(directory, "b.jar");
+    settle();
+    Files.delete(first);
+    Files.delete(second);
+    settle();
+    assertEquals(List.of(), kit.host.plugins());
+  }
+
+  @Test
+  void shouldServeClassesAndResourcesOfAJarWhoseFilesAreGone() throws Exception {
+    String start =
+        """
+        var copy = getClass().getProtectionDomain().getCodeSource().getLocation();
+        java.nio.file.Files.deleteIfExists(java.nio.file.Path.of(copy.toURI()));
+        new Object() {}.toString();
+        var page = getClass().getClassLoader().getResources("a 100%.txt").nextElement();
+        if (page.openStream().read() != 7 || getClass().getResource("/absent") != null) {
+          throw new Exception("wrong resources");
+        }
+        """;
+    Path jar =
+        SourceJar.of("alpha", start).file("a 100%.txt", new byte[] {7}).write(directory, "a.jar");
+    settle();
+    assertEquals(PluginState.ACTIVE, kit.state("alpha"), kit.plugin("alpha").reason());
+    Files.delete(jar);
+    kit.host.fail("alpha", "by the test").join();
+    kit.host.reload("alpha", HostKit.GRACE).join();
+    assertEquals(PluginState.ACTIVE, kit.state("alpha"), kit.plugin("alpha").reason());
+  }
+
+  @Test
   void shouldFollowAPluginToAJarOfAnotherName() throws Exception {
     Path first = SourceJar.of("alpha", "").write(directory, "a.jar");
     settle();

@@ -10,11 +10,14 @@ import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ThreadFactory;
@@ -28,11 +31,11 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Follows a plugins directory: a new jar is loaded, a changed one reloaded, one that is gone
- * unloaded. It polls while files change, and otherwise waits for {@link DirectoryEvents}. A jar
- * counts only after it looked the same for several polls, so one that is still being copied is left
- * alone. A plugin whose jar is gone is reloaded from another jar with its id, if there is one, so a
- * new build may have a new name. What the host refuses is tried again when the file changes or when
- * another plugin was loaded.
+ * unloaded, unless that is a {@link DirectoryLoss}. It polls while files change, and otherwise
+ * waits for {@link DirectoryEvents}. A jar counts only after it looked the same for several polls,
+ * so one that is still being copied is left alone. A plugin whose jar is gone is reloaded from
+ * another jar with its id, if there is one, so a new build may have a new name. What the host
+ * refuses is tried again when the file changes or when another plugin was loaded.
  *
  * <p>Owner: its own thread. It waits for each operation of the host, but not long for a plugin that
  * hangs, so that other jars get their turn. Off until {@link #start}.
@@ -53,13 +56,26 @@ public final class PluginDirectoryWatcher implements AutoCloseable {
   /** The operations that took too long to wait for. The next change of their plugin has to. */
   private final List<Operation> slow = new ArrayList<>();
 
+  private final DirectoryLoss loss;
+
+  /** What the missing jars of plugins looked like. */
+  private final Map<Path, Stamp> vanished = new HashMap<>();
+
+  /** The missing jars whose plugins run on. */
+  private final Set<Path> lost = new HashSet<>();
+
   private volatile WatchReport report;
 
   private @Nullable Thread thread;
   private volatile boolean closed;
 
   /** What a file looked like; two equal stamps mean that it did not change in between. */
-  private record Stamp(long size, long modified, @Nullable Object key) {}
+  private record Stamp(long size, long modified, @Nullable Object key) {
+
+    boolean isSameBuild(@Nullable Stamp other) {
+      return other != null && size == other.size && modified == other.modified;
+    }
+  }
 
   private enum State {
     /** The host works on the file. */
@@ -106,6 +122,7 @@ public final class PluginDirectoryWatcher implements AutoCloseable {
     this.host = Objects.requireNonNull(host, "host");
     this.interval = Objects.requireNonNull(interval, "interval");
     this.grace = Objects.requireNonNull(grace, "grace");
+    loss = new DirectoryLoss(this.directory);
     report = new WatchReport(this.directory, List.of(), List.of());
   }
 
@@ -171,15 +188,42 @@ public final class PluginDirectoryWatcher implements AutoCloseable {
         loaded |= settle(entry.getKey(), file);
       }
     }
-    for (PluginControl.Status plugin : host.plugins()) {
-      if (hasLostItsJar(plugin) && !isBusy(plugin.id())) {
-        replaceOrUnload(plugin.id());
-      }
+    // While jars keep vanishing, it is too early to say whether the whole directory goes.
+    if (seen.values().stream().allMatch(file -> file.stamp != null)) {
+      followMissingJars();
     }
     if (loaded) {
       retryRefused();
     }
     publish();
+  }
+
+  private void followMissingJars() throws InterruptedException {
+    vanished.keySet().removeIf(jar -> idOf(jar).isEmpty());
+    lost.removeIf(jar -> idOf(jar).isEmpty());
+    List<PluginControl.Status> missing =
+        host.plugins().stream()
+            .filter(plugin -> hasLostItsJar(plugin) && !lost.contains(Path.of(plugin.source())))
+            .toList();
+    if (missing.isEmpty()) {
+      loss.noteIntact();
+      return;
+    }
+    List<PluginControl.Status> orphans =
+        missing.stream()
+            .filter(plugin -> seen.values().stream().noneMatch(file -> file.id.equals(plugin.id())))
+            .toList();
+    List<String> ids = orphans.stream().map(PluginControl.Status::id).toList();
+    Optional<String> cause = ids.isEmpty() ? Optional.empty() : loss.cause(ids, !seen.isEmpty());
+    if (cause.isPresent()) {
+      orphans.forEach(plugin -> lost.add(Path.of(plugin.source())));
+      LOG.warn("Plugins {} run on without their jars in {}: {}", ids, directory, cause.get());
+    }
+    for (PluginControl.Status plugin : missing) {
+      if (!lost.contains(Path.of(plugin.source())) && !isBusy(plugin.id())) {
+        replaceOrUnload(plugin.id());
+      }
+    }
   }
 
   /** Counts for how long each file has looked the same, and forgets those that stay away. */
@@ -192,6 +236,9 @@ public final class PluginDirectoryWatcher implements AutoCloseable {
           if (Objects.equals(stamp, file.stamp)) {
             file.polls++;
           } else {
+            if (stamp == null && file.handled != null) {
+              vanished.put(jar, file.handled);
+            }
             file.stamp = stamp;
             file.polls = 1;
             file.id = stamp == null ? file.id : idIn(jar);
@@ -259,6 +306,11 @@ public final class PluginDirectoryWatcher implements AutoCloseable {
 
   /** Acts on a file that changed and has settled; tells whether a plugin came. */
   private boolean settle(Path jar, Seen file) throws InterruptedException {
+    Stamp former = vanished.remove(jar);
+    if (lost.remove(jar) && former != null && former.isSameBuild(file.stamp)) {
+      file.handled = file.stamp; // a mount is back, and a reload would only drop connections
+      return false;
+    }
     Optional<String> id = idOf(jar);
     if (id.isPresent()) {
       return await(id.get(), host.reload(id.get(), grace), file, State.TRIED);
