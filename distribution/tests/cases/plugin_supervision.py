@@ -1,10 +1,11 @@
 """A paused process fails no plugin, a failed plugin restarts, and a server without a transport exits."""
 
 import signal
+import socket
 import tempfile
 import time
 
-from peer import Client, Server, check, done
+from peer import Client, Server, check, done, free_port
 from plugin_lib import CONFIG, SABOTEUR, USER, build, fail, page
 
 SLOW = """import io.natrium.spi.plugin.*;
@@ -54,4 +55,20 @@ with Server(CONFIG + "plugin_restarts: 1", args=["--plugins_dir", plugins], read
     check("tcp restarts with its dependents", server.wait_for("Plugin tcp restarted", 30) and page(server, "/varz")[0] == 200)
     admin = fail(server, "tcp")
     check("without a transport the server exits", server.process.wait(60) == 1 and "no transport is left" in server.log())
+
+ports = {plugin: free_port() for plugin in ("mqtt", "websocket", "leafnode", "cluster", "gateway")}
+LISTENERS = """server_name: one
+mqtt {{ listen: "127.0.0.1:{mqtt}" }}, websocket {{ listen: "127.0.0.1:{websocket}", no_tls: true }}
+leafnodes {{ listen: "127.0.0.1:{leafnode}" }}, gateway {{ name: C, listen: "127.0.0.1:{gateway}" }}
+cluster {{ name: C, listen: "127.0.0.1:{cluster}", routes: ["nats://127.0.0.1:{cluster}"] }}
+"""
+with Server(CONFIG + LISTENERS.format(**ports), args=["--plugins_dir", plugins], ready=False) as server:
+    assert server.wait_for("Server is ready", 60), server.log()
+    for plugin, port in {**ports, "monitoring": server.ws, "tcp": ports["leafnode"]}.items():
+        admin = fail(server, plugin)
+        check(f"{plugin} gets its port again", server.wait_for(f"Plugin {plugin} restarted", 30))
+        with socket.create_connection(("127.0.0.1", port), 30) as peer:
+            if plugin in ("leafnode", "cluster", "gateway", "tcp"):
+                check("and greets", peer.recv(4) == b"INFO")
+    check("each needs one restart", "(2 of 5)" not in server.log() and "Exception" not in server.log())
 done()

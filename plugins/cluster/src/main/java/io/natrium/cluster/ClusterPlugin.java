@@ -169,4 +169,11 @@ public final class ClusterPlugin implements ServerPlugin {
     mesh.tellAll();
     return listener.stopAccepting();
   }
+
+  @Override
+  public void stop() {
+    if (listener != null) {
+      listener.stopAccepting(); // no drain follows a failed start
+    }
+  }
 }

@@ -127,6 +127,7 @@ public final class GatewayPlugin implements ServerPlugin {
   @Override
   public void stop() {
     if (running != null) {
+      running.listener().stopAccepting(); // no drain follows a failed start
       running.supercluster().stop();
       running = null;
     }

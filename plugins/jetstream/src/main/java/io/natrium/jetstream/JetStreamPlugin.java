@@ -340,7 +340,7 @@ public final class JetStreamPlugin implements ServerPlugin {
     RunningJetStream open = running;
     running = null;
     if (open != null) {
-      // A plugin that has failed is stopped without a drain, and a drain may get no time.
+      // A failed start is followed by no drain, and a drain may get no time.
       await(open.handOver(kernel.handover()));
     }
     releaseStore();

@@ -124,6 +124,7 @@ final class LeafNodes {
   void stop() {
     defaultDomains.stop();
     remotes.stop();
+    listener.ifPresent(LeafListener::stopAccepting); // no drain follows a failed start
     listener.ifPresent(open -> open.gossipWith(Optional.empty()));
     server.table().close();
   }

@@ -84,14 +84,18 @@ public final class MqttPlugin implements ServerPlugin {
     if (open == null) {
       return CompletableFuture.completedStage(null);
     }
+    MqttAccounts draining = accounts; // the next start may come before the port is closed
     CompletionStage<Void> stopped = open.stopAccepting();
     return reason == DrainReason.LAME_DUCK
         ? stopped
-        : stopped.thenCompose(done -> accounts.close());
+        : stopped.thenCompose(done -> draining.close());
   }
 
   @Override
   public void stop() {
+    if (listener != null) {
+      listener.stopAccepting(); // no drain follows a failed start
+    }
     listener = null;
     accounts = null;
   }

@@ -399,7 +399,9 @@ final class HostedPlugin {
   /** Asks it to finish; the answer is waited for with {@link Drain#await}. */
   Drain beginDrain(DrainReason why, Duration grace) {
     boolean leaves = why == DrainReason.UNLOAD || why == DrainReason.RELOAD;
-    state = PluginState.DRAINING;
+    if (state != PluginState.FAILED) {
+      state = PluginState.DRAINING;
+    }
     return new Drain(
         grace,
         control.begin(
@@ -448,7 +450,7 @@ final class HostedPlugin {
           LOG.info("Plugin {} did not finish draining in {} ms", id, grace.toMillis());
         }
       } catch (PluginCallFailed e) {
-        fail("cannot drain: " + e.getMessage());
+        fail((is(PluginState.FAILED) ? reason + "; " : "") + "cannot drain: " + e.getMessage());
       }
     }
 

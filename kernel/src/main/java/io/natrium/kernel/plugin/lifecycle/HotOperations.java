@@ -1,6 +1,5 @@
 package io.natrium.kernel.plugin.lifecycle;
 
-import java.nio.file.Files;
 import io.natrium.kernel.auth.AuthenticatorSlots;
 import io.natrium.kernel.intercept.InterceptorSlots;
 import io.natrium.kernel.plugin.PluginResult;
@@ -11,6 +10,7 @@ import io.natrium.kernel.plugin.source.PluginSource;
 import io.natrium.kernel.plugin.source.PluginUnit;
 import io.natrium.spi.config.ConfigSection;
 import io.natrium.spi.plugin.DrainReason;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -148,7 +148,8 @@ final class HotOperations {
     }
     PluginUnit unit = null;
     // A failed plugin that has lost its jar can still come back with the build that it has.
-    Optional<Path> jar = otherJar.or(() -> old.unit().jar().filter(own -> !failed(old) || Files.exists(own)));
+    Optional<Path> jar =
+        otherJar.or(() -> old.unit().jar().filter(own -> !failed(old) || Files.exists(own)));
     if (jar.isPresent()) {
       try {
         unit = inspectAgain(old, jar.get());
@@ -257,6 +258,9 @@ final class HotOperations {
     Set<HostedPlugin> affected = table.affectedBy(plugin);
     plugin.fail(why);
     phases.drain(one -> one != plugin && affected.contains(one), DrainReason.UNLOAD, Duration.ZERO);
+    if (plugin.isRunning()) { // many plugins close their ports only there
+      plugin.beginDrain(DrainReason.UNLOAD, Duration.ZERO).await();
+    }
     List<String> stopped = new ArrayList<>(phases.stop(affected::contains));
     stopped.remove(id);
     affected.remove(plugin);

@@ -234,6 +234,6 @@ public final class LeafListener implements ProtocolProvider, ClusterGossip.Liste
   /** Takes no more leaf nodes, and leaves the connected ones alone. */
   public CompletionStage<Void> stopAccepting() {
     accepting = false;
-    return listener.stopAccepting();
+    return listener == null ? CompletableFuture.completedStage(null) : listener.stopAccepting();
   }
 }

@@ -16,6 +16,7 @@ import io.natrium.spi.json.JsonOut;
 import io.natrium.spi.monitor.MonitorRequest;
 import io.natrium.spi.monitor.Monitoring;
 import io.natrium.spi.plugin.Declaration;
+import io.natrium.spi.plugin.DrainReason;
 import io.natrium.spi.plugin.PluginContext;
 import io.natrium.spi.plugin.ServerPlugin;
 import io.natrium.spi.plugin.ServerReady;
@@ -34,6 +35,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
@@ -67,7 +69,14 @@ class SupervisionTest {
 
   private static final class Unready implements ServerPlugin {
     final AtomicInteger starts = new AtomicInteger();
+    final AtomicInteger drains = new AtomicInteger();
     volatile boolean broken = true;
+
+    @Override
+    public CompletionStage<Void> drain(DrainReason reason, Duration grace) {
+      drains.incrementAndGet();
+      return ServerPlugin.super.drain(reason, grace);
+    }
 
     @Override
     public void declare(Declaration declaration) {
@@ -197,6 +206,7 @@ class SupervisionTest {
     allowRestarts(1);
     awaitHealth(OK);
     assertEquals(2, plugin.starts.get());
+    assertEquals(1, plugin.drains.get());
     assertTrue(is("user", PluginState.ACTIVE) && is("next", PluginState.ACTIVE));
   }
 
