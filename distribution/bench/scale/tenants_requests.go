@@ -94,7 +94,9 @@ func (t *tenancy) reads(stream string) {
 			return nats.Msg{Subject: "$JS.API.STREAM.SNAPSHOT." + stream, Data: fmt.Appendf(nil, `{"deliver_subject":%q}`, chunks.Subject)}
 		})
 		for m := must(chunks.NextMsg(patience)); len(m.Data) > 0; m = must(chunks.NextMsg(patience)) {
-			check(m.Respond(nil))
+			if m.Reply != "" {
+				check(m.Respond(nil))
+			}
 		}
 	})
 }
