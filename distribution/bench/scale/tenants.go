@@ -50,6 +50,7 @@ type tenancy struct {
 	quiet      jetstream.JetStream
 	delivered  chan struct{}
 	worst      time.Duration
+	waits      []time.Duration
 }
 
 func tenants(r *run) {
@@ -89,9 +90,10 @@ func tenants(r *run) {
 			}
 			t.pass()
 			worst = max(worst, t.worst)
+			t.judge()
 		}
 	}
-	r.note("worst_p99_ms", worst.Milliseconds())
+	r.note("worst_phase_p99_ms", worst.Milliseconds())
 	r.note("leader_changes", elections.Load())
 	expect("leader changes", int(elections.Load()), 0)
 	for _, s := range all {
@@ -99,8 +101,19 @@ func tenants(r *run) {
 			r.fail("plugin_failed", errors.New(string(line)))
 		}
 	}
-	if len(all) == 1 && worst >= maxTenantP99 {
-		r.fail("too_slow", fmt.Errorf("a p99 is not under %v", maxTenantP99))
+
+}
+
+// judge takes all phases together. Most are so short that their own p99 is about their longest wait.
+func (t *tenancy) judge() {
+	if len(t.waits) == 0 {
+		return
+	}
+	slices.Sort(t.waits)
+	p99 := t.waits[len(t.waits)*99/100]
+	t.note(strings.ToLower(t.storage.String())+"_p99_ms", p99.Milliseconds())
+	if *servers == 1 && p99 >= maxTenantP99 {
+		t.fail("too_slow", fmt.Errorf("the p99 is not under %v", maxTenantP99))
 	}
 }
 
@@ -164,6 +177,7 @@ func (t *tenancy) phase(name string, work func()) {
 		slices.Sort(waits)
 		p99 := waits[len(waits)*99/100]
 		t.worst = max(t.worst, p99)
+		t.waits = append(t.waits, waits...)
 		t.note(name+"_ms", took.Milliseconds())
 		t.note(name+"_cpu_ms", (t.cpu() - cpu).Milliseconds())
 		t.note(name+"_p99_ms", p99.Milliseconds())

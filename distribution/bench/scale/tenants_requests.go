@@ -163,5 +163,14 @@ func (t *tenancy) removals(config jetstream.StreamConfig) {
 	t.refill(stream)
 	config.MaxMsgs, config.MaxMsgsPerSubject = int64(t.subjects/2), 1
 	t.ask("update", 5, "STREAM.UPDATE."+stream, encoded(config), fmt.Sprintf(`"messages":%d,`, config.MaxMsgs))
+	t.leavePending(stream, t.subjects/2)
+	t.ask("consumer_info", 100, "CONSUMER.INFO."+stream+".pending", "", `"num_ack_pending"`)
 	t.ask("purge_all", 100, "STREAM.PURGE."+stream, "", `"success"`)
+}
+
+// leavePending has messages delivered that nobody acknowledges.
+func (t *tenancy) leavePending(stream string, n int) {
+	consumer := must(t.js.CreateConsumer(t.ctx, stream, jetstream.ConsumerConfig{Durable: "pending", MaxAckPending: -1, AckWait: time.Hour}))
+	t.pull(consumer, n, func(jetstream.Msg) {})
+	check(t.stream(stream).DeleteMsg(t.ctx, t.stream(stream).CachedInfo().State.LastSeq-1))
 }

@@ -19,6 +19,7 @@ case $campaign in
       "-servers 1 -seeds 8 -sample 8 -shards 3 $quick"
       "-servers 3 -seed 4 -seeds 5 -sample 6 -turns 10 $quick" # 8 is the first seed with the archive
       "-servers 1 -ops migrate-restore -streams FILE -turns 1 -operators 1"
+      "-servers 1 -alone -ops sliced-delete,sliced-plugin,sliced-crash -streams FILE -turns 1 -operators 1"
       "-logins oidc -servers 1 -ops -crash,-reload -turns 5"
       "-logins operator -servers 3 -ops -crash -turns 5" # "missed" restarts a server too
     )

@@ -37,6 +37,9 @@ final class Dispatcher {
   /** Bytes after which a run ends. */
   private static final int TURN_BYTES = 1 << 20;
 
+  /** A run also ends after so many messages that are gone or given up. */
+  private static final int MAX_SKIPPED = 2048;
+
   private final ConsumerParts parts;
   private final ConsumerContext context;
   private final ConsumerState state;
@@ -135,7 +138,9 @@ final class Dispatcher {
     if (unprepared != null) {
       return unprepared;
     }
-    for (int sent = 0; sent < max && sentBytes < TURN_BYTES; ) {
+    for (int sent = 0, tried = 0;
+        sent < max && sentBytes < TURN_BYTES && tried - sent < MAX_SKIPPED;
+        tried++) {
       if (isPaused) {
         receivers.onEnd(now); // a paused consumer looks empty
         return TurnResult.BLOCKED;

@@ -18,6 +18,9 @@ final class GoneMessages {
   /** Steps for looking a message up. */
   private static final int LOOKUP = 16;
 
+  /** Pending messages that are looked at in one piece. */
+  private static final int AT_ONCE = 2048;
+
   private final StoredMessages messages;
   private final ConsumerEvents events;
   private final String consumer;
@@ -26,6 +29,11 @@ final class GoneMessages {
 
   /** The stream's {@link #removals} when all pending messages were last known to be there. */
   private long checkedAt = -1;
+
+  /** Where {@link #dropSome} goes on, and how many more passes over all it has to end. */
+  private long next;
+
+  private int passes;
 
   GoneMessages(ConsumerContext context, String consumer, ConsumerState state) {
     this.consumer = consumer;
@@ -44,6 +52,7 @@ final class GoneMessages {
     state.take(Step.ACKNOWLEDGED, sequence, now);
     if (wasDelivered) {
       events.terminated(consumer, sequence, number, deliveries, DELETED);
+      messages.readers().meter().spend(WorkMeter.sending(1, 0));
     }
   }
 
@@ -56,12 +65,34 @@ final class GoneMessages {
     return slot >= 0;
   }
 
-  /** Forgets all that are known to be gone without a load. */
+  /** Forgets all that are known to be gone without a load. Many are left to {@link #dropSome}. */
   void dropAll(long now) {
-    dropAll(true, now);
+    if (pending.size() <= AT_ONCE || !mayHaveGone()) {
+      dropAll(true, now);
+    } else {
+      passes = next == 0 ? 1 : 2;
+    }
   }
 
-  /** Likewise, and with an advisory for each only if {@code tells}. */
+  /** Does a slice of that; returns whether more is left. */
+  boolean dropSome(long now) {
+    for (int left = AT_ONCE; left > 0 && passes > 0; left--) {
+      int slot = pending.slotFrom(next);
+      if (slot < 0) {
+        next = 0;
+        passes--;
+      } else {
+        next = pending.sequence(slot) + 1;
+        if (!messages.mayContain(next - 1)) {
+          drop(slot, now);
+        }
+        messages.readers().meter().spend(LOOKUP);
+      }
+    }
+    return passes > 0;
+  }
+
+  /** Forgets them in one piece, and with an advisory for each only if {@code tells}. */
   void dropAll(boolean tells, long now) {
     long first = messages.firstSequence();
     int slot = mayHaveGone() ? pending.slots() : 0;
@@ -105,7 +136,7 @@ final class GoneMessages {
   Lookup dropFrom(Cursor cursor, long removals, Waiter request, long now) {
     WorkMeter meter = messages.readers().meter();
     long maxSteps = meter.steps() + ReadQueue.SLICE_STEPS;
-    int slot = mayHaveGone() && messages.hasGaps() ? pending.slotFrom(cursor.sequence) : -1;
+    int slot = mayHaveGone() ? pending.slotFrom(cursor.sequence) : -1;
     while (slot >= 0 && slot < pending.slots()) {
       Lookup found =
           pending.isHole(slot)
@@ -120,13 +151,13 @@ final class GoneMessages {
       meter.spend(pending.isHole(slot) ? 0 : LOOKUP);
       if (found == Lookup.ABSENT) {
         drop(slot, now);
-        meter.spend(WorkMeter.sending(1, 0));
+
         slot = pending.slotFrom(cursor.sequence + 1);
       } else {
         slot++;
       }
     }
-    checkedAt = messages.hasGaps() ? removals : checkedAt;
+    checkedAt = removals;
     cursor.at(Long.MAX_VALUE);
     return Lookup.FOUND;
   }

@@ -127,6 +127,9 @@ final class Redeliveries {
   }
 
   long due() {
+    if (!spent.isEmpty()) {
+      return 0;
+    }
     return pending.size() == 0 ? NEVER : due;
   }
 

@@ -6,6 +6,7 @@ import io.natrium.jetstream.index.Lookup;
 import io.natrium.jetstream.index.Waiter;
 import io.natrium.jetstream.messages.SequenceQueue;
 import io.natrium.jetstream.messages.StoredMessages;
+import io.natrium.jetstream.messages.StreamListener;
 import io.natrium.jetstream.work.WorkMeter;
 import io.natrium.shared.log.Record;
 import java.util.ArrayDeque;
@@ -50,10 +51,12 @@ final class RetentionCheck extends ConsumerSchedule.Entry {
   private final ConsumerSchedule schedule;
   private final Waiter waiter = Waiter.retrying(this::wakeIfBusy);
 
-  /** Settled messages whose index entries have to be loaded. */
+  /** Settled messages whose index entries have to be loaded, or that were too many for a round. */
   private final SequenceQueue deferred = new SequenceQueue();
 
   private Retention retention;
+  private long round;
+  private int settledInRound;
 
   RetentionCheck(
       StoredMessages messages,
@@ -110,9 +113,23 @@ final class RetentionCheck extends ConsumerSchedule.Entry {
 
   /** A consumer has settled a message. */
   void settled(long sequence) {
-    if (retention != Retention.LIMITS && release(sequence, false, waiter) == Lookup.PENDING) {
+    if (retention == Retention.LIMITS) {
+      return;
+    }
+    long current = messages.readers().meter().round();
+    settledInRound = current == round ? settledInRound + 1 : 1;
+    round = current;
+    if (settledInRound > 2 * SWEPT_AT_ONCE) { // one acknowledgement can cover millions
+      deferred.add(sequence);
+      wakeIfBusy();
+    } else if (release(sequence, false, waiter) == Lookup.PENDING) {
       deferred.add(sequence);
     }
+  }
+
+  /** See {@link StreamListener#isSettling}. */
+  boolean isSettling() {
+    return !deferred.isEmpty() && !waiter.isWaiting();
   }
 
   /**
@@ -238,6 +255,7 @@ final class RetentionCheck extends ConsumerSchedule.Entry {
         return Lookup.PENDING;
       }
       deferred.removeFirst();
+      schedule.spend(WorkMeter.REMOVAL);
     }
     return sweeps.isEmpty() ? Lookup.FOUND : sweepSome(sweeps.element(), maxSteps, reader);
   }

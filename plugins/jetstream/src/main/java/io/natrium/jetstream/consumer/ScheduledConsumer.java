@@ -221,11 +221,18 @@ final class ScheduledConsumer extends ConsumerSchedule.Entry {
     consumer.gate().holdIn(commitsDeliveries() ? host.log().held() : null);
     long before = consumer.state().deliveredNumber();
     consumer.upcoming().beginTurn();
+    WorkMeter meter = host.messages().readers().meter();
+    long stepsBefore = meter.steps();
+    if (consumer.gone().dropSome(now)) {
+      host.schedule().wake(this);
+    }
     TurnResult outcome = consumer.run(now, TURN);
+    consumer.upcoming().endTurn();
     long deliveries = consumer.state().deliveredNumber() - before;
     host.schedule()
         .spend(
-            consumer.upcoming().endTurn()
+            meter.steps()
+                - stepsBefore
                 + WorkMeter.sending(deliveries, consumer.dispatcher().sentBytes()));
     long due =
         consumer.dispatcher().order() == null

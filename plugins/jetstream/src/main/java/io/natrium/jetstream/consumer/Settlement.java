@@ -5,6 +5,7 @@ import io.natrium.jetstream.config.ConsumerConfig;
 import io.natrium.jetstream.consumer.Progress.Step;
 import io.natrium.jetstream.messages.SequenceQueue;
 import io.natrium.jetstream.messages.Timestamp;
+import io.natrium.jetstream.work.WorkMeter;
 
 /**
  * Decides what becomes of messages that a consumer delivered: whether they are acknowledged,
@@ -13,6 +14,8 @@ import io.natrium.jetstream.messages.Timestamp;
 final class Settlement {
 
   private static final long NEVER = Long.MAX_VALUE;
+
+  private static final int GIVEN_UP_AT_ONCE = 2048;
 
   private final ConsumerParts parts;
   private final String consumer;
@@ -129,6 +132,7 @@ final class Settlement {
     for (int i = 0; i < givenUp.size() && givenUp.get(i) <= sequence; i++) {
       covered.add(givenUp.get(i));
     }
+    context.messages().readers().meter().spend(covered.size());
     state.take(Step.ALL_ACKNOWLEDGED, sequence, now);
     for (int i = 0; i < covered.size(); i++) {
       context.settled().accept(covered.get(i));
@@ -208,8 +212,13 @@ final class Settlement {
   /** Does what is due. */
   void onTime(long now) {
     redeliveries.onTime(now);
-    for (long spent = redeliveries.takeSpent(); spent != 0; spent = redeliveries.takeSpent()) {
+    for (int left = GIVEN_UP_AT_ONCE; left > 0; left--) {
+      long spent = redeliveries.takeSpent();
+      if (spent == 0) {
+        break;
+      }
       giveUp(spent, now);
+      context.messages().readers().meter().spend(WorkMeter.sending(1, 0));
     }
     if (deadLetters != null) {
       deadLetters.run(now);

@@ -292,4 +292,9 @@ final class StreamConsumers implements StreamListener {
       host.schedule().wake(each);
     }
   }
+
+  @Override
+  public boolean isSettling() {
+    return retention.isSettling();
+  }
 }

@@ -55,6 +55,8 @@ public final class DirectGets implements Receiver, WaitingGets.Answerer {
   /** Likewise in bytes. */
   private static final int BYTES_AT_ONCE = 1 << 20;
 
+  private static final int LONG_REQUEST = 1 << 10;
+
   private static final String NOT_FOUND = "404 Message Not Found";
 
   /** What a get would be told that came a moment later, when the stream has unsubscribed. */
@@ -133,9 +135,11 @@ public final class DirectGets implements Receiver, WaitingGets.Answerer {
     }
     long sequence = plainSequence(request);
     if (sequence == 0) {
-      return Versions.suffice(HeaderBlock.of(request))
-          ? parse(request, waiter)
-          : status(request, "412 Required Api Level");
+      if (!Versions.suffice(HeaderBlock.of(request))) {
+        return status(request, "412 Required Api Level");
+      }
+      Message kept = request.copy();
+      return admitted(isLong(kept), kept, waiter, same -> parse(kept, waiter));
     }
     Lookup found = read(sequence, waiter);
     if (found != Lookup.FOUND) {
@@ -295,13 +299,20 @@ public final class DirectGets implements Receiver, WaitingGets.Answerer {
     } catch (ApiException refusal) {
       return status(message, Reads.status(refusal));
     }
-    return admit(message.copy(), request, waiter);
+    DirectRequest valid = request;
+    return admitted(
+        valid.searches() && !isLong(message), message, waiter, same -> get(message, valid, waiter));
   }
 
-  private Rest admit(Message message, DirectRequest request, Waiter waiter) {
-    return !request.searches() || messages.readers().admit(waiter)
-        ? get(message, request, waiter)
-        : same -> mayAnswer() ? get(message, request, waiter) : status(message, NO_RESPONDERS);
+  /** A long request waits for its turn unparsed, as which it takes less heap. */
+  private static boolean isLong(Message request) {
+    return request.payloadLength() > LONG_REQUEST;
+  }
+
+  private Rest admitted(boolean needsTurn, Message request, Waiter waiter, Rest work) {
+    return !needsTurn || messages.readers().admit(waiter)
+        ? work.resume(waiter)
+        : same -> mayAnswer() ? work.resume(waiter) : status(request, NO_RESPONDERS);
   }
 
   /** The subject of the wanted message at the end of that of the request, null if it has none. */

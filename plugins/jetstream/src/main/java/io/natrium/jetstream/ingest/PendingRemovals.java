@@ -111,7 +111,8 @@ public final class PendingRemovals {
 
   /** Whether an acknowledgement that came before the publish has yet to remove its message. */
   boolean awaitSettled() {
-    return settledBefore > 0 && settled - unapplied.getAsLong() < settledBefore;
+    return messages.isSettling()
+        || (settledBefore > 0 && settled - unapplied.getAsLong() < settledBefore);
   }
 
   /** Nothing that is in flight was stored. */

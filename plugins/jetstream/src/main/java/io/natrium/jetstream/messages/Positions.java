@@ -1,14 +1,16 @@
 package io.natrium.jetstream.messages;
 
 import io.natrium.jetstream.cold.Catalog;
+import io.natrium.jetstream.index.IndexPages;
 import io.natrium.jetstream.index.MessageIndex;
 import io.natrium.shared.log.RecordLog;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.NullMarked;
 
 /** Tells the log or the archive, whichever has a message, that it is gone. Owner: the shard. */
 @NullMarked
 record Positions(RecordLog log, long stream, Catalog catalog) {
+  private static final int RELEASED_AT_ONCE = 8192;
+
   /** A message has left the index. */
   void detached(MessageIndex.Entry message) {
     if (Catalog.holds(message.position)) {
@@ -38,14 +40,29 @@ record Positions(RecordLog log, long stream, Catalog catalog) {
     }
   }
 
-  /**
-   * Runs the steps of a purge. The next record may rely on the catalog, so only the log may lag.
-   */
-  void releaseAll(BooleanSupplier steps) {
+  /** Empties an index. The next record may rely on the catalog, so only the log may lag. */
+  void releaseAll(IndexPages pages) {
     if (catalog.chunks().isEmpty()) {
-      log.releaseInSteps(steps);
-    } else {
-      RecordLog.releaseNow(steps);
+      log.releaseInSteps(pages.clear(log::release));
+      return;
     }
+    SequenceQueue local = new SequenceQueue();
+    RecordLog.releaseNow(
+        pages.clear(
+            position -> {
+              if (Catalog.holds(position)) {
+                catalog.release(position);
+              } else {
+                local.add(position);
+              }
+            }));
+    log.releaseInSteps(
+        () -> {
+          for (int left = RELEASED_AT_ONCE; left > 0 && !local.isEmpty(); left--) {
+            log.release(local.first());
+            local.removeFirst();
+          }
+          return !local.isEmpty();
+        });
   }
 }

@@ -58,4 +58,9 @@ public interface StreamListener {
 
   /** Many messages are gone at once, and were not told one by one. */
   void onPurged();
+
+  /** Whether acknowledged messages have yet to be settled, for which no disk is awaited. */
+  default boolean isSettling() {
+    return false;
+  }
 }

@@ -219,6 +219,11 @@ public final class StreamMessages {
         subjects.find(message.buffer(), message.subjectOffset(), message.subjectLength()));
   }
 
+  /** See {@link StreamListener#isSettling}. */
+  public boolean isSettling() {
+    return listener.isSettling();
+  }
+
   /** Whether a consumer will deliver a message. */
   public boolean isWanted(Record message) {
     return listener.wants(message);
@@ -438,7 +443,7 @@ public final class StreamMessages {
     removeFor(RemovalCause.PURGE);
     try {
       if (before > totals.last) {
-        positions.releaseAll(pages.clear(this::release));
+        positions.releaseAll(pages);
         search.invalidate();
         removal.forget();
         subjects.clear();

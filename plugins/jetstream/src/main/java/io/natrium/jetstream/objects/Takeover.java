@@ -2,6 +2,7 @@ package io.natrium.jetstream.objects;
 
 import io.natrium.jetstream.index.Lookup;
 import io.natrium.jetstream.index.Waiter;
+import io.natrium.jetstream.messages.Query;
 import io.natrium.jetstream.messages.StoredMessages;
 import io.natrium.shared.log.Record;
 import java.util.ArrayList;
@@ -19,6 +20,7 @@ final class Takeover {
   private final VersionLog log;
   private final List<History.Copy> renamed = new ArrayList<>();
   private long @Nullable [] descriptions;
+  private @Nullable Query<long[]> search;
   private long lastVersion;
   private int next;
 
@@ -32,14 +34,21 @@ final class Takeover {
     long[] sequences = descriptions;
     if (sequences == null) {
       StoredMessages messages = bucket.messages().queries();
-      lastVersion = bucket.lastVersion();
-      sequences =
-          lastVersion == 0
-              ? new long[0]
-              : messages.lastPerSubjectAtOnce(
-                  lastVersion + 1,
-                  Long.MAX_VALUE,
-                  messages.filter(List.of(bucket.metaSubject("*"))));
+      if (search == null) {
+        lastVersion = bucket.lastVersion();
+        search =
+            lastVersion == 0
+                ? null
+                : messages.lastPerSubject(
+                    lastVersion + 1,
+                    Long.MAX_VALUE,
+                    messages.filter(List.of(bucket.metaSubject("*"))));
+      }
+      if (search != null && search.advance(waiter) == Lookup.PENDING) {
+        return Lookup.PENDING;
+      }
+      sequences = search == null ? new long[0] : search.result();
+      search = null;
       descriptions = sequences;
     }
     for (; next < sequences.length; next++) {

@@ -190,7 +190,7 @@ public final class Stream implements PublishTarget {
 
   /** Whether requests have to wait for a change in flight. */
   public boolean holdsRequests() {
-    return changes.holdsPublishes() || timers.isOverdue();
+    return changes.holdsPublishes() || timers.isOverdue() || messages.isSettling();
   }
 
   /** Whether the records that it applies were decided by another server, or before a restart. */

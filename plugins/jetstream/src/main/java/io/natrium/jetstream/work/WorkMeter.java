@@ -15,6 +15,7 @@ public final class WorkMeter {
   private static final int BYTES_PER_STEP = 2;
 
   private long steps;
+  private long round;
   private long roundStart;
   private boolean isOnEventLoop;
 
@@ -32,6 +33,7 @@ public final class WorkMeter {
   }
 
   public void beginRound(boolean onEventLoop) {
+    round++;
     roundStart = steps;
     isOnEventLoop = onEventLoop;
   }
@@ -39,5 +41,10 @@ public final class WorkMeter {
   /** Whether work whose cost depends on the size of a stream has to wait for a later round. */
   public boolean mustYield() {
     return isOnEventLoop || steps - roundStart >= 2 * ROUND;
+  }
+
+  /** Counts the rounds. */
+  public long round() {
+    return round;
   }
 }

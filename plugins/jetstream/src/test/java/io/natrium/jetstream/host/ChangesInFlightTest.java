@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.natrium.jetstream.config.AckPolicy;
 import io.natrium.jetstream.config.ApiError;
 import io.natrium.jetstream.config.Discard;
 import io.natrium.jetstream.config.Retention;
@@ -556,5 +557,36 @@ class ChangesInFlightTest {
     server.crash(true);
     cluster.start("a", server.store);
     assertEquals(Set.of(20_001L), cluster.server("a").messages().keySet());
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void shouldShowAllOfAPurgeOrAnAckThatCoversManyPendingMessages(boolean purges) {
+    found(1, SimulatedCluster.stream().retention(Retention.INTEREST));
+    await(
+        server.consumers.create(
+            "S",
+            SimulatedClients.worker().toBuilder()
+                .ackPolicy(AckPolicy.ALL)
+                .ackWait(Duration.ofHours(1))
+                .maxAckPending(20_000)
+                .build(),
+            AccountConsumers.Action.ANY,
+            0));
+    fill("s.a", 20_000);
+    List<String> acks = new ArrayList<>();
+    world.subscribe(clients, "jobs", job -> acks.add(job.reply()));
+    world.publish(clients, PULL, Message.of(PULL, "jobs", null, "20001".getBytes(UTF_8)));
+    world.await("the jobs", () -> acks.size() == 20_000);
+    if (purges) {
+      await(server.streams.purge("S", ALL));
+    } else {
+      send(acks.get(19_999), "");
+      world.await("a removal", () -> count() < 20_000);
+    }
+    assertEquals(0, await(server.streams.info("S")).state().messages());
+    send("s.a", "");
+    world.await("the next job", () -> acks.size() > 20_000);
+    assertEquals(1, await(server.consumers.info("S", "C")).ackPending());
   }
 }
