@@ -186,10 +186,12 @@ def config(name):
 
     lines = [f'server_name: {name}, server_tags: [{name}], listen: "127.0.0.1:@PORT@"', accounts(name == "leaf")]
     if name == "leaf":
-        remotes = (f'{{url: "nats://{user}:x@127.0.0.1:{ports["leaf"]}", account: {user.upper()}}}' for user in ("shop", "depot"))
+        own = 'deny_imports: "$SYS.REQ.USER.INFO"'  # else it answers too, and an older server does not guard its answers
+        remotes = (f'{{url: "nats://{user}:x@127.0.0.1:{ports["leaf"]}", account: {user.upper()}, {own}}}' for user in ("shop", "depot"))
         return "\n".join([*lines, f"leafnodes {{ remotes: [{', '.join(remotes)}] }}"])
     own, other, peer = ("west", "east", "near") if name == "gateway" else ("east", "west", "gateway")
-    lines.append(f'gateway {{ name: {own}, listen: {at(name + " gateway")}, gateways: [{{name: {other}, url: "nats://127.0.0.1:{ports[peer + " gateway"]}"}}] }}')
+    url = f"nats://127.0.0.1:{ports[peer + ' gateway']}"
+    lines.append(f'gateway {{ name: {own}, listen: {at(name + " gateway")}, gateways: [{{name: {other}, url: "{url}"}}] }}')
     if own == "east":
         lines.append(f'cluster {{ name: east, listen: {at(name)}, routes: ["nats://127.0.0.1:{ports["near"]}", "nats://127.0.0.1:{ports["voter"]}"] }}')
     if name in ("near", "voter"):
