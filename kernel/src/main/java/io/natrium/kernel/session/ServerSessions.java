@@ -28,10 +28,7 @@ public record ServerSessions(SessionEnvironment environment) implements Sessions
   @Override
   public InternalClient onBehalf(String account, String name) {
     return new InternalSession(
-        environment,
-        owner(account),
-        Objects.requireNonNull(name, "name"),
-        message -> Origin.ofServer(message, Origin.SOURCE));
+        environment, owner(account), Objects.requireNonNull(name, "name"), Origin::ofPlugin);
   }
 
   private Account owner(String account) {
@@ -47,8 +44,7 @@ public record ServerSessions(SessionEnvironment environment) implements Sessions
   }
 
   private InternalClient server(Account account) {
-    return new InternalSession(
-        environment, account, null, message -> Origin.ofServer(message, Origin.SENDER));
+    return new InternalSession(environment, account, null, Origin::ofServer);
   }
 
   public InternalClient system() {

@@ -22,6 +22,8 @@ public enum Origin {
   /** The author of a mirror or source, for the requests that manage its consumer. */
   SOURCE;
 
+  private static final byte[] STATUS = "NATS/1.0 503".getBytes(ISO_8859_1);
+
   /** True if such a message may be given to a receiver under a subject. */
   public boolean reaches(byte[] bytes, int offset, int length) {
     if (this == SENDER) {
@@ -41,16 +43,29 @@ public enum Origin {
     return kind == SubjectKind.ACK || kind == SubjectKind.NOTICE ? JETSTREAM : ON_BEHALF;
   }
 
-  /**
-   * The origin of a message that the server makes for users, before any mapping.
-   *
-   * @param ofRequests the origin of the maker's requests
-   */
-  public static Origin ofServer(Message message, Origin ofRequests) {
+  /** The origin of a message of the system account or of a trace. */
+  public static Origin ofServer(Message message) {
+    return isRequest(message) ? SENDER : ON_BEHALF;
+  }
+
+  /** The origin of a message that a plugin makes for users, before any mapping. */
+  public static Origin ofPlugin(Message message) {
     if (isRequest(message)) {
-      return ofRequests;
+      return SOURCE;
     }
-    return kind(message) == SubjectKind.NOTICE ? JETSTREAM : ON_BEHALF;
+    SubjectKind kind = kind(message);
+    return kind == SubjectKind.NOTICE || (kind == SubjectKind.ACK && isPubAck(message))
+        ? JETSTREAM
+        : ON_BEHALF;
+  }
+
+  /** A stream answers a dead letter on the consumer's ack subject, with JSON or with a 503. */
+  private static boolean isPubAck(Message message) {
+    byte[] bytes = message.buffer();
+    int headers = message.headerOffset();
+    return message.payloadLength() > 0
+        ? bytes[message.payloadOffset()] == '{'
+        : SubjectKind.begins(bytes, headers, headers + message.headerLength(), STATUS);
   }
 
   /**

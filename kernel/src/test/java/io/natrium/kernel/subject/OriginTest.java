@@ -15,6 +15,20 @@ class OriginTest {
 
   @ParameterizedTest
   @CsvSource({
+    "NATS/1.0, {}, JETSTREAM",
+    "NATS/1.0 503, '', JETSTREAM",
+    "NATS/1.0, '', ON_BEHALF",
+    "NATS/1.0 404, '', ON_BEHALF",
+    "NATS/1.0, +TERM, ON_BEHALF"
+  })
+  void shouldLetStreamsAnswerDeadLettersButNotAcknowledge(String head, String body, Origin origin) {
+    byte[] headers = (head + "\r\n\r\n").getBytes(UTF_8);
+    Message answer = Message.of("$JS.ACK.S.C.1.1.0.0.0", null, headers, body.getBytes(UTF_8));
+    assertEquals(origin, Origin.ofPlugin(answer));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
     "$JS.API.STREAM.DELETE.S, SENDER",
     "$JS.hub.API.STREAM.DELETE.S, SENDER",
     "_GR_.aaaaaa.bbbbbb._GR_.aaaaaa.bbbbbb.$JS.API.INFO, SENDER",
