@@ -158,13 +158,16 @@ class PerKeyPermissionsTest {
 
     String request = "{\"name\":\"COPY\",\"mirror\":{\"name\":\"KV_profiles\"}}";
     guest.jetStream().publish("own", request.getBytes(UTF_8));
+    // With the second PubAck, the first message has been republished.
+    guest.jetStream().publish("own", request.getBytes(UTF_8));
+    guest.request("APP.STREAM.DELETE.COPY", new byte[0]).get();
 
     String told = audit.take();
-    while (!told.contains("STREAM.CREATE.COPY")) {
+    while (!told.contains("STREAM.CREATE.COPY") && !told.contains("STREAM.DELETE.COPY")) {
       told = audit.take();
     }
-    assertEquals(isOn, told.contains("19001"), told);
-    assertEquals(!isOn, admin.jetStreamManagement().getStreamNames().contains("COPY"));
+    assertTrue(told.contains("STREAM.DELETE.COPY") && told.contains("10059"), told);
+    assertEquals(List.of("KV_profiles"), admin.jetStreamManagement().getStreamNames());
   }
 
   @Test
