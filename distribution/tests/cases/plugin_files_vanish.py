@@ -55,7 +55,7 @@ for form in sys.argv[2:] or ("archive", "file"):
         shutil.rmtree(root)
         check(f"{form}: it reports the loss", server.wait_for("run on without their jars", 40))
         check_service(form, server, "FIRST")
-        for plugin in ("auth-basic", "jetstream", "tcp"):
+        for plugin in ("auth-basic", "store-chronicle", "jetstream", "monitoring", "tcp"):
             admin = fail(server, plugin)
             check(f"{form}: {plugin} restarts", server.wait_for(f"Plugin {plugin} restarted", 30))
         (plugins / "Saboteur.jar").rename(plugins / "aside")

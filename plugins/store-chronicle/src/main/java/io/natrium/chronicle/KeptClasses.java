@@ -2,15 +2,20 @@ package io.natrium.chronicle;
 
 import io.natrium.spi.store.JournalProvider;
 import java.io.IOException;
-import java.io.InputStream;
 import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandleProxies;
 import java.lang.invoke.MethodHandles;
+import java.net.JarURLConnection;
 import java.net.URL;
 import java.net.URLClassLoader;
+import java.net.URLConnection;
+import java.nio.ByteBuffer;
+import java.util.Collections;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
+import java.util.jar.JarEntry;
+import java.util.jar.JarFile;
 import java.util.zip.CRC32;
 
 /**
@@ -81,12 +86,18 @@ final class KeptClasses {
     return (ClassLoader) CompletableFuture.supplyAsync(maker, background).join();
   }
 
+  /** Asks the plugin's loader for the jar, because its file may be deleted by now. */
   private static long checksum(URL jar) throws IOException {
+    URLConnection own = KeptClasses.class.getResource("KeptClasses.class").openConnection();
+    if (!(own instanceof JarURLConnection inJar)) {
+      return jar.toString().hashCode();
+    }
+    inJar.setUseCaches(false);
     CRC32 crc = new CRC32();
-    byte[] part = new byte[64 << 10];
-    try (InputStream in = jar.openStream()) {
-      for (int count = in.read(part); count >= 0; count = in.read(part)) {
-        crc.update(part, 0, count);
+    try (JarFile file = inJar.getJarFile()) {
+      ByteBuffer sum = ByteBuffer.allocate(Long.BYTES);
+      for (JarEntry entry : Collections.list(file.entries())) {
+        crc.update(sum.putLong(0, entry.getCrc()).array());
       }
     }
     return crc.getValue();
