@@ -666,4 +666,32 @@ class TcpTransportTest {
       assertNotNull(socket);
     }
   }
+
+  @Test
+  void shouldReadWaitingBytesBeforeATimeoutThatAPauseHasMadeDue() throws Exception {
+
+    CompletableFuture<Long> seen = new CompletableFuture<>();
+    CompletableFuture<Void> paused = new CompletableFuture<>();
+    CompletableFuture<Void> resumed = new CompletableFuture<>();
+    RecordingHandler handler =
+        new RecordingHandler() {
+          @Override
+          void bytes(byte[] buffer, int offset, int length) {
+            if (paused.complete(null)) {
+              channel
+                  .loop()
+                  .schedule(() -> seen.complete(received.get()), 100, TimeUnit.MILLISECONDS);
+              resumed.join();
+            }
+          }
+        };
+    try (Socket socket = TransportFixture.connect(tcp.listen(() -> handler))) {
+      socket.setTcpNoDelay(true);
+      socket.getOutputStream().write(1);
+      paused.get();
+      socket.getOutputStream().write(2);
+      resumed.completeOnTimeout(null, 150, TimeUnit.MILLISECONDS);
+      assertEquals(2, seen.get());
+    }
+  }
 }

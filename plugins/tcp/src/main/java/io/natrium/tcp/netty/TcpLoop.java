@@ -57,6 +57,7 @@ public final class TcpLoop implements IoLoop {
 
   private final Events events;
   private final Pace pace;
+  private final Timeouts timeouts;
   private final AtomicInteger assigned = new AtomicInteger();
 
   private volatile Thread thread;
@@ -86,6 +87,7 @@ public final class TcpLoop implements IoLoop {
           return thread;
         };
     this.events = new Events(announced, sockets.handlers(pace));
+    this.timeouts = new Timeouts(events);
   }
 
   /** Netty's view of the loop, for registering channels. */
@@ -105,6 +107,9 @@ public final class TcpLoop implements IoLoop {
 
   @Override
   public Registration schedule(Runnable task, long delay, TimeUnit unit) {
+    if (unit.toNanos(delay) >= Timeouts.MIN_NANOS) {
+      return timeouts.start(() -> run(task), unit.toNanos(delay));
+    }
     ScheduledFuture<?> timer = events.schedule(() -> run(task), delay, unit);
     return () -> timer.cancel(false);
   }

@@ -45,6 +45,10 @@ public final class Callout implements AutoCloseable {
   public static final String SUBJECT = "$SYS.REQ.USER.AUTH";
 
   private static final Logger LOG = LoggerFactory.getLogger(Callout.class);
+
+  /** A timer that is later than this shows a pause of the process. */
+  private static final long PAUSE_NANOS = 250_000_000;
+
   private static final int MOST_OPEN = 65_536;
   private static final String INBOX = "$SYS._INBOX.";
 
@@ -152,16 +156,25 @@ public final class Callout implements AutoCloseable {
   }
 
   private void giveUpAfter(Duration patience, Question question) {
+    long due = System.nanoTime() + patience.toNanos();
     workers.schedule(
         () -> {
-          if (question.verdict().complete(refused(question.callee(), question.request(), ""))) {
-            LOG.debug(
-                "Authorization callout response not received in time on account \"{}\"",
-                question.callee().account());
+          if (System.nanoTime() - due > PAUSE_NANOS) { // the response may wait in a socket
+            workers.schedule(() -> giveUp(question), 3 * PAUSE_NANOS, TimeUnit.NANOSECONDS);
+          } else {
+            giveUp(question);
           }
         },
         patience.toNanos(),
         TimeUnit.NANOSECONDS);
+  }
+
+  private void giveUp(Question question) {
+    if (question.verdict().complete(refused(question.callee(), question.request(), ""))) {
+      LOG.debug(
+          "Authorization callout response not received in time on account \"{}\"",
+          question.callee().account());
+    }
   }
 
   private String newToken() {

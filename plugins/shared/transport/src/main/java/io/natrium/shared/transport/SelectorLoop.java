@@ -164,8 +164,13 @@ final class SelectorLoop implements IoLoop, AutoCloseable {
     try {
       while (!ending) {
         selector.select(this::ready, untilNextTimer());
+        long now = System.nanoTime();
+        if (!timers.isEmpty() && timers.peek().due() - now <= 0) {
+          selector.selectNow(
+              this::ready); // after a pause, a timeout must not overtake waiting bytes
+        }
         awake.set(false);
-        runTimers();
+        runTimers(now);
         runTasks();
       }
       runTasks();
@@ -198,8 +203,7 @@ final class SelectorLoop implements IoLoop, AutoCloseable {
     }
   }
 
-  private void runTimers() {
-    long now = System.nanoTime();
+  private void runTimers(long now) {
     for (Timer next = timers.peek(); next != null && next.due() - now <= 0; next = timers.peek()) {
       timers.remove();
       if (!next.cancelled().get()) {
