@@ -37,9 +37,6 @@ public final class ClientIdentifiers {
   /** A server that takes longer loses the session without its consent. */
   private static final Duration HANDOVER = Duration.ofSeconds(2);
 
-  /** News of an earlier connection can be so late. An older occupant goes whatever clocks say. */
-  private static final long LATE_MILLIS = 2000;
-
   /** After so many takeovers in a row, each connection with the identifier waits. */
   private static final int FLAPPING = 3;
 
@@ -57,6 +54,7 @@ public final class ClientIdentifiers {
           .executor(Runnable::run)
           .build();
   private final LongAdder takeovers = new LongAdder();
+  private final ConnectOrder order = new ConnectOrder();
   private volatile String prefix;
 
   ClientIdentifiers(
@@ -77,6 +75,11 @@ public final class ClientIdentifiers {
     prefix = "$MQTT.takeover." + requests.domain().token();
     client.subscribe(prefix + server, null, thread, this::onHandover);
     client.subscribe(prefix + ALL_SERVERS, null, thread, this::onAnnounced);
+  }
+
+  /** The place of a new connection among those of all servers. */
+  public ConnectOrder.Ticket nextTicket() {
+    return order.next();
   }
 
   /** How long a new connection waits, so that two clients with one identifier swap slowly. */
@@ -154,7 +157,7 @@ public final class ClientIdentifiers {
         new JsonOut().beginObject().name("id").value(clientId).name("server").value(server);
     return out.optional("user", newcomer.user())
         .name("since")
-        .value(newcomer.since())
+        .value(newcomer.ticket().number())
         .optional("anew", anew)
         .endObject()
         .bytes();
@@ -173,10 +176,8 @@ public final class ClientIdentifiers {
     JsonObject claim = read(message);
     String id = claim.text("id");
     Occupant own = occupants.get(id);
-    boolean late =
-        own != null
-            && own.since()
-                > Math.max(claim.number("since"), System.currentTimeMillis() - LATE_MILLIS);
+    order.heard(claim.number("since"));
+    boolean late = own != null && own.ticket().follows(claim.number("since"));
     if (!late && !claim.text("server").equals(server)) {
       evict(own, claim).thenRun(() -> wills.onReturn(id, claim.flag("anew")));
     }

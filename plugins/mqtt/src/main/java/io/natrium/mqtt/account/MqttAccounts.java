@@ -1,6 +1,7 @@
 package io.natrium.mqtt.account;
 
 import io.natrium.mqtt.options.MqttOptions;
+import io.natrium.mqtt.time.MessageAges;
 import io.natrium.spi.account.Accounts;
 import io.natrium.spi.account.UserDirectory;
 import io.natrium.spi.account.UserSpec;
@@ -79,6 +80,7 @@ public final class MqttAccounts {
 
   private void tick() {
     try {
+      MessageAges.SYSTEM.check();
       forgetRemoved();
       byName.values().forEach(MqttAccount::onTime);
       directory.map(UserDirectory::users).ifPresent(this::follow);

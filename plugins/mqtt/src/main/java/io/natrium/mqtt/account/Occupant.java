@@ -11,8 +11,8 @@ public interface Occupant {
   /** False once it only has to store its end. */
   boolean isConnected();
 
-  /** When its CONNECT came, in ms since 1970. */
-  long since();
+  /** When its CONNECT came. */
+  ConnectOrder.Ticket ticket();
 
   /**
    * Ends the connection.

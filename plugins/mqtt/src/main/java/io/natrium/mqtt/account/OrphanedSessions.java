@@ -8,6 +8,7 @@ import io.natrium.mqtt.session.StoredSession;
 import io.natrium.mqtt.stream.MqttStreams;
 import io.natrium.mqtt.stream.StreamException;
 import io.natrium.mqtt.stream.StreamFeed;
+import io.natrium.mqtt.time.Monotonic;
 import io.natrium.spi.json.JsonException;
 import io.natrium.spi.json.JsonObject;
 import io.natrium.spi.session.Message;
@@ -51,8 +52,8 @@ final class OrphanedSessions {
     }
 
     @Override
-    public long since() {
-      return 0;
+    public ConnectOrder.Ticket ticket() {
+      return ConnectOrder.Ticket.NONE;
     }
 
     @Override
@@ -108,7 +109,7 @@ final class OrphanedSessions {
           "Unable to look for MQTT clients from before a crash, will try again: {}",
           StreamException.causeOf(failure).getMessage());
       failed = true;
-      failedAt = System.nanoTime();
+      failedAt = Monotonic.nanos();
     }
     List<CompletableFuture<?>> ends = new ArrayList<>();
     while (ends.size() < AT_A_TIME && !found.isEmpty()) {
@@ -153,7 +154,7 @@ final class OrphanedSessions {
   void onTime() {
     if (feed != null && feed.isBroken()) {
       feed.close();
-    } else if (failed && System.nanoTime() - failedAt > RETRY_NANOS) {
+    } else if (failed && Monotonic.nanos() - failedAt > RETRY_NANOS) {
       search();
     }
   }

@@ -2,6 +2,7 @@ package io.natrium.mqtt.connection;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.natrium.mqtt.account.ConnectOrder;
 import io.natrium.mqtt.account.MqttAccount;
 import io.natrium.mqtt.account.MqttAccounts;
 import io.natrium.mqtt.account.Occupant;
@@ -60,7 +61,7 @@ final class Login implements Occupant {
   private final String id;
   private final String hash;
   private final CompletableFuture<Void> gone = new CompletableFuture<>();
-  private volatile long since;
+  private volatile ConnectOrder.Ticket ticket = ConnectOrder.Ticket.NONE;
   private volatile boolean ended;
   private MqttAccount account;
   private Sender sender;
@@ -169,7 +170,7 @@ final class Login implements Occupant {
   private void occupy(String home) {
     record = new SessionRecord(account.api(), hash);
     sender = new Sender(hash, home);
-    since = System.currentTimeMillis();
+    ticket = account.identifiers().nextTicket();
     await(
         account
             .identifiers()
@@ -352,8 +353,8 @@ final class Login implements Occupant {
   }
 
   @Override
-  public long since() {
-    return since;
+  public ConnectOrder.Ticket ticket() {
+    return ticket;
   }
 
   @Override

@@ -13,6 +13,7 @@ import io.natrium.mqtt.codec.PacketWriter;
 import io.natrium.mqtt.codec.Property;
 import io.natrium.mqtt.codec.ReasonCode;
 import io.natrium.mqtt.stream.StreamException;
+import io.natrium.mqtt.time.Monotonic;
 import io.natrium.spi.Registration;
 import io.natrium.spi.config.TlsOptions;
 import io.natrium.spi.session.ClientSession;
@@ -162,7 +163,7 @@ public final class MqttConnection implements StreamHandler, PacketFramer.Packets
       return;
     }
     tls = Optional.empty();
-    heardAt = System.nanoTime();
+    heardAt = Monotonic.nanos();
     try {
       framer.take(buffer, offset, length);
       session.input().hold(framer.held(), framer.expected());
@@ -186,7 +187,7 @@ public final class MqttConnection implements StreamHandler, PacketFramer.Packets
     boolean wait = framer.isWaiting() || (client != null && client.isBehind());
     if (wait != paused) {
       paused = wait;
-      heardAt = System.nanoTime();
+      heardAt = Monotonic.nanos();
       session.input().pause(wait);
     }
   }
@@ -227,7 +228,7 @@ public final class MqttConnection implements StreamHandler, PacketFramer.Packets
   /** The client has its CONNACK; packets go to it from now on. */
   void connected(ConnectedClient connected, int keepAliveSeconds) {
     client = connected;
-    heardAt = System.nanoTime();
+    heardAt = Monotonic.nanos();
     if (keepAliveSeconds > 0) {
       watch(TimeUnit.SECONDS.toNanos(keepAliveSeconds) * 3 / 2);
     }
@@ -235,7 +236,7 @@ public final class MqttConnection implements StreamHandler, PacketFramer.Packets
 
   /** Closes the connection when nothing has come for one and a half times the keep alive. */
   private void watch(long patience) {
-    long left = paused ? patience : heardAt + patience - System.nanoTime();
+    long left = paused ? patience : heardAt + patience - Monotonic.nanos();
     if (left <= 0) {
       end(
           ReasonCode.KEEP_ALIVE_TIMEOUT,

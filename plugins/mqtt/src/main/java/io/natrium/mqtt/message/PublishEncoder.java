@@ -8,6 +8,8 @@ import io.natrium.mqtt.codec.PacketWriter;
 import io.natrium.mqtt.codec.Property;
 import io.natrium.mqtt.codec.PublishProperties;
 import io.natrium.mqtt.codec.Utf8;
+import io.natrium.mqtt.time.MessageAges;
+import io.natrium.mqtt.time.WallClock;
 import io.natrium.mqtt.topic.Topics;
 import io.natrium.spi.session.Message;
 import java.util.Arrays;
@@ -57,7 +59,7 @@ public final class PublishEncoder {
     long age =
         expiry == PublishProperties.NEVER || stored == 0
             ? 0
-            : Math.max(0, System.currentTimeMillis() - stored) / 1000;
+            : MessageAges.SYSTEM.ageOf(stored) / 1000;
     if (topicLength == 0 || (age > 0 && age >= expiry)) {
       return false;
     }
@@ -78,7 +80,7 @@ public final class PublishEncoder {
       packet.writeProperties(properties);
     }
     if (death && message.payloadLength() > 0) {
-      byte[] stamped = Sparkplug.withTimestamp(message.payload(), System.currentTimeMillis());
+      byte[] stamped = Sparkplug.withTimestamp(message.payload(), WallClock.millis());
       packet.write(stamped, 0, stamped.length);
     } else {
       packet.write(message.buffer(), message.payloadOffset(), message.payloadLength());

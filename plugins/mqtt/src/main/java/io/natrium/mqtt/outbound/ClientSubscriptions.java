@@ -15,6 +15,7 @@ import io.natrium.mqtt.session.SessionFilters;
 import io.natrium.mqtt.session.TopicSubscription;
 import io.natrium.mqtt.stream.StreamApi;
 import io.natrium.mqtt.stream.StreamException;
+import io.natrium.mqtt.time.WallClock;
 import io.natrium.mqtt.topic.Topics;
 import io.natrium.spi.session.Message;
 import io.natrium.spi.wire.Quoted;
@@ -60,17 +61,32 @@ public final class ClientSubscriptions {
             .map(this::open)
             .filter(Objects::nonNull)
             .toList();
-    return activate(opened).thenCombine(feed.open(position), (active, fed) -> null);
+    return activate(opened, false).thenCombine(feed.open(position), (active, fed) -> null);
   }
 
   /** Takes a SUBSCRIBE. The SUBACK follows when the consumers keep messages for the client. */
   public void subscribe(SubscribePacket packet) throws PacketException {
+    List<TopicSubscription> asked = new ArrayList<>();
+    for (SubscribePacket.Request request : packet.requests()) {
+      asked.add(read(request, packet.subscription()));
+    }
+    if (feed != null && asked.stream().anyMatch(this::widensConsumer)) {
+      client.streams().flush(); // its own publishes come before the subscription
+      client
+          .connection()
+          .holdUntil(client.lasting().consumer().end(), end -> subscribe(packet, asked, end));
+    } else {
+      subscribe(packet, asked, 0);
+    }
+  }
+
+  private void subscribe(SubscribePacket packet, List<TopicSubscription> asked, long end) {
     byte[] reasons = new byte[packet.requests().size()];
     Map<Integer, LiveSubscription> granted = new LinkedHashMap<>();
     List<TopicSubscription> replayed = new ArrayList<>();
     deliveries.hold(); // the router delivers from now on, and retained messages come first
     for (int i = 0; i < reasons.length; i++) {
-      TopicSubscription wanted = read(packet.requests().get(i), packet.subscription());
+      TopicSubscription wanted = asked.get(i) == null ? null : begin(asked.get(i), end);
       LiveSubscription opened = wanted == null ? null : open(wanted);
       if (opened == null) {
         reasons[i] =
@@ -84,7 +100,7 @@ public final class ClientSubscriptions {
       }
     }
     CompletionStage<Boolean> stored =
-        activate(granted.values())
+        activate(granted.values(), true)
             .thenCombine(save(), (active, saved) -> true)
             .thenCombine(verifyRetained(replayed), (ready, verified) -> ready);
     client
@@ -99,6 +115,24 @@ public final class ClientSubscriptions {
               replayed.forEach(this::replay);
               deliveries.endHold();
             });
+  }
+
+  private boolean widensConsumer(TopicSubscription wanted) {
+    return wanted != null && wanted.qos() > 0 && !wanted.isShared() && !isKept(wanted);
+  }
+
+  private boolean isKept(TopicSubscription wanted) {
+    LiveSubscription former = byFilter.get(wanted.filter());
+    return former != null && former.hasConsumer();
+  }
+
+  /** A subscription that replaces another keeps the messages that wait for it. */
+  private TopicSubscription begin(TopicSubscription wanted, long end) {
+    if (!isKept(wanted)) {
+      return wanted.behind(end);
+    }
+    TopicSubscription former = byFilter.get(wanted.filter()).subscription();
+    return wanted.begun(former.since(), former.after());
   }
 
   private CompletionStage<?> verifyRetained(List<TopicSubscription> replayed) {
@@ -116,8 +150,7 @@ public final class ClientSubscriptions {
             | (client.connect().properties().bridge() ? TopicSubscription.OF_BRIDGE : 0);
     TopicSubscription wanted;
     try {
-      wanted =
-          TopicSubscription.of(request.filter(), options, identifier, System.currentTimeMillis());
+      wanted = TopicSubscription.of(request.filter(), options, identifier, WallClock.millis());
     } catch (PacketException invalid) {
       if (invalid.reason() != ReasonCode.TOPIC_FILTER_INVALID) {
         throw invalid;
@@ -129,10 +162,7 @@ public final class ClientSubscriptions {
           invalid.getMessage());
       return null;
     }
-    LiveSubscription former = byFilter.get(wanted.filter());
-    if (former != null && former.hasConsumer()) {
-      wanted = wanted.since(former.subscription().since());
-    }
+
     boolean lowered = wanted.isShared() || client.accounts().options().downgradeQos2();
     return wanted.qos() == 2 && lowered ? wanted.withQos(1) : wanted;
   }
@@ -160,7 +190,7 @@ public final class ClientSubscriptions {
   }
 
   /** Has subscriptions deliver; completes when their groups and sources are there. */
-  private CompletionStage<?> activate(Collection<LiveSubscription> opened) {
+  private CompletionStage<?> activate(Collection<LiveSubscription> opened, boolean areNew) {
     for (LiveSubscription each : opened) {
       LiveSubscription former = byFilter.put(each.subscription().filter(), each);
       if (former != null && former != each) {
@@ -171,7 +201,7 @@ public final class ClientSubscriptions {
     List<CompletableFuture<?>> steps = new ArrayList<>();
     for (LiveSubscription each : opened) {
       if (each.hasConsumer() && byFilter.get(each.subscription().filter()) == each) {
-        steps.add(each.sourceStreams().toCompletableFuture());
+        steps.add(each.sourceStreams(areNew).toCompletableFuture());
         if (each.subscription().isShared()) {
           shares = shares == null ? new SharedMessages(client, deliveries) : shares;
           steps.add(each.join(shares).toCompletableFuture());

@@ -99,9 +99,9 @@ final class LiveSubscription implements MessageSink {
   }
 
   /** Has the consumer get what NATS clients publish to streams. */
-  CompletionStage<?> sourceStreams() {
+  CompletionStage<?> sourceStreams(boolean isNew) {
     ApplicationStreams streams = client.account().applicationStreams();
-    return streams.source(streams.select(subscription::overlaps), subscription.since());
+    return streams.source(streams.select(subscription::overlaps), subscription.since(), isNew);
   }
 
   void close() {
@@ -188,7 +188,7 @@ final class LiveSubscription implements MessageSink {
       known = new Overlap(streams.version(), streams.select(subscription::overlaps));
       overlap = known;
       if (hasConsumer() && !known.subjects().isEmpty()) {
-        client.connection().later(this::sourceStreams);
+        client.connection().later(() -> sourceStreams(false));
       }
     }
     return known.subjects();

@@ -12,6 +12,7 @@ import io.natrium.mqtt.session.SessionConsumer;
 import io.natrium.mqtt.session.SessionFilters;
 import io.natrium.mqtt.session.StoredSession;
 import io.natrium.mqtt.stream.StoredPlace;
+import io.natrium.mqtt.time.WallClock;
 import io.natrium.spi.session.Message;
 import io.natrium.spi.session.MessageSink;
 import io.natrium.spi.session.Subscription;
@@ -161,11 +162,12 @@ final class SessionFeed implements MessageSink {
     int start = message.subjectOffset() + PREFIX;
     int length = message.subjectLength() - PREFIX;
     Matched matched = encoder.matched();
-    filters.match(bytes, start, length, client.sender().published(message), place.time(), matched);
+    filters.match(
+        bytes, start, length, client.sender().published(message), place.sequence(), matched);
     int qos = Math.min(matched.qos(), MessageOrigin.storedQos(message, client.sender()));
     // A message with QoS 2 does not expire once the client may hold its packet identifier.
     boolean begun = qos == 2 && place.sequence() <= sentBefore;
-    long time = begun ? System.currentTimeMillis() : place.time();
+    long time = begun ? WallClock.millis() : place.time();
     return qos > 0
         && client.rights().mayReceive(bytes, start, length)
         && encoder.write(message, PREFIX, client.version(), qos, time)

@@ -12,7 +12,7 @@ final class RecordCount {
   /** Records that expire within this time are not counted, which allows for clocks and answers. */
   private static final long MARGIN_MILLIS = 5000;
 
-  /** When the stream drops a record, in ms since 1970, by subject. */
+  /** When the stream drops a record, in ms on the monotonic clock, by subject. */
   private final Map<String, Long> expiring = new HashMap<>();
 
   private long lasting;

@@ -6,6 +6,8 @@ import io.natrium.mqtt.stream.MqttStreams;
 import io.natrium.mqtt.stream.StoredPlace;
 import io.natrium.mqtt.stream.StreamApi;
 import io.natrium.mqtt.stream.StreamFeed;
+import io.natrium.mqtt.time.MessageAges;
+import io.natrium.mqtt.time.WallClock;
 import io.natrium.spi.json.JsonObject;
 import io.natrium.spi.session.InternalClient;
 import io.natrium.spi.session.Message;
@@ -131,7 +133,7 @@ public final class RetainedMessages {
                 return null;
               });
     }
-    long now = System.currentTimeMillis();
+    long now = MessageAges.SYSTEM.now();
     if (now - sweptAt > SWEEP_MILLIS) {
       sweptAt = now;
       records.sweep(now);
@@ -171,7 +173,7 @@ public final class RetainedMessages {
     StreamFeed asked = feed;
     return loaded.thenCompose(
         complete -> {
-          long expected = records.atLeast(System.currentTimeMillis());
+          long expected = records.atLeast(MessageAges.SYSTEM.now());
           return api.request("STREAM.INFO." + MqttStreams.RETAINED)
               .thenComposeAsync(
                   info ->
@@ -194,7 +196,7 @@ public final class RetainedMessages {
 
   /** Gives the number of dropped entries that {@link #records} had counted. */
   private long dropBefore(long sequence) {
-    long now = System.currentTimeMillis();
+    long now = MessageAges.SYSTEM.now();
     long before = records.atLeast(now);
     index.forEach(
         (subject, entry) -> {
@@ -244,7 +246,7 @@ public final class RetainedMessages {
   public CompletionStage<?> put(Message live, int qos, String user) {
     String subject = live.subject();
     Message record = RetainedRecord.of(live, qos, user, server);
-    Retained retained = new Retained(record, System.currentTimeMillis());
+    Retained retained = new Retained(record, WallClock.millis());
     ahead.put(subject, retained);
     return api.store(record.subject(), record.headers(), record.payload())
         .whenCompleteAsync(
@@ -292,7 +294,7 @@ public final class RetainedMessages {
 
   private Retained remember(RetainedEntry entry, StreamApi.Stored read) {
     if (read.sequence() != entry.sequence()) {
-      return new Retained(read.message(), System.currentTimeMillis());
+      return new Retained(read.message(), WallClock.millis());
     }
     cache.put(entry, read.message());
     return new Retained(read.message(), entry.time());

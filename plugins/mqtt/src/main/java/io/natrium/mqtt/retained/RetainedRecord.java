@@ -6,6 +6,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.natrium.mqtt.codec.PublishProperties;
 import io.natrium.mqtt.message.MessageOrigin;
 import io.natrium.mqtt.stream.StoredPlace;
+import io.natrium.mqtt.time.MessageAges;
 import io.natrium.mqtt.topic.Topics;
 import io.natrium.spi.session.HeaderBlock;
 import io.natrium.spi.session.Message;
@@ -52,12 +53,12 @@ final class RetainedRecord {
         live.payload());
   }
 
-  /** When the stream drops a record at the earliest, in ms since 1970. */
+  /** When the stream drops a record at the earliest, as a time of {@link MessageAges}. */
   static long dropped(Message retained, StoredPlace place) {
     long expiry = retained.payloadLength() == 0 ? 0 : MessageOrigin.expiry(retained);
     return expiry == PublishProperties.NEVER
         ? Long.MAX_VALUE
-        : place.time() + Math.max(SHORTEST_SECONDS, expiry) * 1000;
+        : MessageAges.SYSTEM.storedAt(place.time()) + Math.max(SHORTEST_SECONDS, expiry) * 1000;
   }
 
   static RetainedEntry entry(Message retained, StoredPlace place, String server) {
@@ -66,7 +67,9 @@ final class RetainedRecord {
     return new RetainedEntry(
         place.sequence(),
         place.time(),
-        expiry == PublishProperties.NEVER ? Long.MAX_VALUE : place.time() + expiry * 1000,
+        expiry == PublishProperties.NEVER
+            ? Long.MAX_VALUE
+            : MessageAges.SYSTEM.storedAt(place.time()) + expiry * 1000,
         server.equals(HeaderBlock.value(headers, SERVER))
             ? HeaderBlock.value(headers, USER)
             : null);

@@ -30,8 +30,7 @@ public final class LastingSession {
 
   private CompletionStage<SessionConsumer.Position> open(SessionConsumer.Position position) {
     // Without a consumer the stream may be a new one, with other sequences.
-    return save(position.exists() ? state : state.with(StoredSession.Progress.NONE))
-        .thenApply(saved -> position);
+    return save(position.exists() ? state : state.withoutSequences()).thenApply(saved -> position);
   }
 
   /** The session as it is stored, or about to be. */

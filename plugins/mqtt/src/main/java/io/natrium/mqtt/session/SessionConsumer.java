@@ -142,6 +142,16 @@ public final class SessionConsumer {
         info.number("num_ack_pending") > 0);
   }
 
+  /**
+   * The sequence behind which a new subscription begins. A new consumer begins at the end anyway.
+   */
+  public CompletionStage<Long> end() {
+    return inForce == null
+        ? CompletableFuture.completedStage(0L)
+        : api.request("STREAM.INFO." + MqttStreams.MESSAGES)
+            .thenApply(info -> info.object("state").number("last_seq"));
+  }
+
   /** Has the consumer look for its subscriber now, which it does with each request. */
   public CompletionStage<?> wake() {
     return ask("INFO");

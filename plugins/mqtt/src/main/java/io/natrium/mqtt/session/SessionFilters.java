@@ -65,13 +65,14 @@ public final class SessionFilters {
    * Finds what the subscriptions say of a message.
    *
    * @param own whether the client has published it itself
-   * @param sent when it was published, in ms since 1970
+   * @param sequence in the stream of messages; the max value for a live message
    */
-  public void match(byte[] bytes, int offset, int length, boolean own, long sent, Matched into) {
+  public void match(
+      byte[] bytes, int offset, int length, boolean own, long sequence, Matched into) {
     into.clear();
     Table current = table;
     for (TopicSubscription each : current.wildcards()) {
-      if (each.since() <= sent
+      if (each.after() < sequence
           && !(own && each.isNoLocal())
           && each.matches(bytes, offset, length)) {
         into.add(each);
@@ -86,7 +87,7 @@ public final class SessionFilters {
       TopicSubscription each = literals[slot];
       byte[] subject = each.subject();
       if (Arrays.equals(subject, 0, subject.length, bytes, offset, offset + length)
-          && each.since() <= sent
+          && each.after() < sequence
           && !(own && each.isNoLocal())) {
         into.add(each);
       }

@@ -64,10 +64,11 @@ public record StoredSession(
     for (JsonObject each : fields.objects("subscriptions")) {
       subscriptions.add(
           TopicSubscription.of(
-              each.text("filter").getBytes(UTF_8),
-              (int) each.number("options"),
-              (int) each.number("identifier"),
-              each.number("since")));
+                  each.text("filter").getBytes(UTF_8),
+                  (int) each.number("options"),
+                  (int) each.number("identifier"),
+                  each.number("since"))
+              .behind(each.number("after")));
     }
     return new StoredSession(
         fields.text("id"),
@@ -110,6 +111,11 @@ public record StoredSession(
         clientId, owner, key, expiry, server, progress, List.copyOf(changed), will);
   }
 
+  /** The same without the sequences of its stream. */
+  StoredSession withoutSequences() {
+    return with(Progress.NONE).with(subscriptions.stream().map(each -> each.behind(0)).toList());
+  }
+
   /** Whether it ends some time after its connection. */
   public boolean expires() {
     return expiry < ConnectProperties.FOR_EVER;
@@ -125,7 +131,7 @@ public record StoredSession(
     out.name("subscriptions").beginArray();
     for (TopicSubscription each : subscriptions) {
       out.beginObject().name("filter").value(each.filter()).name("options").value(each.options());
-      out.optional("identifier", each.identifier());
+      out.optional("identifier", each.identifier()).optional("after", each.after());
       out.name("since").value(each.since()).endObject();
     }
     return out.endArray().endObject().bytes();

@@ -19,7 +19,9 @@ import java.util.stream.Collectors;
  * @param parent for {@code a/#} the subject of {@code a}, which it has too; null for none
  * @param options QoS and flags as in SUBSCRIBE
  * @param identifier subscription identifier, 0 for none
- * @param since when it began, in ms since 1970; a stream may have older messages
+ * @param since when it began, in ms since 1970, for streams that appear later and for earlier
+ *     releases
+ * @param after the stored messages up to this sequence are older than the subscription
  */
 public record TopicSubscription(
     String filter,
@@ -28,7 +30,8 @@ public record TopicSubscription(
     byte[] parent,
     int options,
     int identifier,
-    long since) {
+    long since,
+    long after) {
 
   private static final String SHARE = "$share/";
   private static final Pattern GROUP = Pattern.compile("[^+#\\s]{1,255}");
@@ -63,7 +66,8 @@ public record TopicSubscription(
     if (subject == null || Topics.isReserved(topics, 0, topics.length)) {
       throw invalid("the topic filter is not valid here");
     }
-    return new TopicSubscription(text, group, subject, parent(subject), options, identifier, since);
+    return new TopicSubscription(
+        text, group, subject, parent(subject), options, identifier, since, 0);
   }
 
   private static PacketException invalid(String why) {
@@ -84,12 +88,18 @@ public record TopicSubscription(
   /** The same with another QoS. */
   public TopicSubscription withQos(int qos) {
     return new TopicSubscription(
-        filter, group, subject, parent, options & ~3 | qos, identifier, since);
+        filter, group, subject, parent, options & ~3 | qos, identifier, since, after);
   }
 
-  /** The same that began at another time. */
-  public TopicSubscription since(long time) {
-    return new TopicSubscription(filter, group, subject, parent, options, identifier, time);
+  /** The same with another beginning. */
+  public TopicSubscription begun(long date, long sequence) {
+    return new TopicSubscription(
+        filter, group, subject, parent, options, identifier, date, sequence);
+  }
+
+  /** The same, behind another sequence. */
+  public TopicSubscription behind(long sequence) {
+    return begun(since, sequence);
   }
 
   /**

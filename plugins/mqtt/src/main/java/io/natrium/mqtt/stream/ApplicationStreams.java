@@ -2,6 +2,7 @@ package io.natrium.mqtt.stream;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.natrium.mqtt.time.Monotonic;
 import io.natrium.spi.json.JsonObject;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -32,8 +33,8 @@ public final class ApplicationStreams {
   private final StreamApi api;
   private final Map<String, List<byte[]>> subjects = new ConcurrentHashMap<>();
 
-  /** The streams that sessions of this server need, and from when on, in ms since 1970. */
-  private final Map<String, Long> needed = new ConcurrentHashMap<>();
+  /** The streams that sessions of this server need, and from where on. */
+  private final Map<String, SourceStart> needed = new ConcurrentHashMap<>();
 
   private final Set<String> gone = ConcurrentHashMap.newKeySet();
   private final LatestRun updating = new LatestRun(this::updateSources);
@@ -81,7 +82,7 @@ public final class ApplicationStreams {
 
   /** Repeats what has failed, some seconds after the failure. */
   public void retry() {
-    if (failed && System.nanoTime() - failedAt > RETRY_NANOS) {
+    if (failed && Monotonic.nanos() - failedAt > RETRY_NANOS) {
       failed = false;
       load().whenComplete(this::noteFailure);
     }
@@ -89,7 +90,7 @@ public final class ApplicationStreams {
 
   private void noteFailure(Object result, Throwable failure) {
     if (failure != null) {
-      failedAt = System.nanoTime();
+      failedAt = Monotonic.nanos();
       failed = true;
       LOG.warn(
           "Unable to follow the streams for MQTT subscribers: {}",
@@ -149,15 +150,32 @@ public final class ApplicationStreams {
   /**
    * Makes streams sources, unless they are.
    *
-   * @param since the time of the first message that a new source copies, in ms since 1970
+   * @param since when the subscription began, in ms since 1970
+   * @param isNew whether it begins now, so that it wants none of the stored messages
    */
-  public CompletionStage<Void> source(List<StreamSubject> wanted, long since) {
-    boolean missing = false;
-    for (StreamSubject each : wanted) {
-      needed.merge(each.stream(), since, Math::min);
-      missing |= !sources.contains(each.stream());
+  public CompletionStage<Void> source(List<StreamSubject> wanted, long since, boolean isNew) {
+    Instant date = Instant.ofEpochMilli(since);
+    List<CompletableFuture<?>> missing = new ArrayList<>();
+    for (String stream : wanted.stream().map(StreamSubject::stream).distinct().toList()) {
+      if (sources.contains(stream)) {
+        need(stream, new SourceStart(date, 0));
+      } else {
+        missing.add(
+            SourceStart.find(api, stream, date, isNew)
+                .thenAccept(start -> need(stream, start))
+                .toCompletableFuture());
+      }
     }
-    return missing ? updating.ask() : CompletableFuture.completedStage(null);
+    return missing.isEmpty()
+        ? CompletableFuture.completedStage(null)
+        : CompletableFuture.allOf(missing.toArray(CompletableFuture<?>[]::new))
+            .thenCompose(found -> updating.ask());
+  }
+
+  private void need(String stream, SourceStart start) {
+    if (subjects.containsKey(stream)) {
+      needed.merge(stream, start, SourceStart::orEarlier);
+    }
   }
 
   private CompletionStage<?> updateSources() {
@@ -168,7 +186,7 @@ public final class ApplicationStreams {
               JsonObject config = info.object("config");
               Map<String, Object> all = sourcesOf(config);
               all.keySet().removeAll(removed);
-              needed.forEach((name, since) -> all.putIfAbsent(name, describe(name, since)));
+              needed.forEach((name, start) -> all.putIfAbsent(name, describe(name, start)));
               return all.equals(sourcesOf(config))
                   ? CompletableFuture.completedStage(info)
                   : api.update(config, "sources", List.copyOf(all.values()));
@@ -181,14 +199,9 @@ public final class ApplicationStreams {
         .whenComplete(this::noteFailure);
   }
 
-  private static Map<String, Object> describe(String source, long since) {
-    return Map.of(
-        "name",
-        source,
-        "opt_start_time",
-        Instant.ofEpochMilli(since).toString(),
-        "subject_transforms",
-        TRANSFORM);
+  private static Map<String, Object> describe(String source, SourceStart start) {
+    return Map.ofEntries(
+        Map.entry("name", source), start.field(), Map.entry("subject_transforms", TRANSFORM));
   }
 
   private static Map<String, Object> sourcesOf(JsonObject config) {

@@ -1,5 +1,6 @@
 package io.natrium.mqtt.stream;
 
+import io.natrium.mqtt.time.Monotonic;
 import io.natrium.spi.session.HeaderBlock;
 import io.natrium.spi.session.InternalClient;
 import io.natrium.spi.session.Message;
@@ -21,6 +22,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * the plugin's thread.
  */
 public final class Requests {
+  private static final long PAUSE_NANOS = 1_000_000_000;
   private static final String NO_RESPONDERS = "NATS/1.0 503";
 
   private final InternalClient client;
@@ -29,6 +31,8 @@ public final class Requests {
   private final Map<String, Open> open = new ConcurrentHashMap<>();
   private final AtomicLong numbers = new AtomicLong();
 
+  private long checkedAt = Monotonic.nanos();
+  private boolean wasLate;
   private volatile Domain domain = new Domain("");
 
   private record Open(String subject, long deadline, CompletableFuture<Message> answer) {}
@@ -60,7 +64,7 @@ public final class Requests {
       String subject, byte[] headers, byte[] body, Duration timeout) {
     String reply = inbox + numbers.incrementAndGet();
     CompletableFuture<Message> answer = new CompletableFuture<>();
-    open.put(reply, new Open(subject, System.nanoTime() + timeout.toNanos(), answer));
+    open.put(reply, new Open(subject, Monotonic.nanos() + timeout.toNanos(), answer));
     if (client.publish(Message.of(subject, reply, headers, body)) != PublishResult.DELIVERED) {
       open.remove(reply);
       answer.completeExceptionally(new NoRespondersException(subject));
@@ -89,9 +93,14 @@ public final class Requests {
     }
   }
 
-  /** Fails the requests whose time is over. */
+  /** Fails the requests whose time is over. Thread: the plugin's, twice a second. */
   public void expire() {
-    long now = System.nanoTime();
+    long now = Monotonic.nanos();
+    wasLate = !wasLate && now - checkedAt > PAUSE_NANOS;
+    checkedAt = now;
+    if (wasLate) {
+      return; // the process was paused, so the answers may be on their way
+    }
     open.forEach(
         (reply, request) -> {
           if (now - request.deadline() > 0 && open.remove(reply, request)) {

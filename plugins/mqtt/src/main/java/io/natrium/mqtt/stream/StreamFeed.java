@@ -1,5 +1,6 @@
 package io.natrium.mqtt.stream;
 
+import io.natrium.mqtt.time.Monotonic;
 import io.natrium.spi.json.JsonObject;
 import io.natrium.spi.session.HeaderBlock;
 import io.natrium.spi.session.InternalClient;
@@ -69,7 +70,7 @@ public final class StreamFeed implements MessageSink {
 
   private void onCreated(JsonObject info, Throwable failure) {
     created = true;
-    heardAt = System.nanoTime();
+    heardAt = Monotonic.nanos();
     if (failure != null) {
       broken = true;
       caughtUp.completeExceptionally(failure);
@@ -80,7 +81,7 @@ public final class StreamFeed implements MessageSink {
 
   @Override
   public void onMessage(Message message) {
-    heardAt = System.nanoTime();
+    heardAt = Monotonic.nanos();
     if (broken) {
       return;
     }
@@ -113,7 +114,7 @@ public final class StreamFeed implements MessageSink {
 
   /** Whether it has missed a delivery or its heartbeats. */
   public boolean isBroken() {
-    return broken || (created && System.nanoTime() - heardAt > SILENCE_NANOS);
+    return broken || (created && Monotonic.nanos() - heardAt > SILENCE_NANOS);
   }
 
   /** Unsubscribes; JetStream then deletes the consumer. */

@@ -8,11 +8,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.natrium.spi.session.InternalClient;
 import io.natrium.spi.session.Message;
 import io.natrium.spi.subject.AccountHash;
+import io.natrium.testkit.Await;
 import io.natrium.testkit.MqttPeer;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.TreeSet;
 import org.junit.jupiter.api.AfterAll;
@@ -280,6 +282,54 @@ class SessionsTest {
       assertEquals(1, client.subscribe("more", 1));
       assertTrue(server.ask("$JS.API.CONSUMER.INFO.$MQTT_msgs.old", "").has("error"));
       client.leave();
+    }
+  }
+
+  @Test
+  void shouldBeginASubscriptionBehindWhatTheStreamKeepsForOthers(@TempDir Path store)
+      throws IOException {
+    try (MqttServer narrow = MqttServer.start(store, "max_ack_pending: 1", "");
+        MqttPeer publisher = narrow.connect(4).open("publisher")) {
+      MqttPeer other = narrow.connect(4).keep(1).open("other");
+      other.subscribe("b", 1);
+      other.leave();
+      MqttPeer client = narrow.connect(4).keep(1).open("client");
+      client.subscribe("a", 1);
+      publisher.publish("a", "1", 1, false);
+      client.look();
+      publisher.publish("a", "2", 1, false);
+      publisher.publish("b", "before", 1, false);
+      client.subscribe("b", 1);
+      publisher.publish("b", "after", 1, false);
+      client.leave();
+      client = narrow.connect(4).keep(1).open("client");
+      assertEquals(List.of("a 1 1 again", "a 2 1", "b after 1"), client.receive(3));
+      client.close();
+    }
+  }
+
+  @Test
+  void shouldKeepTheBacklogOfASubscriptionThatIsDatedAhead(@TempDir Path store) throws Exception {
+    try (MqttServer own = MqttServer.start(store, "", "");
+        MqttPeer publisher = own.connect(4).open("publisher")) {
+      MqttPeer client = own.connect(4).keep(1).open("client");
+      client.subscribe("a", 1);
+      long connected = own.state("$MQTT_sess").number("last_seq");
+      client.leave();
+      Await.until(
+          "the session is stored", () -> own.state("$MQTT_sess").number("last_seq") > connected);
+      var stored =
+          own.ask("$JS.API.STREAM.MSG.GET.$MQTT_sess", "{'last_by_subj':'$MQTT.sess.>'}")
+              .object("message");
+      String session = new String(Base64.getDecoder().decode(stored.text("data")), UTF_8);
+      assertTrue(session.contains("\"since\":"));
+      assertFalse(
+          own.ask(stored.text("subject"), session.replace("\"since\":", "\"since\":9"))
+              .has("error"));
+      publisher.publish("a", "1", 1, false);
+      try (MqttPeer back = own.connect(4).keep(1).open("client")) {
+        assertEquals("1", back.receive().payload());
+      }
     }
   }
 }
