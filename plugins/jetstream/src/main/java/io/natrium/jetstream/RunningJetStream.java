@@ -197,9 +197,9 @@ final class RunningJetStream {
         .archiving()
         .replicas((account, name) -> joined.obstacle(new StreamId(account, name), Feature.ARCHIVE));
     streams.archiving().allowLedgers(() -> joined.isSupportedByAll(Feature.ARCHIVE_LEDGER));
-    streams.gateScheduleEnds(
-        (account, name) ->
-            joined.obstacle(new StreamId(account, name), Feature.SCHEDULE_ENDS).isEmpty());
+    streams.gateFeatures(
+        (account, name, feature) ->
+            joined.obstacle(new StreamId(account, name), feature).isEmpty());
   }
 
   /** The streams to which the consumers of an account can send dead letters. */

@@ -1,8 +1,8 @@
 package io.natrium.jetstream.advisory;
 
+import io.natrium.jetstream.time.WallClock;
 import io.natrium.spi.json.JsonOut;
 import io.natrium.spi.session.InternalClient;
-import java.time.Instant;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
 
@@ -51,7 +51,7 @@ public final class Advisories {
   private void publish(String subject, String type, Consumer<JsonOut> fields) {
     if (client.hasInterest(subject)) {
       JsonOut out = new JsonOut().beginObject().name("type").value(type);
-      out.name("id").value(id()).name("timestamp").value(Instant.now().toString());
+      out.name("id").value(id()).name("timestamp").value(WallClock.instant().toString());
       fields.accept(out);
       client.publish(subject, out.optional("domain", domain).endObject().bytes());
     }

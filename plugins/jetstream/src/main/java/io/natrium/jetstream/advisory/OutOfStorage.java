@@ -1,5 +1,6 @@
 package io.natrium.jetstream.advisory;
 
+import io.natrium.jetstream.time.Monotonic;
 import io.natrium.spi.json.JsonOut;
 import io.natrium.spi.plugin.PluginContext;
 import io.natrium.spi.session.InternalClient;
@@ -16,7 +17,7 @@ public final class OutOfStorage implements Runnable {
   private final PluginContext context;
   private final Supplier<String> cluster;
   private final String domain;
-  private long silentUntil = System.nanoTime();
+  private long silentUntil = Monotonic.nanos();
 
   /**
    * Makes the advisory.
@@ -33,8 +34,8 @@ public final class OutOfStorage implements Runnable {
   @Override
   public synchronized void run() {
     String system = context.accounts().system();
-    if (System.nanoTime() - silentUntil >= 0 && !system.isEmpty()) {
-      silentUntil = System.nanoTime() + TimeUnit.MINUTES.toNanos(1);
+    if (Monotonic.nanos() - silentUntil >= 0 && !system.isEmpty()) {
+      silentUntil = Monotonic.nanos() + TimeUnit.MINUTES.toNanos(1);
       try (InternalClient client = context.sessions().internal(system, "JetStream")) {
         new Advisories(client, domain)
             .tell("SERVER.OUT_OF_STORAGE", "server_out_of_space", this::write);

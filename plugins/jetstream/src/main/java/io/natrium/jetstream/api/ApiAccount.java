@@ -3,6 +3,7 @@ package io.natrium.jetstream.api;
 import io.natrium.jetstream.advisory.Advisories;
 import io.natrium.jetstream.cluster.ApiCounts;
 import io.natrium.jetstream.host.AccountClient;
+import io.natrium.jetstream.time.Monotonic;
 import io.natrium.spi.session.InternalClient;
 import io.natrium.spi.session.Sessions;
 import io.natrium.spi.wire.Quoted;
@@ -25,7 +26,7 @@ final class ApiAccount implements AutoCloseable {
   private final Listings listings = new Listings();
   private final LongAdder requests = new LongAdder();
   private final LongAdder errors = new LongAdder();
-  private final AtomicLong noted = new AtomicLong(System.nanoTime() - TimeUnit.SECONDS.toNanos(1));
+  private final AtomicLong noted = new AtomicLong(Monotonic.nanos() - TimeUnit.SECONDS.toNanos(1));
   private InternalClient client;
   private InternalClient requester;
   private boolean closed;
@@ -98,7 +99,7 @@ final class ApiAccount implements AutoCloseable {
 
   /** Logs what is wrong with a request that is answered all the same, once a second at most. */
   void noteInvalid(String subject, String problem) {
-    long now = System.nanoTime();
+    long now = Monotonic.nanos();
     long last = noted.get();
     if (now - last >= TimeUnit.SECONDS.toNanos(1) && noted.compareAndSet(last, now)) {
       LOG.warn("Invalid JetStream request '{} > {}': {}", name, Quoted.of(subject), problem);

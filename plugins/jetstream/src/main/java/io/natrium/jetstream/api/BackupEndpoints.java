@@ -20,6 +20,7 @@ import io.natrium.jetstream.consumer.ConsumerSnapshot;
 import io.natrium.jetstream.messages.StreamInfo;
 import io.natrium.jetstream.stream.AccountStreams;
 import io.natrium.jetstream.stream.StreamLifecycle.Access;
+import io.natrium.jetstream.time.WallClock;
 import io.natrium.shared.log.FailureText;
 import io.natrium.spi.json.JsonOut;
 import io.natrium.spi.memory.HeapMeter;
@@ -129,7 +130,7 @@ final class BackupEndpoints {
   }
 
   private static void send(ApiCall call, StreamBackup backup, byte[] state, Wanted wanted) {
-    Instant start = Instant.now();
+    Instant start = WallClock.instant();
     tell(call, "snapshot_create", out -> out.name("state").raw(new String(state, UTF_8)));
     String answers = "$JS.SNAPSHOT.ACK." + call.stream() + '.' + id();
     String problem = backup.send(call.account().client(), wanted.order(), answers);
@@ -140,7 +141,10 @@ final class BackupEndpoints {
   }
 
   private static JsonOut since(Instant start, JsonOut out) {
-    return out.name("start").value(start.toString()).name("end").value(Instant.now().toString());
+    return out.name("start")
+        .value(start.toString())
+        .name("end")
+        .value(WallClock.instant().toString());
   }
 
   private static void tell(ApiCall call, String type, Consumer<JsonOut> fields) {
@@ -190,7 +194,7 @@ final class BackupEndpoints {
     String subject = "$JS.SNAPSHOT.RESTORE." + call.stream() + '.' + id();
     RestoreSession session = new RestoreSession(call.account().client(), subject, room, restore);
     StreamConfig restored = wanted.sealed() ? config.withSeal() : config;
-    Instant start = Instant.now();
+    Instant start = WallClock.instant();
     tell(call, "restore_create", out -> {});
     CompletableFuture<StreamInfo> created = restores.create(call, config);
     workers

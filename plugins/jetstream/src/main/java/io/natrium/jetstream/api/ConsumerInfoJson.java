@@ -10,9 +10,9 @@ import io.natrium.jetstream.consumer.ConsumerInfo;
 import io.natrium.jetstream.consumer.Delay;
 import io.natrium.jetstream.meta.StreamId;
 import io.natrium.jetstream.options.JetStreamOptions;
+import io.natrium.jetstream.time.WallClock;
 import io.natrium.spi.json.JsonOut;
 import io.natrium.spi.plugin.ServerIdentity;
-import java.time.Instant;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -150,7 +150,7 @@ final class ConsumerInfoJson {
     info.pauseRemaining()
         .ifPresent(
             left -> out.name("paused").value(true).name("pause_remaining").value(left.toNanos()));
-    out.name("ts").value(Instant.now().toString());
+    out.name("ts").value(WallClock.instant().toString());
     if (!info.groups().isEmpty()) {
       out.name("priority_groups").beginArray();
       info.groups().forEach(group -> group(group, out));

@@ -11,6 +11,7 @@ import io.natrium.jetstream.consumer.ConsumerDirectory.Address;
 import io.natrium.jetstream.messages.StallError;
 import io.natrium.jetstream.options.JetStreamOptions;
 import io.natrium.jetstream.shard.OpenResults;
+import io.natrium.jetstream.time.Monotonic;
 import io.natrium.spi.Registration;
 import io.natrium.spi.account.Accounts;
 import io.natrium.spi.account.ReadLimit;
@@ -349,10 +350,10 @@ public final class JetStreamApi {
         || !endpoint.type().equals(MessageEndpoints.GET_TYPE)) {
       return Optional.of(Reply.error(endpoint, failure));
     }
-    long start = System.nanoTime();
+    long start = Monotonic.nanos();
     Supplier<CompletionStage<?>> again =
         () -> {
-          long left = MAX_STALL_MILLIS - TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start);
+          long left = MAX_STALL_MILLIS - TimeUnit.NANOSECONDS.toMillis(Monotonic.nanos() - start);
           return answer(account, request.withMaxStall(Math.max(1, left)), found, via);
         };
     return queue.addStalled(archive.get(), request.length(), again)

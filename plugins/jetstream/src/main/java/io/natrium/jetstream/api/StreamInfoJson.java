@@ -11,6 +11,7 @@ import io.natrium.jetstream.index.SubjectPage;
 import io.natrium.jetstream.messages.SourceInfo;
 import io.natrium.jetstream.messages.StreamInfo;
 import io.natrium.jetstream.meta.StreamId;
+import io.natrium.jetstream.time.WallClock;
 import io.natrium.spi.json.JsonOut;
 import io.natrium.spi.plugin.ServerIdentity;
 import java.time.Instant;
@@ -137,7 +138,7 @@ final class StreamInfoJson {
   }
 
   private static void end(JsonOut out) {
-    out.name("ts").value(Instant.now().toString());
+    out.name("ts").value(WallClock.instant().toString());
   }
 
   private void config(StreamInfo info, boolean versions, JsonOut out) {

@@ -6,6 +6,7 @@ import io.natrium.jetstream.config.StreamConfigJson;
 import io.natrium.jetstream.consumer.ConsumerInfo;
 import io.natrium.jetstream.meta.Assignment;
 import io.natrium.jetstream.meta.StreamId;
+import io.natrium.jetstream.time.WallClock;
 import io.natrium.spi.json.JsonOut;
 import io.natrium.spi.monitor.BadMonitorRequest;
 import io.natrium.spi.monitor.MonitorEndpoint;
@@ -79,7 +80,7 @@ final class StreamsDocument implements MonitorEndpoint {
 
   @Override
   public void answer(MonitorRequest request, JsonOut out) {
-    Instant now = Instant.now();
+    Instant now = WallClock.instant();
     List<ListedStream> chosen = choose(request);
     int limit = Math.min(MAX_PAGE, request.limit(PAGE));
     out.beginObject().name("now").value(now.toString());

@@ -2,6 +2,7 @@ package io.natrium.jetstream.archive;
 
 import io.natrium.jetstream.cold.Buckets;
 import io.natrium.jetstream.cold.Lineage;
+import io.natrium.jetstream.time.Monotonic;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -22,7 +23,7 @@ final class AccountShare {
   // guarded by this
   private long listed = -1;
   private long added;
-  private long nextListing = System.nanoTime();
+  private long nextListing = Monotonic.nanos();
   private boolean isListing;
 
   AccountShare(Buckets buckets, String archive, String account) {
@@ -43,7 +44,7 @@ final class AccountShare {
 
   /** Begins to count again, unless that was done lately. */
   synchronized void refresh(Duration pause) {
-    if (!isListing && System.nanoTime() - nextListing >= 0) {
+    if (!isListing && Monotonic.nanos() - nextListing >= 0) {
       isListing = true;
       long before = added;
       buckets
@@ -56,7 +57,7 @@ final class AccountShare {
   private synchronized void counted(
       @Nullable Map<String, Long> sizes, long before, Duration pause) {
     isListing = false;
-    nextListing = System.nanoTime() + Math.max(pause.toNanos(), TimeUnit.SECONDS.toNanos(1));
+    nextListing = Monotonic.nanos() + Math.max(pause.toNanos(), TimeUnit.SECONDS.toNanos(1));
     if (sizes != null) {
       listed = Folder.byStream(sizes).values().stream().mapToLong(UsageMarker::count).sum();
       added -= before;

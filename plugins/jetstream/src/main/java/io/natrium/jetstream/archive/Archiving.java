@@ -16,6 +16,7 @@ import io.natrium.jetstream.options.JetStreamOptions;
 import io.natrium.jetstream.shard.Shard;
 import io.natrium.jetstream.stream.Stream;
 import io.natrium.jetstream.stream.StreamTable;
+import io.natrium.jetstream.time.ShardClock;
 import io.natrium.shared.log.encryption.Encryption;
 import io.natrium.spi.json.JsonOut;
 import io.natrium.spi.monitor.HealthCheck;
@@ -40,7 +41,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
-import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import java.util.random.RandomGenerator;
@@ -58,10 +58,6 @@ public final class Archiving implements HealthCheck {
         return drawn.getMostSignificantBits() ^ drawn.getLeastSignificantBits();
       };
 
-  /** The ns since 1970. */
-  public static final LongSupplier WALL_CLOCK =
-      () -> TimeUnit.MILLISECONDS.toNanos(System.currentTimeMillis());
-
   static final String NO_ARCHIVE = "the stream uses no archive, or has no leader";
 
   /** A follower leaves the disposal of a deleted stream to its leader for up to twice as long. */
@@ -74,7 +70,7 @@ public final class Archiving implements HealthCheck {
   private final Function<String, StorageUsage> usages;
   private final Disposals disposals;
   private final BackupMarker backup;
-  private final LongSupplier clock;
+  private final ShardClock clock;
   private final RandomGenerator random;
   private final ScheduledExecutorService workers;
   private final Map<String, Slots> slots = new ConcurrentHashMap<>();
@@ -96,7 +92,7 @@ public final class Archiving implements HealthCheck {
    * @param usages of each account
    * @param store the directory of streams in files
    * @param random for the names of objects and for jitter; used by all shards
-   * @param clock gives the ns since 1970 to any thread
+   * @param clock becomes its own, and is its own lock
    */
   public Archiving(
       Archives archives,
@@ -105,7 +101,7 @@ public final class Archiving implements HealthCheck {
       Function<String, StorageUsage> usages,
       Path store,
       RandomGenerator random,
-      LongSupplier clock) {
+      ShardClock clock) {
     this.clock = clock;
     this.random = random;
     this.usages = usages;
@@ -193,8 +189,30 @@ public final class Archiving implements HealthCheck {
     return backup;
   }
 
+  long date() {
+    synchronized (clock) {
+      clock.read();
+      return clock.date();
+    }
+  }
+
+  /** The time on the monotonic clock, which differs from that of a shard. */
   long now() {
-    return clock.getAsLong();
+    synchronized (clock) {
+      clock.read();
+      return clock.now();
+    }
+  }
+
+  /**
+   * When a wait began on that clock. The caller keeps the result, so that later steps do not move
+   * it.
+   */
+  long timeOfPast(long date) {
+    synchronized (clock) {
+      clock.read();
+      return clock.timeOfPast(date);
+    }
   }
 
   boolean isCrowded(Stream stream, long now) {

@@ -6,6 +6,7 @@ import io.natrium.jetstream.index.IndexPages;
 import io.natrium.jetstream.index.Lookup;
 import io.natrium.jetstream.index.MessageIndex;
 import io.natrium.jetstream.messages.StreamMessages;
+import io.natrium.jetstream.messages.Timeline;
 
 /**
  * The local messages of a stream that its policy wants in the archive. They are those before a
@@ -49,7 +50,17 @@ record Backlog(long before, long excess, long bytes, long count) {
   private static long firstSince(StreamMessages messages, long first, long time) {
     IndexPages pages = messages.pages();
     MessageIndex.Entry entry = new MessageIndex.Entry();
-    Lookup young = pages.index().since(time, first, entry);
+    Timeline timeline = messages.timeline();
+    Lookup young = Lookup.ABSENT;
+    for (long from = first;
+        young == Lookup.ABSENT && from <= messages.lastSequence();
+        from = timeline.nextEra(from)) {
+      long date = timeline.eraOf(from).dateFrom(time);
+      young =
+          date == Long.MAX_VALUE
+              ? Lookup.ABSENT
+              : pages.index().since(date, from, timeline.nextEra(from), entry);
+    }
     if (young == Lookup.PENDING) {
       pages.prefetch(entry.sequence);
     }

@@ -8,9 +8,12 @@ import io.natrium.jetstream.cold.LedgerChange;
 import io.natrium.jetstream.cold.LedgerEntry;
 import io.natrium.jetstream.cold.LedgerEntry.State;
 import io.natrium.spi.store.Archive;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Deletes the objects in the ledger of a stream whose wait is over. Owner: the shard. */
@@ -29,6 +32,9 @@ final class Deletions {
   private CompletableFuture<Void> running = completedFuture(null);
   private long searchedChanges = -1;
   private long nextSearch;
+
+  /** The times at which the waits began, by their dates. */
+  private final Map<Long, Long> began = new HashMap<>();
 
   /** When the longest wait began, and the longest of an object with an erased message. */
   private long oldest = Long.MAX_VALUE;
@@ -64,7 +70,7 @@ final class Deletions {
     }
     List<LedgerEntry> due =
         ledger.entries(State.WAITING).stream()
-            .filter(entry -> entry.since() <= synced - (entry.hasErased() ? 0 : delay))
+            .filter(entry -> began(entry) <= synced - (entry.hasErased() ? 0 : delay))
             .toList();
     // A recovery from the former checkpoint fetches their footers if the local ones are damaged.
     CompletableFuture<Void> checkpointed = new CompletableFuture<>();
@@ -76,16 +82,23 @@ final class Deletions {
             .whenComplete((done, failure) -> ended(failure));
   }
 
+  private long began(LedgerEntry entry) {
+    return began.computeIfAbsent(entry.since(), archiver.server::timeOfPast);
+  }
+
   private void search() {
     if (searchedChanges != ledger.changes() && archiver.shard.now() >= nextSearch) {
       searchedChanges = ledger.changes();
       List<LedgerEntry> waiting = ledger.entries(State.WAITING);
       nextSearch = archiver.shard.now() + DELAY_PER_ENTRY * waiting.size();
-      oldest = waiting.stream().mapToLong(LedgerEntry::since).min().orElse(Long.MAX_VALUE);
+      began
+          .keySet()
+          .retainAll(waiting.stream().map(LedgerEntry::since).collect(Collectors.toSet()));
+      oldest = waiting.stream().mapToLong(this::began).min().orElse(Long.MAX_VALUE);
       oldestErased =
           waiting.stream()
               .filter(LedgerEntry::hasErased)
-              .mapToLong(LedgerEntry::since)
+              .mapToLong(this::began)
               .min()
               .orElse(Long.MAX_VALUE);
     }

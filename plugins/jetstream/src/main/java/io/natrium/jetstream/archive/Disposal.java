@@ -35,6 +35,7 @@ final class Disposal {
   private final long lagMillis;
   private final Claim claim;
   private Manifest duty;
+  private long deletedAt;
   private Phase phase = Phase.ANNOUNCING;
 
   /** Whether this server has found the stream to be the owner, and has deleted its objects. */
@@ -43,6 +44,7 @@ final class Disposal {
   Disposal(Archiving server, Manifest duty, long lagMillis) {
     this.server = server;
     this.duty = duty;
+    deletedAt = server.timeOfPast(duty.unused().deleted());
     this.lagMillis = lagMillis;
     claim = new Claim(duty.lineage(), duty.location());
   }
@@ -64,7 +66,7 @@ final class Disposal {
     }
     Folder folder = found.get();
     long left =
-        TimeUnit.NANOSECONDS.toMillis(duty.unused().deleted() - server.now())
+        TimeUnit.NANOSECONDS.toMillis(deletedAt - server.now())
             + folder.terms().deleteAfter().toMillis()
             + lagMillis;
     if (phase == Phase.WAITING && left > 0) {
@@ -159,7 +161,8 @@ final class Disposal {
     if (all.has(duty.lineage().manifest())) {
       return completedFuture(true);
     }
-    duty = duty.deletedAt(server.now(), folder.terms().deleteAfter());
+    deletedAt = server.now();
+    duty = duty.deletedAt(server.date(), folder.terms().deleteAfter());
     return server
         .disposals()
         .note(duty)

@@ -77,7 +77,9 @@ final class Disposals {
     return Optional.of(
         before
             .with(
-                lineage.ended(), location, new Manifest.Unused(entries, List.of(), server.now(), 0))
+                lineage.ended(),
+                location,
+                new Manifest.Unused(entries, List.of(), server.date(), 0))
             .safeFor(server.encryption()));
   }
 

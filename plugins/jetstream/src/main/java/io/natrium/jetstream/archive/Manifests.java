@@ -165,8 +165,8 @@ final class Manifests {
   }
 
   private List<LedgerEntry> waiting(List<LedgerEntry> entries) {
-    long now = archiver.server.now();
-    return entries.stream().map(entry -> entry.in(State.WAITING, now)).toList();
+    long date = archiver.server.date();
+    return entries.stream().map(entry -> entry.in(State.WAITING, date)).toList();
   }
 
   /**
@@ -174,7 +174,7 @@ final class Manifests {
    * mark of this leader, so no former leader can commit them any more.
    */
   CompletableFuture<Void> retire(Listing all) {
-    long now = archiver.server.now();
+    long date = archiver.server.date();
     List<String> inFlight = archiver.uploads().names();
     List<LedgerEntry> arrived = new ArrayList<>();
     List<LedgerEntry> lost = new ArrayList<>();
@@ -184,7 +184,8 @@ final class Manifests {
       }
       if (all.has(upload.name())) {
         arrived.add(upload);
-      } else if (now - upload.since() > MAX_UPLOAD_NANOS) {
+      } else if (archiver.server.now() - archiver.server.timeOfPast(upload.since())
+          > MAX_UPLOAD_NANOS) {
         lost.add(upload);
       }
     }
@@ -194,7 +195,7 @@ final class Manifests {
             .map(
                 name ->
                     new LedgerEntry(
-                        name, all.sizes().getOrDefault(name, 0L), State.WAITING, now, false))
+                        name, all.sizes().getOrDefault(name, 0L), State.WAITING, date, false))
             .toList();
     List<LedgerChange> changes = LedgerChange.of(Kind.WAIT, waiting(arrived));
     changes.addAll(LedgerChange.of(Kind.REMOVE, lost));

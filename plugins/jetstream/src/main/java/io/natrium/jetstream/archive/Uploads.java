@@ -386,7 +386,7 @@ final class Uploads {
    * The entry in the ledger lets a later leader delete the object if the upload is never committed.
    */
   private void announce(Upload upload, Encoded encoded, Folder folder) {
-    LedgerEntry entry = LedgerEntry.uploading(encoded.object(), archiver.server.now());
+    LedgerEntry entry = LedgerEntry.uploading(encoded.object(), archiver.server.date());
     archiver
         .commit(LedgerChange.of(LedgerChange.Kind.ADD, List.of(entry)))
         .thenRun(archiver.guarded(() -> put(upload, encoded, folder)));

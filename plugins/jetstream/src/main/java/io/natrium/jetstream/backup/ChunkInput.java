@@ -1,5 +1,6 @@
 package io.natrium.jetstream.backup;
 
+import io.natrium.jetstream.time.Monotonic;
 import io.natrium.spi.memory.HeapMeter;
 import io.natrium.spi.session.InternalClient;
 import io.natrium.spi.session.Message;
@@ -37,7 +38,7 @@ final class ChunkInput extends InputStream {
   private final Queue<Message> readAhead = new ArrayDeque<>();
 
   private long readAheadBytes;
-  private long lastAnswer = System.nanoTime();
+  private long lastAnswer = Monotonic.nanos();
 
   /** Whether the last answer was an early one, so that the next chunk may still be on its way. */
   private boolean isAhead;
@@ -154,7 +155,7 @@ final class ChunkInput extends InputStream {
         || next.payloadLength() == 0
         || next.replyLength() == 0
         || isOver
-        || System.nanoTime() - lastAnswer < KEEP_ALIVE_NANOS
+        || Monotonic.nanos() - lastAnswer < KEEP_ALIVE_NANOS
         || readAheadBytes + size(next) > room.free()) {
       return;
     }
@@ -180,7 +181,7 @@ final class ChunkInput extends InputStream {
       client.publish(Message.of(chunk.reply(), null, null, body));
     }
     chunk = null;
-    lastAnswer = System.nanoTime();
+    lastAnswer = Monotonic.nanos();
   }
 
   /** Ends, and gives the result to the chunk that was read last and to all that wait. */

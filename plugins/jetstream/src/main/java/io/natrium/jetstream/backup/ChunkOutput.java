@@ -2,6 +2,7 @@ package io.natrium.jetstream.backup;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.natrium.jetstream.time.Monotonic;
 import io.natrium.spi.session.InternalClient;
 import io.natrium.spi.session.Message;
 import io.natrium.spi.session.PublishResult;
@@ -62,9 +63,9 @@ final class ChunkOutput extends OutputStream {
 
   /** Waits for the receiver, which subscribes only when it has the answer to its request. */
   void awaitReceiver() throws IOException {
-    long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(SUBSCRIBE_MILLIS);
+    long end = Monotonic.nanos() + TimeUnit.MILLISECONDS.toNanos(SUBSCRIBE_MILLIS);
     try {
-      while (!client.hasLiteralInterest(to) && System.nanoTime() - end < 0) {
+      while (!client.hasLiteralInterest(to) && Monotonic.nanos() - end < 0) {
         TimeUnit.MILLISECONDS.sleep(2);
       }
     } catch (InterruptedException e) {

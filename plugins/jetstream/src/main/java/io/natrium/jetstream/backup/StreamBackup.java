@@ -14,6 +14,7 @@ import io.natrium.jetstream.messages.StallError;
 import io.natrium.jetstream.messages.StoredMessages;
 import io.natrium.jetstream.messages.StreamInfo;
 import io.natrium.jetstream.stream.AccountStreams;
+import io.natrium.jetstream.time.WallClock;
 import io.natrium.shared.log.FailureText;
 import io.natrium.shared.log.Packed;
 import io.natrium.shared.log.Record;
@@ -134,7 +135,7 @@ public final class StreamBackup {
     out.write(ArchiveEntry.MAGIC.getBytes(US_ASCII));
     PieceTarget target = entries -> out.write(entries.bytes(), 0, entries.position());
     Packed documents = new Packed();
-    long now = System.currentTimeMillis() * 1_000_000;
+    long now = WallClock.nanos();
     ArchiveEntry.write(documents, "state.json", now, state);
     for (ConsumerSnapshot consumer : consumers) {
       String name = ConsumerDocument.FOLDER + consumer.config().name();

@@ -14,6 +14,7 @@ import io.natrium.jetstream.consumer.AccountConsumers;
 import io.natrium.jetstream.consumer.ConsumerSnapshot;
 import io.natrium.jetstream.stream.AccountStreams;
 import io.natrium.jetstream.stream.CopyingStream;
+import io.natrium.jetstream.time.Monotonic;
 import io.natrium.shared.s2.S2InputStream;
 import io.natrium.spi.json.JsonObject;
 import java.io.BufferedInputStream;
@@ -94,7 +95,7 @@ public final class StreamRestore {
     this.config = config;
     this.rules = rules;
     this.bounds = bounds;
-    pacing = ArchivePolicy.of(config).map(policy -> new UploadPacing(policy, System.nanoTime()));
+    pacing = ArchivePolicy.of(config).map(policy -> new UploadPacing(policy, Monotonic.nanos()));
   }
 
   /**
@@ -221,8 +222,8 @@ public final class StreamRestore {
   private void store(CopyingStream into) {
     ErrorCode.STREAM_RESTORE_FAILED.when(
         !into.config().isRestoring(), "the stream was changed meanwhile");
-    long now = System.currentTimeMillis() * 1_000_000;
-    long nanos = System.nanoTime();
+    long now = into.now();
+    long nanos = Monotonic.nanos();
     Optional<ArchiveStatus> archive = into.archive();
     UploadPacing uploads = archive.isEmpty() ? null : pacing.orElse(null);
     long allowance =

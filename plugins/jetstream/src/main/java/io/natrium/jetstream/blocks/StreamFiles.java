@@ -8,6 +8,7 @@ import io.natrium.jetstream.config.JsonFields;
 import io.natrium.jetstream.config.StreamConfig;
 import io.natrium.jetstream.config.StreamConfigJson;
 import io.natrium.jetstream.consumer.ConsumerSnapshot;
+import io.natrium.jetstream.time.WallClock;
 import io.natrium.spi.json.JsonException;
 import io.natrium.spi.json.JsonObject;
 import java.io.IOException;
@@ -98,7 +99,7 @@ public final class StreamFiles {
   }
 
   private static Instant created(JsonFields fields) {
-    return fields.nonZeroTime("created").orElseGet(Instant::now);
+    return fields.nonZeroTime("created").orElseGet(WallClock::instant);
   }
 
   private void surveyBlock(String name, byte[] content) throws IOException {

@@ -6,6 +6,7 @@ import io.natrium.jetstream.meta.Assignment;
 import io.natrium.jetstream.meta.StreamId;
 import io.natrium.jetstream.peer.Deadline;
 import io.natrium.jetstream.peer.Peer;
+import io.natrium.jetstream.time.WallClock;
 import io.natrium.shared.raft.ConsensusGroup;
 import io.natrium.shared.raft.GroupStatus;
 import io.natrium.spi.json.JsonOut;
@@ -60,7 +61,7 @@ final class ClusterEvents {
     }
     if (status.filter(GroupStatus::isLeader).isEmpty()) {
       leading.remove(id);
-    } else if (leading.putIfAbsent(id, Instant.now()) == null) {
+    } else if (leading.putIfAbsent(id, WallClock.instant()) == null) {
       LOG.info("JetStream cluster new stream leader for {}", id);
       tell(id, "LEADER_ELECTED", status.orElseThrow());
     }

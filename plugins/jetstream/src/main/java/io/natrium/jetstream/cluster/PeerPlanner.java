@@ -10,6 +10,7 @@ import io.natrium.jetstream.meta.PeerSet;
 import io.natrium.jetstream.meta.Reconfiguration;
 import io.natrium.jetstream.peer.Peer;
 import io.natrium.jetstream.placement.PeerSelection;
+import io.natrium.jetstream.time.WallClock;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -54,7 +55,7 @@ final class PeerPlanner {
   }
 
   private static Assignment retarget(Assignment stream, PeerSet target) {
-    return stream.towards(target, stream.isMoving(), StreamPlanner.now());
+    return stream.towards(target, stream.isMoving(), WallClock.nanos());
   }
 
   private static Optional<Assignment> replacement(Assignment stream, String peer, Placer placer) {
@@ -114,7 +115,7 @@ final class PeerPlanner {
             .in(cluster, without(peer, stream))
             .or(() -> selection.anywhere(cluster))
             .orElseThrow(selection::failure);
-    return stream.towards(target, true, StreamPlanner.now());
+    return stream.towards(target, true, WallClock.nanos());
   }
 
   static Assignment cancel(Assignment stream) {
@@ -156,7 +157,7 @@ final class PeerPlanner {
           .or(() -> rest.peers().isEmpty() ? Optional.empty() : Optional.of(retarget(stream, rest)))
           .ifPresent(change::put);
     }
-    return change.put(removed.removedAt(System.currentTimeMillis()));
+    return change.put(removed.removedAt(WallClock.millis()));
   }
 
   /** The largest first, while the most servers still have room for them. */

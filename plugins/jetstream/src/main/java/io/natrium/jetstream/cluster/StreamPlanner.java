@@ -16,10 +16,9 @@ import io.natrium.jetstream.meta.MetaState;
 import io.natrium.jetstream.meta.PeerSet;
 import io.natrium.jetstream.meta.StreamId;
 import io.natrium.jetstream.peer.Peer;
+import io.natrium.jetstream.time.WallClock;
 import io.natrium.spi.json.JsonObject;
 import io.natrium.spi.subject.AccountHash;
-import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -35,11 +34,6 @@ final class StreamPlanner {
 
   StreamPlanner(Node node) {
     this.node = node;
-  }
-
-  /** Nanoseconds since 1970. */
-  static long now() {
-    return ChronoUnit.NANOS.between(Instant.EPOCH, Instant.now());
   }
 
   private StreamRules rules(StreamId id) {
@@ -97,7 +91,7 @@ final class StreamPlanner {
   }
 
   Assignment claim(Assignment stream, String peer) {
-    return stream.towards(members(List.of(peer)), false, now()).settled();
+    return stream.towards(members(List.of(peer)), false, WallClock.nanos()).settled();
   }
 
   private PeerSet members(List<String> peers) {
@@ -115,7 +109,7 @@ final class StreamPlanner {
             .map(Peer::run)
             .toList();
     Assignment.Founding founding =
-        new Assignment.Founding(now(), groupName(config), servers.peers(), runs);
+        new Assignment.Founding(WallClock.nanos(), groupName(config), servers.peers(), runs);
     return new Assignment(id, founding, 0, AssignedConfig.of(config), servers, Optional.empty());
   }
 
@@ -175,7 +169,8 @@ final class StreamPlanner {
     PeerSet target = stream.target();
     if (moves) {
       PeerPlanner.requireSettled(stream);
-      return stream.towards(placer.place(stream.id(), config, target.cluster()), true, now());
+      return stream.towards(
+          placer.place(stream.id(), config, target.cluster()), true, WallClock.nanos());
     }
     (config.storage() == Storage.MEMORY
             ? ErrorCode.MEMORY_RESOURCES_EXCEEDED
@@ -191,7 +186,7 @@ final class StreamPlanner {
             ? placer.grow(stream, config)
             : shrink(target, config.numReplicas(), leader),
         false,
-        now());
+        WallClock.nanos());
   }
 
   private PeerSet shrink(PeerSet servers, int size, String leader) {

@@ -1,5 +1,6 @@
 package io.natrium.jetstream.cold;
 
+import io.natrium.jetstream.time.Monotonic;
 import io.natrium.shared.log.FailureText;
 import io.natrium.spi.json.JsonOut;
 import io.natrium.spi.store.Archive;
@@ -75,7 +76,7 @@ public final class Buckets {
     failures = new ConcurrentHashMap<>();
     requests = new ConcurrentHashMap<>();
     errors = new LongAdder();
-    silentUntil = new AtomicLong(System.nanoTime());
+    silentUntil = new AtomicLong(Monotonic.nanos());
   }
 
   private Buckets(Buckets all, Archive only) {
@@ -236,7 +237,7 @@ public final class Buckets {
             + kind.archive()
             + " fails: "
             + describe(failure);
-    long now = System.nanoTime();
+    long now = Monotonic.nanos();
     errors.increment();
     failures.put(kind, new Failure(text, now));
     long until = silentUntil.get();
@@ -259,7 +260,7 @@ public final class Buckets {
 
   /** A request that has failed lately, unless one of its kind has succeeded since. */
   public Optional<String> failure() {
-    failures.values().removeIf(failure -> System.nanoTime() - failure.time() > FAILURE_NANOS);
+    failures.values().removeIf(failure -> Monotonic.nanos() - failure.time() > FAILURE_NANOS);
     return failures.values().stream().map(Failure::text).findFirst();
   }
 

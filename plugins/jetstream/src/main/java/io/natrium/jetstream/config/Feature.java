@@ -18,6 +18,9 @@ public enum Feature {
   /** Records of uploads and pending deletions. No metadata switches them on. */
   ARCHIVE_LEDGER("natrium.archive_ledger", false),
 
+  /** Dates of messages that step back with the clock. No metadata switches them on. */
+  CLOCK_STEPS("natrium.clock_steps", false),
+
   /** Consumers that keep the order of each key. */
   ORDER_BY("natrium.order_by", false),
 

@@ -7,13 +7,14 @@ import io.natrium.jetstream.consumer.Progress.Step;
 import io.natrium.jetstream.ingest.Requester;
 import io.natrium.jetstream.messages.StoredMessages;
 import io.natrium.jetstream.messages.Timestamp;
+import io.natrium.jetstream.time.WallClock;
 import io.natrium.spi.account.ReadLimit;
 
 /**
  * One consumer as its clients see it: its configuration, pulls, acknowledgements, pause and
  * inactivity. A {@link Dispatcher} delivers, and a {@link Settlement} decides on what was
  * delivered. What has to survive is in its {@link ConsumerState}, which changes by recorded steps
- * only. Time is a parameter, in ns since 1970. Owned by the stream's thread.
+ * only. Time is a parameter, on the monotonic clock. Owned by the stream's thread.
  */
 final class Consumer {
 
@@ -23,6 +24,7 @@ final class Consumer {
   private final StoredMessages messages;
   private final String name;
   private final long created;
+  private final long createdAt;
   private final ConsumerState state;
   private final PendingMessages pending;
   private final Redeliveries redeliveries;
@@ -38,7 +40,9 @@ final class Consumer {
   private final Receivers receivers;
 
   private ConsumerConfig config;
-  private long pausedUntil;
+
+  /** The date at which its pause ends, 0 for none. */
+  private long pauseDate;
 
   /** Makes a consumer that goes on from a state. */
   Consumer(
@@ -53,6 +57,8 @@ final class Consumer {
     this.config = config;
     this.created = created;
     this.state = state;
+    state.start(context.clock().offset());
+    createdAt = context.clock().timeOfPast(created);
     messages = context.messages();
 
     pending = state.pending();
@@ -110,6 +116,11 @@ final class Consumer {
     return created;
   }
 
+  /** The same as a time of the shard. */
+  long createdAt() {
+    return createdAt;
+  }
+
   ConsumerConfig config() {
     return config;
   }
@@ -160,7 +171,7 @@ final class Consumer {
     settlement.configure(changed);
     dispatcher.configure(changed);
     pinned.configure(changed);
-    pausedUntil = changed.pauseUntil().map(Timestamp::nanos).orElse(0L);
+    pauseDate = changed.pauseUntil().map(Timestamp::nanos).orElse(0L);
     if (requests == null) {
       subscribers.configure(changed, now);
     } else {
@@ -168,15 +179,30 @@ final class Consumer {
     }
   }
 
-  /** Until when it is paused, in ns since 1970. */
+  /** Until when it is paused, 0 if it is not. */
   long pausedUntil() {
-    return pausedUntil;
+    return pauseDate == 0 ? 0 : context.clock().timeOf(pauseDate);
+  }
+
+  /**
+   * Follows a step of the wall clock; true if there was one, so that the state has to be written.
+   */
+  boolean followStep(long now) {
+    if (!state.redate(context.clock().offset())) {
+      return false;
+    }
+    long until = config.pauseUntil().map(Timestamp::nanos).orElse(0L);
+    if (pauseDate == 0 && context.clock().timeOf(until) > now + WallClock.MAX_SKEW) {
+      pauseDate = until; // a clock that was ahead has ended the pause
+      context.events().paused(name, config.pauseUntil(), true);
+    }
+    return true;
   }
 
   /** Does what is due, and delivers at most so many messages. */
   TurnResult run(long now, int max) {
     onTime(now);
-    return dispatcher.run(now, max, now < pausedUntil);
+    return dispatcher.run(now, max, now < pausedUntil());
   }
 
   /**
@@ -262,8 +288,8 @@ final class Consumer {
 
   /** Does what is due. */
   void onTime(long now) {
-    if (pausedUntil != 0 && pausedUntil <= now) {
-      pausedUntil = 0;
+    if (pauseDate != 0 && pausedUntil() <= now) {
+      pauseDate = 0;
       context.events().paused(name, config.pauseUntil(), false);
     }
 
@@ -272,17 +298,17 @@ final class Consumer {
     receivers.onTime(now);
   }
 
-  /** When it wants to run although nothing happens, in ns since 1970. */
+  /** When it wants to run although nothing happens. */
   long due() {
     long due = Math.min(receivers.due(), pinned.due());
     due = Math.min(due, dispatcher.due());
-    if (pausedUntil != 0) {
-      due = Math.min(due, pausedUntil);
+    if (pauseDate != 0) {
+      due = Math.min(due, pausedUntil());
     }
     return Math.min(due, settlement.due());
   }
 
-  /** When it is deleted if nobody uses it, or has to be asked again; in ns since 1970. */
+  /** When it is deleted if nobody uses it, or has to be asked again. */
   long abandonedAt(long now) {
     long threshold = Timestamp.span(config.inactiveThreshold());
     if (threshold <= 0) {
@@ -323,6 +349,6 @@ final class Consumer {
 
   /** What has to come before it delivers, in a few words; empty if nothing has to. */
   String waitsFor(long now) {
-    return now < pausedUntil ? "the end of its pause" : dispatcher.waitsFor();
+    return now < pausedUntil() ? "the end of its pause" : dispatcher.waitsFor();
   }
 }

@@ -100,7 +100,8 @@ final class ConsumerAdmin {
     Start start = Start.of(complete, messages, group.filter(), onePerSubject, starts);
     start.requireHeap(messages, group.filter(), context.heap(), starts);
     ConsumerState state = new ConsumerState(complete.ackPolicy(), start);
-    ScheduledConsumer created = consumers.add(name, complete, isOrdered, now, state, now);
+    ScheduledConsumer created =
+        consumers.add(name, complete, isOrdered, context.clock().date(), state, now);
     host.log().writeDefinition(created, now);
     if (created.consumer().pausedUntil() > now) {
       context.events().paused(name, complete.pauseUntil(), true);
@@ -224,7 +225,9 @@ final class ConsumerAdmin {
       workQueue.check(complete.name(), complete);
       requireRoom(complete, 0);
       consumers.restore(
-          new ConsumerRecord(complete.name(), complete, now, new ConsumerState(each)), now);
+          new ConsumerRecord(
+              complete.name(), complete, context.clock().date(), new ConsumerState(each)),
+          now);
       host.log().writeAll(consumers.existing(complete.name()), now);
     }
   }

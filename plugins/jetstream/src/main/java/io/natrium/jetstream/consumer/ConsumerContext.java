@@ -2,6 +2,7 @@ package io.natrium.jetstream.consumer;
 
 import io.natrium.jetstream.ingest.HeapBudget;
 import io.natrium.jetstream.messages.StoredMessages;
+import io.natrium.jetstream.time.ShardTime;
 import io.natrium.shared.log.Record;
 import java.util.function.IntSupplier;
 import java.util.function.LongConsumer;
@@ -24,6 +25,7 @@ import java.util.function.Supplier;
  * @param record what a consumer reads into during its run
  * @param added makes messages with one header more during a run
  * @param heap counts what the consumers take
+ * @param clock converts between times and dates
  */
 record ConsumerContext(
     String stream,
@@ -38,4 +40,5 @@ record ConsumerContext(
     long largest,
     Record record,
     AddedHeader added,
-    HeapBudget heap) {}
+    HeapBudget heap,
+    ShardTime clock) {}

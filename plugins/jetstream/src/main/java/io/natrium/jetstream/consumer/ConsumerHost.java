@@ -69,7 +69,7 @@ final class ConsumerHost {
     return number;
   }
 
-  /** When something happened last, in ns since 1970. */
+  /** When something happened last. */
   long latest() {
     return latest;
   }

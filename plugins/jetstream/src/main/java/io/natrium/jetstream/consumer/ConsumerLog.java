@@ -147,7 +147,7 @@ final class ConsumerLog {
     onRejected(List.of(), cause);
   }
 
-  /** When there is something to write, in ns since 1970. */
+  /** When there is something to write. */
   long due() {
     return due;
   }

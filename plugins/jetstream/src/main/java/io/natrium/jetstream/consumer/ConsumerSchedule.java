@@ -87,7 +87,7 @@ final class ConsumerSchedule {
     }
   }
 
-  /** When somebody is to run, in ns since 1970; 0 for now. */
+  /** When somebody is to run; 0 for now. */
   long due() {
     if (!ready.isEmpty()) {
       return 0;

@@ -49,7 +49,8 @@ public record ConsumerSnapshot(
     for (int slot = 0; slot < messages.slots(); slot++) {
       if (!messages.isHole(slot)) {
         pending.put(
-            messages.sequence(slot), new Pending(messages.number(slot), messages.time(slot)));
+            messages.sequence(slot),
+            new Pending(messages.number(slot), state.dateOf(messages.time(slot))));
         if (messages.deliveries(slot) > 1) {
           redelivered.put(messages.sequence(slot), messages.deliveries(slot) - 1L);
         }

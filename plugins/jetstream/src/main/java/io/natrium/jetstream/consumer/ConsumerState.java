@@ -34,6 +34,11 @@ final class ConsumerState implements Progress.Player {
   private long resume;
 
   /**
+   * Records have dates, which are its times plus this. It has those dates until it {@link #start}s.
+   */
+  private long offset;
+
+  /**
    * From this sequence on, the consumer has passed only messages that it has delivered or that its
    * present filter does not match. Below it, it may have had another filter or a later start.
    */
@@ -119,10 +124,10 @@ final class ConsumerState implements Progress.Player {
     into.put(VERSION);
     into.put(deliveredNumber);
     into.put(deliveredSequence);
-    into.put(deliveredAt);
+    into.put(dateOf(deliveredAt));
     into.put(floorNumber());
     into.put(floorSequence);
-    into.put(acknowledgedAt);
+    into.put(dateOf(acknowledgedAt));
     into.put(next);
     into.put(resume);
     into.put(pending.size());
@@ -133,11 +138,11 @@ final class ConsumerState implements Progress.Player {
       if (!pending.isHole(slot)) {
         into.put(pending.sequence(slot) - sequence);
         into.put(pending.number(slot) - number);
-        into.putSigned(pending.time(slot) - time);
+        into.putSigned(dateOf(pending.time(slot)) - time);
         into.put(pending.deliveries(slot));
         sequence = pending.sequence(slot);
         number = pending.number(slot);
-        time = pending.time(slot);
+        time = dateOf(pending.time(slot));
       }
     }
     into.put(givenUp.size());
@@ -168,13 +173,13 @@ final class ConsumerState implements Progress.Player {
         && (step == Progress.Step.ACKNOWLEDGED || step == Progress.Step.GIVEN_UP)) {
       onSettling.accept(sequence);
     }
-    progress.add(step, sequence, now);
+    progress.add(step, sequence, dateOf(now));
     play(step, sequence, now);
   }
 
   /** Marks a message as one that the stream of dead letters is to have, and records it. */
   void takeDead(long sequence, String reason, long now) {
-    progress.addDead(sequence, reason, now);
+    progress.addDead(sequence, reason, dateOf(now));
     playDead(sequence, reason);
   }
 
@@ -333,6 +338,34 @@ final class ConsumerState implements Progress.Player {
       deliveredSequence = Math.min(deliveredSequence, last);
       floorSequence = Math.min(floorSequence, last);
     }
+  }
+
+  /** Turns the dates of its records into times of a shard, whose clock has an offset. */
+  void start(long ofClock) {
+    long by = offset - ofClock;
+    offset = ofClock;
+    deliveredAt = shift(deliveredAt, by);
+    acknowledgedAt = shift(acknowledgedAt, by);
+    for (int slot = 0; by != 0 && slot < pending.slots(); slot++) {
+      pending.time(slot, shift(pending.time(slot), by));
+    }
+  }
+
+  /** Dates its times by another offset; true if that differs. Not recorded: write the state. */
+  boolean redate(long ofClock) {
+    boolean differs = offset != ofClock;
+    offset = ofClock;
+    return differs;
+  }
+
+  /** The date of one of its times. */
+  long dateOf(long time) {
+    return shift(time, offset);
+  }
+
+  /** Keeps 0 for never, and the mark of a held message. */
+  private static long shift(long time, long by) {
+    return time <= PendingMessages.HELD ? time : Math.max(PendingMessages.HELD + 1, time + by);
   }
 
   /** Shortens the waits that a clock has begun which was ahead, such as that of a former leader. */

@@ -96,7 +96,7 @@ final class DeadLetters {
     return problem;
   }
 
-  /** When {@link #run} has something to do, in ns since 1970. */
+  /** When {@link #run} has something to do. */
   long due() {
     long due = sent.isEmpty() ? NEVER : sent.values().iterator().next();
     return waiting.isEmpty() || sent.size() >= most() || waiter.isWaiting()

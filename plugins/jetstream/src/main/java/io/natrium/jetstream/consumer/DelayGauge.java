@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Computes the {@link Delay} of a consumer. The age follows from replicated state, so a new leader
- * knows it at once; only the trend needs samples. Times are in ns since 1970. Owner: the shard.
+ * knows it at once; only the trend needs samples. Times are in ns on the monotonic clock. Owner:
+ * the shard.
  */
 @NullMarked
 final class DelayGauge {
@@ -121,7 +122,7 @@ final class DelayGauge {
     }
     // A new consumer gets its time for the messages that were there before it.
     boolean isLate =
-        Math.min(age, now - consumer.created()) > max()
+        Math.min(age, now - consumer.createdAt()) > max()
             || (configuredMax == 0 && isFallingBehind(age, now));
     if (!isLate) {
       return hasGivenUp() ? Verdict.MAX_DELIVER : Verdict.OK;
@@ -175,7 +176,7 @@ final class DelayGauge {
 
   private Risk risk(Headroom headroom, long now) {
     long counted = consumer.upcoming().countMissed();
-    boolean isNew = now - consumer.created() < LagHistory.INTERVAL;
+    boolean isNew = now - consumer.createdAt() < LagHistory.INTERVAL;
     if (counted > missed) {
       missed = counted;
       missedAt = now;

@@ -8,7 +8,7 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * Reads the messages that a consumer delivers, and backs off after a failed read. Times are in ns
- * since 1970. Owner: the shard.
+ * on the monotonic clock. Owner: the shard.
  */
 @NullMarked
 final class DeliveryReader {

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Chooses the next messages of a consumer and sends them, as far as receivers, the rate limit, the
- * order of keys and the heap allow. Times are in ns since 1970. Owner: the shard.
+ * order of keys and the heap allow. Times are in ns on the monotonic clock. Owner: the shard.
  */
 @NullMarked
 final class Dispatcher {
@@ -280,7 +280,8 @@ final class Dispatcher {
       message = context.added().add(message, size, false);
     }
     int bytes = message.subjectLength() + message.headerLength() + message.payloadLength();
-    if (!pacing.allows(sequence, record.time(), bytes, now)) {
+    long storedAt = context.messages().storedAt(sequence, record.time());
+    if (!pacing.allows(sequence, storedAt, bytes, now)) {
       return -1;
     }
     ackSubject.write(deliveries, sequence, state.deliveredNumber() + 1, record.time(), left);
@@ -289,7 +290,7 @@ final class Dispatcher {
     if (outcome != Receivers.Outcome.SENT) {
       return outcome == Receivers.Outcome.WITHHELD ? 0 : -1;
     }
-    pacing.delivered(record.time(), bytes, now);
+    pacing.delivered(storedAt, bytes, now);
     return bytes + reply;
   }
 

@@ -102,7 +102,8 @@ public final class HostedConsumers implements ShardConsumers {
             config.maxMsgSize() > 0 ? config.maxMsgSize() : 1 << 20,
             record,
             added,
-            stream.heap());
+            stream.heap(),
+            shard.clock());
     long number = stream.number();
     ConsumerHost host = new ConsumerHost(config, number, context, schedule, log);
     StreamConsumers consumers = new StreamConsumers(host, index, retention, () -> serve(number));
@@ -345,6 +346,11 @@ public final class HostedConsumers implements ShardConsumers {
   @Override
   public void rejected(IOException cause) {
     log.onRejected(all(), cause);
+  }
+
+  @Override
+  public void onClockStep() {
+    streams.values().forEach(each -> each.consumers().all().forEach(schedule::wake));
   }
 
   @Override

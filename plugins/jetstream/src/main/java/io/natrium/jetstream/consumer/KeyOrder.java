@@ -166,6 +166,11 @@ final class KeyOrder {
     return sequence == stalled && pending.held() >= lookAhead && isBlocked(lastKey);
   }
 
+  /** Whether the consumer has stopped before a message, so that its removal lets others pass. */
+  boolean hasStoppedAt(long sequence) {
+    return sequence == stalled;
+  }
+
   private boolean isBlocked(long hash) {
     int last = queues.last(hash);
     if (last != NONE && unstored != null && queues.sequence(last) == SETTLED) {
@@ -251,7 +256,7 @@ final class KeyOrder {
     }
   }
 
-  /** When it needs a turn, in ns since 1970. */
+  /** When it needs a turn. */
   long due() {
     return unstored == null || unindexed != 0 ? Long.MAX_VALUE : unstored.due();
   }

@@ -4,7 +4,7 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * The last samples of a consumer that has had a backlog at each of them. Only differences of the
- * lag matter, so it may have any offset. Times are in ns since 1970. Owner: the shard.
+ * lag matter, so it may have any offset. Times are in ns on the monotonic clock. Owner: the shard.
  */
 @NullMarked
 final class LagHistory {

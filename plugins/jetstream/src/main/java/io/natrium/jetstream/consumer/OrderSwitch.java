@@ -75,7 +75,7 @@ final class OrderSwitch {
     consumer.dispatcher().orderBy(inForce, isAheadOfLog ? host.log() : null);
   }
 
-  /** When to look again whether the order can begin, in ns since 1970. */
+  /** When to look again whether the order can begin. */
   long due() {
     return due;
   }

@@ -129,7 +129,7 @@ final class PendingMessages {
     return page(at).numbers[at & IN_PAGE];
   }
 
-  /** From when on the time for the acknowledgement counts, in ns since 1970. */
+  /** From when on the time for the acknowledgement counts. */
   long time(int slot) {
     int at = index(slot);
     return page(at).times[at & IN_PAGE];

@@ -46,7 +46,7 @@ final class PriorityGroup {
     return id;
   }
 
-  /** When it was pinned, in ns since 1970. */
+  /** When it was pinned. */
   long since() {
     return since;
   }

@@ -32,7 +32,7 @@ interface Receivers {
   /** Does what is due: heartbeats, ends of requests. */
   void onTime(long now);
 
-  /** When {@link #onTime} is to be called, in ns since 1970. */
+  /** When {@link #onTime} is to be called. */
   long due();
 
   /** Why nobody takes messages now, in a few words; empty if somebody does. */

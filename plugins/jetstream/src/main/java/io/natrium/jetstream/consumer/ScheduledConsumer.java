@@ -214,6 +214,9 @@ final class ScheduledConsumer extends ConsumerSchedule.Entry {
     if (consumer.subscribers() != null) {
       consumer.subscribers().among(host.count());
     }
+    if (consumer.followStep(now)) {
+      host.log().writeAll(this, now);
+    }
     if (now >= order.due() && order.canBegin(now)) {
       configured(true, budget);
       host.log().writeAll(this, now);
@@ -279,8 +282,9 @@ final class ScheduledConsumer extends ConsumerSchedule.Entry {
 
   /** Frees the key of a message that is gone. */
   void onRemoved(long sequence) {
-    if (consumer.dispatcher().order() != null
-        && consumer.gone().onRemoved(sequence, host.latest())) {
+    KeyOrder keys = consumer.dispatcher().order();
+    if (keys != null
+        && (consumer.gone().onRemoved(sequence, host.latest()) || keys.hasStoppedAt(sequence))) {
       host.onChanged(this, host.latest());
       host.schedule().wake(this);
     }
@@ -374,16 +378,20 @@ final class ScheduledConsumer extends ConsumerSchedule.Entry {
   private List<ConsumerInfo.Group> groups() {
     PriorityGroup pinned = consumer.pinned();
     Optional<Instant> since =
-        pinned.id().isEmpty() ? Optional.empty() : Optional.of(instant(pinned.since()));
+        pinned.id().isEmpty() ? Optional.empty() : Optional.of(dateOf(pinned.since()));
     return config().priorityGroups().stream()
         .limit(1)
         .map(group -> new ConsumerInfo.Group(group, pinned.id(), since))
         .toList();
   }
 
-  private static ConsumerInfo.Position position(long number, long sequence, long time) {
-    Optional<Instant> when = time == 0 ? Optional.empty() : Optional.of(instant(time));
+  private ConsumerInfo.Position position(long number, long sequence, long time) {
+    Optional<Instant> when = time == 0 ? Optional.empty() : Optional.of(dateOf(time));
     return new ConsumerInfo.Position(number, sequence, when);
+  }
+
+  private Instant dateOf(long time) {
+    return instant(time + host.context().clock().offset());
   }
 
   private static Instant instant(long nanos) {

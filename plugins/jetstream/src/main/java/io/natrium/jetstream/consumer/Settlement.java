@@ -225,7 +225,7 @@ final class Settlement {
     }
   }
 
-  /** When there is something to do, in ns since 1970. */
+  /** When there is something to do. */
   long due() {
     return Math.min(redeliveries.due(), deadLetters == null ? NEVER : deadLetters.due());
   }

@@ -131,6 +131,7 @@ final class StreamConsumers implements StreamListener {
   void restore(ConsumerRecord record, boolean tells, long now) {
     host.touch(now);
     record.state().rollBack(Math.max(messages.lastSequence(), record.config().optStartSeq() - 1));
+    record.state().start(context.clock().offset());
     record.state().followClock(now);
     ScheduledConsumer restored =
         add(

@@ -100,7 +100,7 @@ final class UnstoredAcks {
     }
   }
 
-  /** When {@link #ask} has something to do, in ns since 1970. */
+  /** When {@link #ask} has something to do. */
   long due() {
     return due;
   }

@@ -96,7 +96,7 @@ final class MultiLast implements Query<long[]> {
       return Lookup.ABSENT;
     }
     if (behindTime == null) {
-      behindTime = messages.firstSince(Timestamp.nanos(request.upToTime().get()));
+      behindTime = messages.firstBehind(Timestamp.nanos(request.upToTime().get()));
     }
     Lookup found = behindTime.advance(waiter);
     if (found != Lookup.PENDING) {

@@ -11,6 +11,7 @@ import io.natrium.jetstream.shard.Shard;
 import io.natrium.jetstream.shard.ShardReplicas;
 import io.natrium.jetstream.stream.Stream;
 import io.natrium.jetstream.stream.StreamState;
+import io.natrium.jetstream.time.Monotonic;
 import io.natrium.shared.log.RecordLog;
 import io.natrium.shared.raft.ConsensusGroup;
 import io.natrium.shared.raft.GroupHost;
@@ -37,7 +38,7 @@ final class HostedReplicas implements Replicas {
   private final PeerExchange exchange;
   private final Listener listener;
   private final boolean isLeaving;
-  private final long started = System.nanoTime();
+  private final long started = Monotonic.nanos();
 
   HostedReplicas(StreamHost streams, LocalPeer peer, Listener listener) {
     this(streams, peer, listener, false);
@@ -58,7 +59,7 @@ final class HostedReplicas implements Replicas {
   /** Makes the replicas of a shard that is being opened. */
   ShardReplicas of(Shard shard, RecordLog journal, GroupHost.Limits limits) {
     GroupHost host =
-        new GroupHost(exchange, shard, () -> System.nanoTime() - started, new Random(), limits);
+        new GroupHost(exchange, shard, () -> Monotonic.nanos() - started, new Random(), limits);
     host.uncleanElections(streams.uncleanElections());
     ShardReplicas replicas = new LocalReplicas(shard, journal, host, listener);
     if (isLeaving) {

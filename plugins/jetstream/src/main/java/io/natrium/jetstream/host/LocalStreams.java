@@ -219,7 +219,8 @@ final class LocalStreams implements AccountStreams {
         () ->
             shard
                 .table()
-                .create(StreamState.of(account, shard.now(), config), created, shard.now()));
+                .create(
+                    StreamState.of(account, shard.clock().date(), config), created, shard.now()));
     return info;
   }
 

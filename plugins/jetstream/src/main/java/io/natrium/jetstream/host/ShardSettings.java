@@ -17,7 +17,6 @@ import io.natrium.spi.session.InternalClient;
 import java.io.IOException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.function.BiPredicate;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
@@ -29,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * @param accounts gives the streams of an account
  * @param consumers makes the consumers of a shard
  * @param sources makes what copies other streams into those of a shard
- * @param endsSchedules see {@link StreamHost#gateScheduleEnds}
+ * @param features see {@link StreamHost#gateFeatures}
  */
 @NullMarked
 record ShardSettings(
@@ -41,7 +40,7 @@ record ShardSettings(
     Archiving archiving,
     Function<Shard, ShardConsumers> consumers,
     Function<Shard, ShardSources> sources,
-    BiPredicate<String, String> endsSchedules) {
+    FeatureGate features) {
 
   /** The log of a file shard. It learns of the shard's streams on the shard's thread. */
   interface FileLog {
@@ -132,7 +131,7 @@ record ShardSettings(
 
     @Override
     public StreamTable.Listener listener(Shard shard) {
-      return new Subscriptions(shard, accounts, options, batches, endsSchedules);
+      return new Subscriptions(shard, accounts, options, batches, features);
     }
   }
 

@@ -14,6 +14,8 @@ import io.natrium.jetstream.shard.ShardSources;
 import io.natrium.jetstream.stream.AccountStreams;
 import io.natrium.jetstream.stream.ShardConsumers;
 import io.natrium.jetstream.stream.Stream;
+import io.natrium.jetstream.time.ShardClock;
+import io.natrium.jetstream.time.StepLog;
 import io.natrium.shared.log.FailureText;
 import io.natrium.shared.log.files.DiskBudget;
 import io.natrium.shared.log.journal.ChunkJournals;
@@ -48,7 +50,6 @@ import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BiPredicate;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -102,8 +103,10 @@ public final class StreamHost implements HealthCheck {
   /** Null unless the server is in a cluster. */
   private HostedReplicas replicas;
 
+  private final Future<?> stepChecks;
+
   private UncleanElection.Policy uncleanElections = UncleanElection.Policy.SILENT;
-  private volatile BiPredicate<String, String> endsSchedules = (account, stream) -> true;
+  private volatile FeatureGate features = (account, stream, feature) -> true;
 
   /** The shards that are open, for threads that must not wait for one to be opened. */
   private final List<Shard> shards = new CopyOnWriteArrayList<>();
@@ -141,6 +144,7 @@ public final class StreamHost implements HealthCheck {
     heapSize = budget.total();
     this.limits = limits;
     watchdogs = executors.pool("watchdog", 1);
+    stepChecks = watchdogs.scheduleWithFixedDelay(new StepLog(), 1, 1, TimeUnit.SECONDS);
     usage = new StorageUsage(budget, (kind, copies) -> limit(kind));
     OpenBatches batches = new OpenBatches(() -> options.get().limits().batches(), budget);
     archiving =
@@ -151,7 +155,7 @@ public final class StreamHost implements HealthCheck {
             name -> local(name).bytes(),
             directory,
             Archiving.SECURE_RANDOM,
-            Archiving.WALL_CLOCK);
+            new ShardClock());
     settings =
         new ShardSettings(
             options,
@@ -162,12 +166,12 @@ public final class StreamHost implements HealthCheck {
             archiving,
             consumers,
             sources,
-            (account, stream) -> endsSchedules.test(account, stream));
+            (account, stream, feature) -> features.allows(account, stream, feature));
   }
 
-  /** Sets what tells, by account and stream, whether all replicas let one schedule end another. */
-  public void gateScheduleEnds(BiPredicate<String, String> isSupported) {
-    endsSchedules = isSupported;
+  /** Sets what tells which features the replicas of a stream support. */
+  public void gateFeatures(FeatureGate isSupported) {
+    features = isSupported;
   }
 
   /** What keeps old messages in archives. */
@@ -442,6 +446,7 @@ public final class StreamHost implements HealthCheck {
    */
   public synchronized CompletionStage<Void> close() {
     isClosed = true;
+    stepChecks.cancel(false);
     watchdogs.shutdown();
     List<CompletableFuture<Void>> closed = new ArrayList<>();
     for (Shard shard : memory) {

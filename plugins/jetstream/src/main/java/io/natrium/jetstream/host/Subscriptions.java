@@ -1,5 +1,6 @@
 package io.natrium.jetstream.host;
 
+import io.natrium.jetstream.config.Feature;
 import io.natrium.jetstream.config.PersistMode;
 import io.natrium.jetstream.config.StreamConfig;
 import io.natrium.jetstream.config.StreamSource;
@@ -22,7 +23,6 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.BiPredicate;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -87,7 +87,7 @@ final class Subscriptions implements StreamTable.Listener {
   private final Function<String, LocalStreams> accounts;
   private final Supplier<JetStreamOptions> options;
   private final OpenBatches batches;
-  private final BiPredicate<String, String> endsSchedules;
+  private final FeatureGate features;
   private final Map<Stream, Interest> interests = new HashMap<>();
 
   Subscriptions(
@@ -95,23 +95,27 @@ final class Subscriptions implements StreamTable.Listener {
       Function<String, LocalStreams> accounts,
       Supplier<JetStreamOptions> options,
       OpenBatches batches,
-      BiPredicate<String, String> endsSchedules) {
+      FeatureGate features) {
     this.shard = shard;
     this.accounts = accounts;
     this.options = options;
     this.batches = batches;
-    this.endsSchedules = endsSchedules;
+    this.features = features;
   }
 
   @Override
   public Stream make(long number, StreamState state) {
     StorageUsage usage = accounts.apply(state.account()).bytes();
-    Stream stream = new Stream(number, state, shard.log(), usage, batches, options.get().domain());
-    stream
-        .scheduleEnds()
-        .gate(
-            () -> stream.replica() == null || endsSchedules.test(stream.account(), stream.name()));
+    Stream stream =
+        new Stream(
+            number, state, shard.log(), usage, batches, options.get().domain(), shard.clock());
+    stream.scheduleEnds().gate(() -> allows(stream, Feature.SCHEDULE_ENDS));
+    stream.messages().timeline().gate(() -> allows(stream, Feature.CLOCK_STEPS));
     return stream;
+  }
+
+  private boolean allows(Stream stream, Feature feature) {
+    return stream.replica() == null || features.allows(stream.account(), stream.name(), feature);
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.natrium.jetstream.index;
 
+import io.natrium.jetstream.time.ShardTime;
 import io.natrium.shared.log.Packed;
 import java.util.concurrent.ThreadLocalRandom;
 
@@ -29,12 +30,17 @@ public final class DuplicateWindow {
   /** About so many bytes are written for an id. */
   public static final int WRITTEN_BYTES = 24;
 
+  private final ShardTime clock;
   private final IdTable table = new IdTable();
   private Seeds seeds =
       new Seeds(ThreadLocalRandom.current().nextLong(), ThreadLocalRandom.current().nextLong());
   private long appliedEnd;
   private long lastApplied;
   private long lastHash;
+
+  public DuplicateWindow(ShardTime clock) {
+    this.clock = clock;
+  }
 
   /** The keys of the hashes. */
   public Seeds seeds() {
@@ -71,7 +77,7 @@ public final class DuplicateWindow {
     return lastApplied;
   }
 
-  /** The time of an id that it knows, in ns since 1970. */
+  /** When the message of an id that it knows was stored. */
   public long time(long ordinal) {
     return table.time(ordinal);
   }
@@ -176,7 +182,8 @@ public final class DuplicateWindow {
     seeds.write(to);
     to.put(end - from);
     long sequence = 0;
-    long time = 0;
+    // The reader gets dates. Of two clocks, the one that is ahead cannot shorten its window.
+    long time = -Math.max(clock.offset(), clock.firstOffset());
     for (long at = from; at < end; at++) {
       to.putSigned(table.hash(at));
       to.putSigned(table.otherHash(at));
@@ -201,7 +208,7 @@ public final class DuplicateWindow {
       sequence += from.getSigned();
       time += from.getSigned();
       if (sequence > lastApplied) {
-        table.add(hash, otherHash, sequence, time);
+        table.add(hash, otherHash, sequence, clock.timeOfPast(time));
         lastApplied = sequence;
         lastHash = hash;
       }

@@ -121,7 +121,7 @@ final class IdTable {
     return stamp == WIDE ? page.wide[2 * place(ordinal)] : page.sequence + (stamp >>> TIME_BITS);
   }
 
-  /** In ns since 1970, rounded up. Never earlier than that of the entry before. */
+  /** A time of the shard, rounded up. Never earlier than that of the entry before. */
   long time(long ordinal) {
     long stamp = field(ordinal, STAMP);
     Page page = page(ordinal);

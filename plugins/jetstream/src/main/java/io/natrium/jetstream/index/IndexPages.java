@@ -213,6 +213,11 @@ public final class IndexPages {
     return paged(sequence).value(Block.TIME, 0) << MessageIndex.TIME_SHIFT;
   }
 
+  /** The sequence of that message. */
+  public long firstSequence(long sequence) {
+    return index.blocksBefore(sequence, 0);
+  }
+
   /** What a client is told when a message or its index entry cannot be read. */
   public static ApiException unreadable(long sequence) {
     return ErrorCode.STREAM_FAILED.exception(

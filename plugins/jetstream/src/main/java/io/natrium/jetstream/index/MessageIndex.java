@@ -79,7 +79,7 @@ public final class MessageIndex {
   }
 
   /** Whether nothing that was restored waits for {@link #order}. */
-  boolean isOrdered() {
+  public boolean isOrdered() {
     return late == null;
   }
 
@@ -424,12 +424,13 @@ public final class MessageIndex {
    * entries of one chunk at most.
    *
    * @param from all messages before this sequence are known to be older
+   * @param before the search ends here; up to there, the dates do not step back
    * @param into gets only the sequence and the time
    */
-  public Lookup since(long time, long from, Entry into) {
+  public Lookup since(long time, long from, long before, Entry into) {
     long wanted = time >>> TIME_SHIFT;
-    int low = blocks.start();
-    int high = blocks.end();
+    int low = blocks.find(from);
+    int high = blocks.find(before - 1);
     while (low < high) { // the last block that begins before
       int middle = low + high + 1 >>> 1;
       if (blocks.get(middle).count() > 0 && blocks.get(middle).value(Block.TIME, 0) < wanted) {
@@ -438,17 +439,17 @@ public final class MessageIndex {
         high = middle - 1;
       }
     }
-    for (int number = Math.max(low, blocks.find(from)); number <= blocks.end(); number++) {
+    for (int number = low; isWithin(number, before - 1); number++) {
       Block block = blocks.get(number);
       if (block instanceof PagedBlock paged) {
         if (paged.last() < from) {
           continue;
         }
-        into.sequence = paged.first();
+        into.sequence = Math.max(from, paged.first());
         into.time = paged.value(Block.TIME, 0);
-        return into.time < wanted ? Lookup.PENDING : Lookup.FOUND;
+        return into.time < wanted || from > paged.first() ? Lookup.PENDING : Lookup.FOUND;
       }
-      for (int at = 0; at < block.count(); at++) {
+      for (int at = block.at(from), limit = limit(block, before - 1); at < limit; at++) {
         if (block.value(Block.TIME, at) >= wanted && block.isLive(at)) {
           return into.set(block, at);
         }

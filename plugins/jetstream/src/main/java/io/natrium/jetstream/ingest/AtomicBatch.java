@@ -34,7 +34,7 @@ final class AtomicBatch {
     return bytes;
   }
 
-  /** When its last message came, in ns since 1970. */
+  /** When its last message came. */
   long active() {
     return active;
   }

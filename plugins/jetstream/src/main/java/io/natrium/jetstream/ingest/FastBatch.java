@@ -67,7 +67,7 @@ final class FastBatch {
     stored = sequence;
   }
 
-  /** When its last message came, in ns since 1970. */
+  /** When its last message came. */
   long active() {
     return active;
   }

@@ -16,7 +16,6 @@ public final class InFlight {
   private final StreamMessages messages;
   private final SubjectIndex subjects;
   private long next = 1;
-  private long time;
 
   /** Subjects of the messages, in order, as a ring. */
   private int[] flying = new int[8];
@@ -43,12 +42,6 @@ public final class InFlight {
   /** Gives the next sequence away. */
   long take() {
     return next++;
-  }
-
-  /** Gives a time away. No two messages have the same, since clients start at the time of one. */
-  long time(long now) {
-    time = Math.max(now, Math.max(time, messages.lastTime()) + 1);
-    return time;
   }
 
   /** Goes on behind a sequence that was skipped. */
@@ -131,7 +124,7 @@ public final class InFlight {
       subjects.landed(subject);
       subjects.tidy(subject);
     }
-    time = 0; // or messages that are copied again would not keep their times
+    messages.timeline().reset(messages.lastSequence(), messages.lastTime());
     bytes = 0;
     next = messages.lastSequence() + 1;
     lastId = Arrays.copyOf(id, Math.max(1, id.length));

@@ -9,6 +9,7 @@ import io.natrium.jetstream.config.ErrorCode;
 import io.natrium.jetstream.config.StreamConfig;
 import io.natrium.jetstream.index.Lookup;
 import io.natrium.jetstream.ingest.Publishing.Outcome;
+import io.natrium.jetstream.time.Monotonic;
 import io.natrium.shared.log.Record;
 import io.natrium.shared.log.RecordLog;
 import io.natrium.spi.session.Message;
@@ -43,7 +44,7 @@ public final class Ingest {
   private TransformedSubjects subjects;
 
   private Advisories advisories;
-  private long nextWarning = System.nanoTime();
+  private long nextWarning = Monotonic.nanos();
   private LongConsumer onDue = time -> {};
 
   public Ingest(PublishTarget stream, RecordLog log, Publishing publishing, OpenBatches batches) {
@@ -251,7 +252,7 @@ public final class Ingest {
   }
 
   private void warnOfDrop() {
-    long now = System.nanoTime();
+    long now = Monotonic.nanos();
     if (now - nextWarning >= 0) {
       nextWarning = now + WARNING_INTERVAL;
       LOG.warn(

@@ -191,7 +191,7 @@ public final class PublishCheck {
     }
     passed = message;
     if (!headers.isEmpty() || config.allowMsgCounter()) {
-      error = check(message, headers, now, batch);
+      error = check(message, headers, batch);
       if (error != null) {
         return reject(answer, error);
       }
@@ -332,7 +332,7 @@ public final class PublishCheck {
         : null;
   }
 
-  private ApiError check(Message message, PublishHeaders headers, long now, BatchCheck batch) {
+  private ApiError check(Message message, PublishHeaders headers, BatchCheck batch) {
     if (isTrusted) {
       return null;
     }
@@ -351,7 +351,7 @@ public final class PublishCheck {
     }
     error = checkSequences(message, headers, batch);
     if (error == null && headers.has(SCHEDULE)) {
-      error = ScheduleCheck.check(message, headers, config, now);
+      error = ScheduleCheck.check(message, headers, config, messages.timeline().clock().date());
     }
     if (error == null && (headers.has(SCHEDULE_NEXT) || headers.has(SCHEDULER))) {
       error = checkEnd(message, headers, batch);

@@ -150,9 +150,12 @@ public final class Publishing {
   }
 
   /** Makes a record that takes a sequence and stores nothing, so that an answer can wait for it. */
-  public long skip(long now, Record into) {
+  public long skip(Record into) {
     long sequence = inFlight.take();
-    removal.begin().add(sequence, sequence).finish(into, stream, 0, now);
+    removal
+        .begin()
+        .add(sequence, sequence)
+        .finish(into, stream, 0, messages.timeline().stamp(sequence));
     return sequence;
   }
 
@@ -169,12 +172,17 @@ public final class Publishing {
 
   /** Gives a message that has passed its sequence, and makes the record to store. */
   public long number(Message message, PublishHeaders headers, long now, Record into) {
+    return number(message, headers, messages.timeline().stamp(inFlight.next()), now, into);
+  }
+
+  private long number(
+      Message message, PublishHeaders headers, long date, long storedAt, Record into) {
     long sequence = inFlight.take();
-    into.set(RecordType.MESSAGE, stream, sequence, inFlight.time(now));
+    into.set(RecordType.MESSAGE, stream, sequence, date);
     into.async(config.persistMode() == PersistMode.ASYNC);
     into.compress(config.compression() == Compression.S2);
     into.with(message);
-    remember(headers, sequence, now);
+    remember(headers, sequence, storedAt);
     boolean isUnwanted = config.dropsUnwanted() && !listener.wants(into);
     if (!headers.isEmpty() && hasEffect(headers)) {
       check.removals().decided(sequence, message, headers, isUnwanted);
@@ -192,6 +200,17 @@ public final class Publishing {
         subjects.number(message.buffer(), message.subjectOffset(), message.subjectLength());
     inFlight.add(subject, sequence, messages.size(message));
     return sequence;
+  }
+
+  /** Numbers a message that keeps the date of its origin. */
+  public void numberCopy(Message message, PublishHeaders headers, long original, Record into) {
+    long date = messages.timeline().copy(inFlight.next(), original);
+    number(message, headers, date, messages.timeline().storedAt(inFlight.next(), date), into);
+  }
+
+  /** The date of the round. */
+  public long date() {
+    return messages.timeline().clock().date();
   }
 
   /** Whether a message means something to the stream, if nobody else wants it. */

@@ -11,7 +11,7 @@ public interface Receiver {
    * Takes a message.
    *
    * @param message borrowed for the call
-   * @param now ns since 1970
+   * @param now the time of the shard
    */
   void receive(Message message, long now);
 

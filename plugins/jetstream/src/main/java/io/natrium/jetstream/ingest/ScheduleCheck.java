@@ -43,7 +43,7 @@ public final class ScheduleCheck {
   }
 
   /** What is wrong with the schedule that a message has, null for nothing. */
-  static ApiError check(Message message, PublishHeaders headers, StreamConfig config, long now) {
+  static ApiError check(Message message, PublishHeaders headers, StreamConfig config, long date) {
     if (!config.allowMsgSchedules()) {
       return ErrorCode.MESSAGE_SCHEDULES_DISABLED.with();
     }
@@ -52,7 +52,7 @@ public final class ScheduleCheck {
       return ErrorCode.MESSAGE_SCHEDULES_TIME_ZONE_INVALID.with();
     }
     Optional<Schedule> schedule = schedule(headers);
-    if (schedule.isEmpty() || schedule.get().next(now, now) == Long.MAX_VALUE) {
+    if (schedule.isEmpty() || schedule.get().next(date, date) == Long.MAX_VALUE) {
       return ErrorCode.MESSAGE_SCHEDULES_PATTERN_INVALID.with();
     }
     if (headers.ttl(SCHEDULE_TTL) == PublishHeaders.INVALID) {

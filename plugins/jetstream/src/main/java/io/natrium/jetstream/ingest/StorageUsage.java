@@ -116,7 +116,7 @@ public final class StorageUsage {
   /**
    * Why there is no room for more bytes, null if there is.
    *
-   * @param now ns since 1970
+   * @param now the time of the shard
    */
   ApiError problem(StreamConfig stream, long bytes, long now) {
     if (server != null && server.isOver(stream, 0, now)) {

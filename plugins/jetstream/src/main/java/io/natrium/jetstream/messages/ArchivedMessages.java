@@ -79,6 +79,8 @@ public final class ArchivedMessages {
     }
     ArchivedChunk chunk = catalog.add(state, footer);
     ChunkDescriptor sealed = chunk.descriptor();
+    long lastDate =
+        sealed.last() > messages.lastSequence() ? noteDates(chunk, footer) : messages.lastTime();
     long next = messages.blocking().nextSequence(sealed.first());
     if (next == 0 || next > sealed.last()) {
       restore(chunk, footer);
@@ -86,7 +88,19 @@ public final class ArchivedMessages {
       move(chunk, footer, true);
     }
     long last = Math.max(messages.lastSequence(), sealed.last());
-    messages.restored(0, last, Math.max(messages.lastTime(), state.object().firstTime()), 0);
+    messages.restored(0, last, lastDate, 0);
+  }
+
+  /** A manifest does not say where dates step back. Returns the last date. */
+  private long noteDates(ArchivedChunk chunk, byte[] footer) throws IOException {
+    Timeline timeline = messages.timeline();
+    for (ChunkIndex.Cursor at = chunk.object().reader(footer).index(message -> false).cursor();
+        at.next(); ) {
+      long back = timeline.lastDate() - at.time();
+      boolean isRounded = back > 0 && back < TimeSearch.INDEX_TICK;
+      timeline.arrived(at.sequence(), isRounded ? timeline.lastDate() : at.time(), () -> false);
+    }
+    return timeline.lastDate();
   }
 
   /** Removes the messages of a chunk from the stream. */

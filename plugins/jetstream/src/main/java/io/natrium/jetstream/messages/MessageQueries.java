@@ -35,6 +35,7 @@ public final class MessageQueries implements StoredMessages {
   private final Withheld withheld;
   private final LostMessages losses;
   private final Describer describer;
+  private final Timeline timeline;
   private final Entry entry = new Entry();
   private LongConsumer onSettled = sequence -> {};
 
@@ -44,7 +45,9 @@ public final class MessageQueries implements StoredMessages {
       RemovalLookup removal,
       Withheld withheld,
       LostMessages losses,
-      Describer describer) {
+      Describer describer,
+      Timeline timeline) {
+    this.timeline = timeline;
     this.search = search;
     this.reader = reader;
     this.removal = removal;
@@ -171,8 +174,9 @@ public final class MessageQueries implements StoredMessages {
     index.readsAhead(false);
     try {
       return switch (index.next(sequence, entry)) {
-        case FOUND -> entry.time();
-        case PENDING -> pages.firstTime(entry.sequence);
+        case FOUND -> storedAt(entry.sequence, entry.time());
+        case PENDING ->
+            storedAt(pages.firstSequence(entry.sequence), pages.firstTime(entry.sequence));
         case ABSENT -> Long.MAX_VALUE;
       };
     } finally {
@@ -219,7 +223,17 @@ public final class MessageQueries implements StoredMessages {
 
   @Override
   public Query<Long> firstSince(long time) {
-    return new TimeSearch(pages, reader, totals, time);
+    return new TimeSearch(pages, reader, totals, timeline, 0, time);
+  }
+
+  @Override
+  public Query<Long> firstBehind(long date) {
+    return new TimeSearch(pages, reader, totals, timeline, timeline.lastStepBefore(date), date);
+  }
+
+  @Override
+  public long storedAt(long sequence, long date) {
+    return timeline.storedAt(sequence, date);
   }
 
   @Override

@@ -67,9 +67,9 @@ public interface StoredMessages {
   boolean isPagedOut(long sequence);
 
   /**
-   * When the first message from a sequence on was stored, in ns since 1970, to a millisecond. If it
-   * is paged out, the time of the first message of its chunk; {@link Long#MAX_VALUE} if there is
-   * none. Begins no load.
+   * When the first message from a sequence on was stored, as a time of the shard, to a millisecond.
+   * If it is paged out, the time of the first message of its chunk; {@link Long#MAX_VALUE} if there
+   * is none. Begins no load.
    */
   long earliestTime(long sequence);
 
@@ -108,6 +108,12 @@ public interface StoredMessages {
    * absent, the result is the next sequence of the stream.
    */
   Query<Long> firstSince(long time);
+
+  /** Likewise, but behind all messages with an earlier date, also where the dates step back. */
+  Query<Long> firstBehind(long date);
+
+  /** The time of the shard at which a message with a date was stored. */
+  long storedAt(long sequence, long date);
 
   /**
    * Begins to look for the last message of each chosen subject, within some sequences, ascending.

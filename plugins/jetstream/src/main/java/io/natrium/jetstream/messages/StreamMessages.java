@@ -11,6 +11,8 @@ import io.natrium.jetstream.index.MessageIndex.Entry;
 import io.natrium.jetstream.index.ReadQueue;
 import io.natrium.jetstream.index.SubjectIndex;
 import io.natrium.jetstream.index.SubjectPattern;
+import io.natrium.jetstream.time.ShardTime;
+import io.natrium.jetstream.time.WallClock;
 import io.natrium.jetstream.work.WorkMeter;
 import io.natrium.shared.log.Record;
 import io.natrium.shared.log.RecordLog;
@@ -57,6 +59,7 @@ public final class StreamMessages {
   private final Withheld withheld = new Withheld();
   private final MessageReader reader;
   private final Catalog catalog;
+  private final Timeline timeline;
   private final Positions positions;
   private final DeferredRemovals deferred;
   private StreamListener listener = StreamListener.NOBODY;
@@ -69,7 +72,8 @@ public final class StreamMessages {
   private RemovalCause cause = RemovalCause.ORDINARY;
 
   /** No messages yet. */
-  public StreamMessages(RecordLog log, long stream, Storage storage) {
+  public StreamMessages(RecordLog log, long stream, Storage storage, ShardTime clock) {
+    timeline = new Timeline(clock, pages, totals);
     this.log = log;
     this.stream = stream;
     this.isFile = storage == Storage.FILE;
@@ -81,7 +85,7 @@ public final class StreamMessages {
     reader = new MessageReader(log, stream, pages, losses, catalog);
     queries =
         new MessageQueries(
-            search, reader, removal, withheld, losses, new Describer(stream, subjects));
+            search, reader, removal, withheld, losses, new Describer(stream, subjects), timeline);
   }
 
   public void listener(StreamListener newListener) {
@@ -147,6 +151,10 @@ public final class StreamMessages {
 
   public IndexPages pages() {
     return pages;
+  }
+
+  public Timeline timeline() {
+    return timeline;
   }
 
   public Catalog catalog() {
@@ -260,6 +268,7 @@ public final class StreamMessages {
     lost = formerlyLost + Math.max(0, expected - totals.count);
     totals.last = newLast;
     lastTime = newLastTime;
+    timeline.reset(newLast, newLastTime);
     totals.first = 0;
     advance();
   }
@@ -267,7 +276,7 @@ public final class StreamMessages {
   /** Skips sequences that were taken at a time, such as that of a message that nobody wants. */
   public void skipTo(long newLast, long time) {
     skipTo(newLast);
-    lastTime = Math.max(lastTime, time);
+    lastTime = totals.count == 0 && time >= WallClock.EARLIEST ? time : Math.max(lastTime, time);
   }
 
   /** Goes on with a later sequence, as if those before it had been there and were removed. */

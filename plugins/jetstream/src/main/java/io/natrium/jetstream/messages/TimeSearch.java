@@ -9,13 +9,14 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * Finds the first message that is not older than a time. The index knows times to a millisecond, so
- * a binary search reads messages of that millisecond. Owner: the shard.
+ * a binary search reads messages of that millisecond. Where the dates step back, it begins again.
+ * Owner: the shard.
  */
 @NullMarked
 final class TimeSearch implements Query<Long> {
 
   /** The ns to which the index rounds times down. */
-  private static final long INDEX_TICK = 1 << 20;
+  static final long INDEX_TICK = 1 << 20;
 
   private enum Phase {
     LOWER_BOUND,
@@ -27,6 +28,7 @@ final class TimeSearch implements Query<Long> {
   private final IndexPages pages;
   private final MessageReader reader;
   private final Totals totals;
+  private final Timeline timeline;
   private final long time;
   private final MessageIndex.Entry entry = new MessageIndex.Entry();
   private final Record record = new Record();
@@ -41,7 +43,15 @@ final class TimeSearch implements Query<Long> {
   /** The first message that is known not to be older, 0 for none. */
   private long candidate;
 
-  TimeSearch(IndexPages pages, MessageReader reader, Totals totals, long time) {
+  TimeSearch(
+      IndexPages pages,
+      MessageReader reader,
+      Totals totals,
+      Timeline timeline,
+      long from,
+      long time) {
+    this.timeline = timeline;
+    low = from;
     this.pages = pages;
     this.reader = reader;
     this.totals = totals;
@@ -63,7 +73,12 @@ final class TimeSearch implements Query<Long> {
   }
 
   private Lookup findLowerBound(Waiter waiter) {
-    Lookup result = low > totals.last ? Lookup.ABSENT : pages.index().since(time, low, entry);
+    long end = timeline.nextStepBack(low);
+    Lookup result = low > totals.last ? Lookup.ABSENT : pages.index().since(time, low, end, entry);
+    if (result == Lookup.ABSENT && end <= totals.last) {
+      low = end;
+      return Lookup.FOUND;
+    }
     low = result == Lookup.ABSENT ? totals.last + 1 : Math.max(low, entry.sequence);
     if (result == Lookup.FOUND) {
       candidate = entry.sequence;
@@ -73,12 +88,13 @@ final class TimeSearch implements Query<Long> {
   }
 
   private Lookup findUpperBound(Waiter waiter) {
-    Lookup result = pages.index().since(time + INDEX_TICK - 1, low, entry);
+    long end = Math.min(timeline.nextStepBack(low), totals.last + 1);
+    Lookup result = pages.index().since(time + INDEX_TICK - 1, low, end, entry);
     if (result == Lookup.PENDING) {
       return pages.await(entry.sequence, waiter);
     }
     candidate = result == Lookup.FOUND ? entry.sequence : 0;
-    high = result == Lookup.FOUND ? entry.sequence : totals.last + 1;
+    high = result == Lookup.FOUND ? entry.sequence : end;
     phase = Phase.BISECTING;
     return Lookup.FOUND;
   }

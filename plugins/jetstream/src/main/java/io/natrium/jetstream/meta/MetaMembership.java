@@ -6,6 +6,7 @@ import io.natrium.jetstream.peer.ControlThread;
 import io.natrium.jetstream.peer.Deadline;
 import io.natrium.jetstream.peer.Peer;
 import io.natrium.jetstream.peer.Peers;
+import io.natrium.jetstream.time.WallClock;
 import io.natrium.shared.raft.ConsensusGroup;
 import io.natrium.shared.raft.GroupSpec;
 import io.natrium.shared.raft.GroupStatus;
@@ -51,7 +52,7 @@ public final class MetaMembership {
   private final ControlThread control;
   private final RemovalNotices notices;
   private final RemovedLearners learners;
-  private final long started = System.currentTimeMillis();
+  private final long started = WallClock.millis();
   private Deadline patience = Deadline.in(PATIENCE);
   private Deadline nextCensus = patience;
   private int heard;
@@ -282,7 +283,7 @@ public final class MetaMembership {
 
   private boolean isWelcome(Peer peer) {
     long removed = state.server(peer.id()).map(KnownServer::removed).orElse(0L);
-    return !peer.isLeaving() && System.currentTimeMillis() - removed > BAN.toMillis();
+    return !peer.isLeaving() && WallClock.millis() - removed > BAN.toMillis();
   }
 
   /** A removed server that runs stays a member until it has handed over its streams. */

@@ -1,6 +1,8 @@
 package io.natrium.jetstream.meta;
 
 import io.natrium.jetstream.config.JsonFields;
+import io.natrium.jetstream.time.Monotonic;
+import io.natrium.jetstream.time.WallClock;
 import io.natrium.shared.raft.StateMachine;
 import io.natrium.spi.json.JsonOut;
 import java.time.Instant;
@@ -46,9 +48,9 @@ public final class SnapshotMeter implements StateMachine {
 
   @Override
   public byte[] snapshot() {
-    long start = System.nanoTime();
+    long start = Monotonic.nanos();
     byte[] snapshot = machine.snapshot();
-    statistics.set(new Statistics(0, 0, Instant.now(), System.nanoTime() - start));
+    statistics.set(new Statistics(0, 0, WallClock.instant(), Monotonic.nanos() - start));
     return snapshot;
   }
 

@@ -11,6 +11,7 @@ import io.natrium.jetstream.cold.DamagedObjectException;
 import io.natrium.jetstream.cold.Lineage;
 import io.natrium.jetstream.config.StoredConfig;
 import io.natrium.jetstream.config.StreamConfig;
+import io.natrium.jetstream.time.WallClock;
 import io.natrium.shared.log.encryption.Encryption;
 import io.natrium.spi.store.Archive;
 import io.natrium.spi.store.ArchiveStore;
@@ -101,7 +102,7 @@ final class ArchiveContents {
       throw new IOException("it belongs in " + manifest.lineage().prefix());
     }
     streams.add(new Found(manifest, config.known(), objects));
-    leftovers.add(Leftovers.of(manifest, objects, Archiving.WALL_CLOCK.getAsLong()));
+    leftovers.add(Leftovers.of(manifest, objects, WallClock.nanos()));
   }
 
   boolean isEmpty() {

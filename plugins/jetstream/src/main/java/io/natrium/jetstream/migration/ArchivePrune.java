@@ -1,9 +1,9 @@
 package io.natrium.jetstream.migration;
 
-import io.natrium.jetstream.archive.Archiving;
 import io.natrium.jetstream.archive.Leftovers;
 import io.natrium.jetstream.archive.Manifest;
 import io.natrium.jetstream.migration.ArchiveContents.Found;
+import io.natrium.jetstream.time.WallClock;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.time.Duration;
@@ -61,8 +61,7 @@ record ArchivePrune(ArchiveContents contents, boolean isDryRun, PrintStream out)
                   () -> new IOException("the archive has no readable stream with the id " + id)));
     }
     for (Found stream : chosen) {
-      Manifest last =
-          contents.takingOver(stream).deletedAt(Archiving.WALL_CLOCK.getAsLong(), delay);
+      Manifest last = contents.takingOver(stream).deletedAt(WallClock.nanos(), delay);
       if (!isDryRun && !contents.publish(last)) {
         throw new IOException("a server has just taken " + stream.title() + " over");
       }

@@ -145,7 +145,7 @@ final class Puts {
       return Outcome.WAIT;
     }
     leaving.forEach(each -> log.remove(each, publish.now()));
-    publish.answer().stored(publishing.skip(publish.now(), publish.into()));
+    publish.answer().stored(publishing.skip(publish.into()));
     log.changed(name.object());
     return Outcome.STORE;
   }
@@ -162,7 +162,7 @@ final class Puts {
     Description said =
         stored == null
             ? null
-            : Description.parse(stored.as(bucket.name(), name.objectText(), asked.now()));
+            : Description.parse(stored.as(bucket.name(), name.objectText(), publishing.date()));
     if (said == null) {
       throw ErrorCode.STREAM_STORE_FAILED.exception("the object has no version " + name.number());
     }
@@ -205,7 +205,8 @@ final class Puts {
       // The description comes behind the versions.
       long number =
           again == null ? publishing.inFlight().next() + versions.size() + 1 : again.number();
-      long time = again == null ? now : Math.max(now, again.time() + 1); // another subject
+      long date = publishing.date();
+      long time = again != null && again.time() == date ? date + 1 : date; // another subject
       versions.add(log.message(new History.Copy(said.version(object, number, time), said.json())));
     }
     Outcome outcome =

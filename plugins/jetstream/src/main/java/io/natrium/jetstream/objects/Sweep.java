@@ -70,7 +70,7 @@ final class Sweep {
         chunks += leaving.get(gone).chunks();
       }
       if (gone > 0) {
-        log.end(object, now);
+        log.end(object);
         due.put(object, false);
       }
       if (gone < leaving.size()) {

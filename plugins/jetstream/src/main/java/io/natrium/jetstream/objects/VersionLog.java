@@ -104,9 +104,9 @@ final class VersionLog {
   }
 
   /** Ends a change that has stored no message. */
-  void end(String object, long now) {
+  void end(String object) {
     Record record = new Record();
-    publishing.skip(now, record);
+    publishing.skip(record);
     log.add(record);
     changed(object);
   }

@@ -1,11 +1,12 @@
 package io.natrium.jetstream.peer;
 
+import io.natrium.jetstream.time.Monotonic;
 import java.time.Duration;
 
 /**
  * A moment on the monotonic clock of this server. Immutable.
  *
- * @param nanos a value of {@link System#nanoTime}
+ * @param nanos a value of {@link Monotonic#nanos}
  */
 public record Deadline(long nanos) {
 
@@ -15,7 +16,7 @@ public record Deadline(long nanos) {
   private static final Duration LAST_ATTEMPT = Duration.ofMillis(500);
 
   public static Deadline in(Duration time) {
-    return new Deadline(System.nanoTime() + time.toNanos());
+    return new Deadline(Monotonic.nanos() + time.toNanos());
   }
 
   /** The deadline of a request that begins now. */
@@ -24,11 +25,11 @@ public record Deadline(long nanos) {
   }
 
   public boolean isOver() {
-    return System.nanoTime() - nanos >= 0;
+    return Monotonic.nanos() - nanos >= 0;
   }
 
   /** Whether there is only time for a last attempt. */
   public boolean isNear() {
-    return nanos - System.nanoTime() < LAST_ATTEMPT.toNanos();
+    return nanos - Monotonic.nanos() < LAST_ATTEMPT.toNanos();
   }
 }

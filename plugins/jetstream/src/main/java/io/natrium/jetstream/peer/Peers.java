@@ -2,6 +2,7 @@ package io.natrium.jetstream.peer;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.natrium.jetstream.time.Monotonic;
 import io.natrium.spi.json.JsonException;
 import io.natrium.spi.json.JsonObject;
 import io.natrium.spi.session.InternalClient;
@@ -35,7 +36,7 @@ public final class Peers {
   private final Map<String, Heard> heard = new ConcurrentHashMap<>();
   private final Set<String> online = ConcurrentHashMap.newKeySet();
   private Supplier<Peer> own;
-  private long lastCheck = System.nanoTime();
+  private long lastCheck = Monotonic.nanos();
   private long awakeSince = lastCheck;
 
   /**
@@ -70,7 +71,7 @@ public final class Peers {
   }
 
   private boolean note(String id, Peer peer) {
-    heard.put(id, new Heard(peer, System.nanoTime()));
+    heard.put(id, new Heard(peer, Monotonic.nanos()));
     return online.add(id);
   }
 
@@ -97,7 +98,7 @@ public final class Peers {
 
   /** Marks the servers offline that are silent, or whose route is closed. */
   public void expire() {
-    long now = System.nanoTime();
+    long now = Monotonic.nanos();
     if (now - lastCheck > LONGEST_SILENCE / 2) {
       awakeSince = now; // this server has stood still, so the others need not have been silent
     }

@@ -31,7 +31,7 @@ public record Orphans(Shard shard) {
             : shard.replicas().log().dissolve(stream.replica().group());
     return ungrouped
         .thenComposeAsync(
-            done -> rename(stream, OrphanConfig.of(stored(stream), shard.now())), shard)
+            done -> rename(stream, OrphanConfig.of(stored(stream), shard.clock().date())), shard)
         .thenRun(
             () ->
                 LOG.warn(
@@ -70,6 +70,7 @@ public record Orphans(Shard shard) {
             none,
             none,
             new Ranges(),
+            none,
             none);
     stream.writeSettled(shard.now());
     shard

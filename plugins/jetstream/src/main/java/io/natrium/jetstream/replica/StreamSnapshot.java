@@ -232,6 +232,7 @@ final class StreamSnapshot {
   }
 
   private void insert(Record stored, long position) {
+    messages.timeline().arrived(stored.sequence(), stored.time(), () -> false);
     boolean isKnown = messages.blocking().get(stored.sequence(), entry);
     if (isKnown && Catalog.holds(entry.position)) {
       log.release(position);
@@ -259,7 +260,7 @@ final class StreamSnapshot {
       messages.restored(
           0,
           Math.max(received, messages.lastSequence()),
-          Math.max(receivedTime, messages.lastTime()),
+          received > messages.lastSequence() ? receivedTime : messages.lastTime(),
           0);
       missing = missing.without(new Ranges().add(0, received));
       received = 0;

@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.NavigableSet;
 import java.util.TreeSet;
 
-/** When the streams of a shard look for expired messages, in ns since 1970. Owner: the shard. */
+/** When the streams of a shard look for expired messages. Owner: the shard. */
 final class Alarms {
   private static final long NEVER = Long.MAX_VALUE;
 

@@ -1,5 +1,6 @@
 package io.natrium.jetstream.shard;
 
+import io.natrium.jetstream.time.Monotonic;
 import io.natrium.shared.log.DeferredFsync;
 import io.natrium.shared.log.RecordLog;
 import java.util.concurrent.Executor;
@@ -49,7 +50,7 @@ final class InlineFsync {
   /** What the commit of this round has left, else null. */
   private DeferredFsync deferred;
 
-  private long pausedUntil = System.nanoTime();
+  private long pausedUntil = Monotonic.nanos();
 
   /**
    * Begins.
@@ -69,7 +70,7 @@ final class InlineFsync {
   void commit(RecordLog log) {
     if (workers != null
         && deferred == null
-        && System.nanoTime() - pausedUntil >= 0
+        && Monotonic.nanos() - pausedUntil >= 0
         && !workers.isShutdown()) {
       deferred = log.commitAndDefer();
     } else {
@@ -97,7 +98,7 @@ final class InlineFsync {
   }
 
   private void block(Runnable fsync) {
-    long began = System.nanoTime();
+    long began = Monotonic.nanos();
     long during = phase.incrementAndGet();
     boolean wasReplaced;
     try {
@@ -110,7 +111,7 @@ final class InlineFsync {
       }
     }
     if (wasReplaced || hasMessages.getAsBoolean()) {
-      long now = System.nanoTime();
+      long now = Monotonic.nanos();
       pausedUntil = now + Math.min(MAX_PAUSE_NANOS, PAUSE_FACTOR * (now - began));
     }
   }

@@ -13,6 +13,9 @@ import io.natrium.jetstream.messages.StreamInfo;
 import io.natrium.jetstream.stream.ShardConsumers;
 import io.natrium.jetstream.stream.Stream;
 import io.natrium.jetstream.stream.StreamTable;
+import io.natrium.jetstream.time.Monotonic;
+import io.natrium.jetstream.time.ShardClock;
+import io.natrium.jetstream.time.ShardTime;
 import io.natrium.shared.log.FailureText;
 import io.natrium.shared.log.RecordLog;
 import io.natrium.shared.log.StoreError;
@@ -26,7 +29,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadFactory;
-import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -87,9 +89,8 @@ public final class Shard implements Executor {
       return IndexCache.forHeap(memory().total(), fileShards());
     }
 
-    /** Makes the clock, in ns since 1970. */
-    default LongSupplier clock() {
-      return new SteadyClock();
+    default ShardClock clock() {
+      return new ShardClock();
     }
   }
 
@@ -126,7 +127,7 @@ public final class Shard implements Executor {
   private final Watchdog watchdog;
 
   private final Answers answers = new Answers();
-  private final LongSupplier clock;
+  private final ShardClock clock;
   private final Outboxes outboxes;
   private final ReadQueue readers = new ReadQueue(this);
   private final Alarms alarms = new Alarms(readers.meter());
@@ -201,7 +202,7 @@ public final class Shard implements Executor {
       log.abort();
       throw new IOException("JetStream " + e.getMessage(), e);
     }
-    now = clock.getAsLong();
+    readClock();
     table.recovered(now);
     for (Stream stream : table.all()) {
       alarm(stream, now);
@@ -235,7 +236,21 @@ public final class Shard implements Executor {
     return outboxes.of(account);
   }
 
-  /** The time of the round, in ns since 1970. */
+  /** Converts between times and dates. */
+  public ShardTime clock() {
+    return clock;
+  }
+
+  private void readClock() {
+    boolean hasStepped = clock.read() != 0;
+    now = clock.now();
+    if (hasStepped) { // whatever waits for a date is due at another time
+      table.all().forEach(stream -> alarm(stream, now));
+      consumers.onClockStep();
+    }
+  }
+
+  /** The time of the round, on the monotonic clock. */
   public long now() {
     return now;
   }
@@ -417,7 +432,8 @@ public final class Shard implements Executor {
         if (turn.isOpen()) {
           inlineFsync.endRound(isMore || !tasks.isEmpty());
           if (!takesGuests) {
-            round.synced(clock.getAsLong());
+            readClock();
+            round.synced(now);
           }
         }
       } catch (RuntimeException | Error e) {
@@ -472,14 +488,14 @@ public final class Shard implements Executor {
   /** Does what there is to do; gives whether there is more to do at once. */
   public boolean round(boolean isGuest) {
     readers.meter().beginRound(isGuest);
-    now = clock.getAsLong();
+    readClock();
     if (!isGuest) {
       tasks.run();
       if (!turn.isOpen()) {
         return false;
       }
       outboxes.flush(); // PubAcks need not wait for the decisions on newer messages
-      now = clock.getAsLong();
+      readClock();
     }
     boolean isMore = round.run(now, isGuest);
     answers.send();
@@ -498,13 +514,13 @@ public final class Shard implements Executor {
    * @return completes when the log is closed
    */
   public CompletionStage<Void> close() {
-    long deadline = System.nanoTime() + CLOSE_DELAY;
+    long deadline = Monotonic.nanos() + CLOSE_DELAY;
     execute(() -> end(deadline));
     return closed;
   }
 
   private void end(long deadline) {
-    boolean awaitsCommit = round.receiveLast(now) && System.nanoTime() - deadline < 0;
+    boolean awaitsCommit = round.receiveLast(now) && Monotonic.nanos() - deadline < 0;
     // Only the shard's own thread may close the journal.
     if (inlineFsync.isStalled() || awaitsCommit) {
       execute(() -> end(deadline));

@@ -54,7 +54,7 @@ public interface ShardSources {
   /** Does what is due; called in every round. */
   default void run(long now) {}
 
-  /** When {@link #run} is to be called at the latest, in ns since 1970. */
+  /** When {@link #run} is to be called at the latest. */
   default long due() {
     return Long.MAX_VALUE;
   }

@@ -143,7 +143,7 @@ public final class StreamQueues {
     return lastStop;
   }
 
-  /** When it wants a round even if no message comes, in ns since 1970. */
+  /** When it wants a round even if no message comes. */
   long due() {
     return trimTime;
   }

@@ -1,5 +1,6 @@
 package io.natrium.jetstream.shard;
 
+import io.natrium.jetstream.time.Monotonic;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
@@ -32,7 +33,7 @@ final class Turn {
   private volatile boolean isHanded;
   private volatile boolean isOpen = true;
 
-  /** When the thread wakes up by itself, by {@code System.nanoTime()}. */
+  /** When the thread wakes up by itself, by {@code Monotonic.nanos()}. */
   private volatile long sleepsUntil;
 
   Turn(Work work, ThreadFactory threads) {
@@ -104,7 +105,7 @@ final class Turn {
         isHanded = false;
         workUntilIdle();
       } else {
-        long left = sleepsUntil - System.nanoTime();
+        long left = sleepsUntil - Monotonic.nanos();
         if (left > 0) {
           LockSupport.parkNanos(this, left);
         } else if (ask()) {
@@ -130,7 +131,7 @@ final class Turn {
 
   /** Sets when the shard's own thread wakes up; gives whether that is earlier than before. */
   private boolean schedule() {
-    long wake = System.nanoTime() + work.delay();
+    long wake = Monotonic.nanos() + work.delay();
     boolean isEarlier = wake - sleepsUntil < 0;
     sleepsUntil = wake;
     return isEarlier;

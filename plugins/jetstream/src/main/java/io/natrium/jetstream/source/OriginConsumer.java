@@ -186,7 +186,7 @@ final class OriginConsumer {
     return origin;
   }
 
-  /** When {@link #run} is to be called, in ns since 1970. */
+  /** When {@link #run} is to be called. */
   long due() {
     return due;
   }

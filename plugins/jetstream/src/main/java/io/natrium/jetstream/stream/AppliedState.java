@@ -15,8 +15,10 @@ import io.natrium.jetstream.messages.ArchivedMessages;
 import io.natrium.jetstream.messages.RemovalCause;
 import io.natrium.jetstream.messages.StreamMessages;
 import io.natrium.shared.log.Record;
+import io.natrium.shared.log.RecordType;
 import io.natrium.spi.session.Message;
 import java.util.Arrays;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -126,6 +128,7 @@ public final class AppliedState {
       ArchiveRecord.restore(checkpoint.archive(), messages.catalog(), archived());
       messages.restored(
           checkpoint.messages(), checkpoint.last(), checkpoint.lastTime(), checkpoint.lost());
+      messages.timeline().addStepsBack(checkpoint.stepsBack());
       messages.losses().total(messages.lost());
       storedIds.restored(checkpoint);
       checkpoint = null;
@@ -185,7 +188,7 @@ public final class AppliedState {
     } finally {
       messages.removeFor(RemovalCause.ORDINARY);
     }
-    expiry.noteAge(stored.time());
+    expiry.noteAge(stored);
     return !isWithheld;
   }
 
@@ -284,6 +287,16 @@ public final class AppliedState {
     }
   }
 
+  /** Takes the date of a record that another server or an earlier run has decided. */
+  void noteDate(Record stored, BooleanSupplier isFresh) {
+    if (stored.type() == RecordType.MESSAGE) {
+      messages.timeline().arrived(stored.sequence(), stored.time(), isFresh);
+    } else if (stored.type() == RecordType.REMOVED && stored.message().headerLength() > 0) {
+      // A message that nobody wanted has left its ID.
+      messages.timeline().arrived(messages.lastSequence() + 1, stored.time(), isFresh);
+    }
+  }
+
   /** Follows each record. */
   void endRecord() {
     headers.release();
@@ -302,6 +315,7 @@ public final class AppliedState {
   /** Takes the state of another replica, whose messages it has. */
   void install(StreamState state) {
     messages.restored(0, state.last(), state.lastTime(), 0);
+    messages.timeline().addStepsBack(state.stepsBack());
     lastId = state.lastId();
     sources.read(state.sources());
     schedules.read(state.schedules());
@@ -337,7 +351,8 @@ public final class AppliedState {
             schedules.state(),
             sources.write(),
             messages.erased(),
-            archived)
+            archived,
+            messages.timeline().stepsBack())
         .write(configJson, into, number, 0, messages.lastTime());
   }
 }

@@ -67,6 +67,11 @@ public final class Copying implements CopyingStream {
   }
 
   @Override
+  public long now() {
+    return stream.messages().timeline().clock().now();
+  }
+
+  @Override
   public long lastTime() {
     return stream.messages().lastTime();
   }
@@ -99,7 +104,7 @@ public final class Copying implements CopyingStream {
       if (sequence > next()) {
         skipTo(sequence - 1, time);
       }
-      publishing.number(copy, headers, time, record);
+      publishing.numberCopy(copy, headers, time, record);
       log.add(record);
     }
     return result(outcome);
@@ -135,7 +140,7 @@ public final class Copying implements CopyingStream {
   @Override
   public void skipTo(long last) {
     if (stream.lifecycle().takesRecords()) {
-      skipTo(last, stream.messages().lastTime());
+      skipTo(last, stream.messages().timeline().lastDate());
     }
   }
 

@@ -30,6 +30,9 @@ public interface CopyingStream {
   /** The sequence that the next message gets. */
   long next();
 
+  /** The time of the shard. */
+  long now();
+
   /** When the last message that is in effect was stored, in ns since 1970. */
   long lastTime();
 

@@ -45,7 +45,7 @@ final class Expiries {
     sequences[at] = sequences[from];
   }
 
-  /** When the first message ends, in ns since 1970; {@link #NONE} if there is none. */
+  /** When the first message ends; {@link #NONE} if there is none. */
   long due() {
     return size == 0 ? NONE : times[0];
   }

@@ -13,10 +13,13 @@ import io.natrium.jetstream.ingest.Answer;
 import io.natrium.jetstream.ingest.PublishHeaders;
 import io.natrium.jetstream.ingest.Publishing;
 import io.natrium.jetstream.ingest.Publishing.Outcome;
+import io.natrium.jetstream.messages.Era;
 import io.natrium.jetstream.messages.ReadResult;
 import io.natrium.jetstream.messages.Removal;
 import io.natrium.jetstream.messages.StreamMessages;
+import io.natrium.jetstream.messages.Timeline;
 import io.natrium.jetstream.messages.Timestamp;
+import io.natrium.jetstream.time.WallClock;
 import io.natrium.jetstream.work.WorkMeter;
 import io.natrium.shared.log.Record;
 import io.natrium.shared.log.RecordLog;
@@ -52,6 +55,7 @@ public final class Expiry {
   private final RecordLog log;
   private final StreamMessages messages;
   private final Publishing publishing;
+  private final Timeline timeline;
   private final DuplicateWindow ids;
   private final Expiries expiries = new Expiries();
   private final PublishHeaders headers = new PublishHeaders();
@@ -80,8 +84,8 @@ public final class Expiry {
 
   private long window;
 
-  /** Messages before this one are gone, or will be, or do not expire by their age. */
-  private long aged;
+  /** The end dates of recovered messages with a TTL while the clock is not set; null for none. */
+  private Expiries undated;
 
   /** No message expires by its age before this time, because a read has failed. */
   private long retryAt;
@@ -106,6 +110,7 @@ public final class Expiry {
     take(config);
     this.log = log;
     this.messages = messages;
+    timeline = messages.timeline();
     this.publishing = publishing;
     this.ids = ids;
     waiter = Waiter.retrying(this::wake);
@@ -148,6 +153,7 @@ public final class Expiry {
       return NEVER; // again when those that are ending are gone, or the load has ended
     }
     ids.forgetBefore(window > 0 ? now - window : NEVER);
+    followClock();
     // A message may be due twice. Counted twice, it would let a marker remove live messages.
     Set<Long> byTtl = new HashSet<>();
     LongStream.Builder expired = LongStream.builder();
@@ -176,6 +182,17 @@ public final class Expiry {
     return ids.count() == 0 ? NEVER : Math.max(now + MILLISECOND, ids.oldest() + 2 * window);
   }
 
+  private void followClock() {
+    if (timeline.awaitsClock(1) && timeline.clock().date() >= WallClock.EARLIEST) {
+      long offset = timeline.clockIsSet();
+      while (undated != null && undated.due() != Expiries.NONE) {
+        long end = undated.due() - offset;
+        expiries.add(undated.poll(), end);
+      }
+      undated = null;
+    }
+  }
+
   /** Those that say when. */
   private boolean expireByTime(long now, Set<Long> expired) {
     int left = batch;
@@ -201,8 +218,16 @@ public final class Expiry {
 
   private boolean expireByAge(long now, Set<Long> byTtl, LongStream.Builder expired) {
     int left = batch;
-    aged = Math.max(aged, messages.firstSequence());
-    while (maxAge > 0 && left > 0 && findOlder(now - maxAge)) {
+    long from = messages.firstSequence();
+    while (maxAge > 0 && left > 0 && from <= messages.lastSequence()) {
+      Lookup next = nextToAge(from);
+      if (dueByAge(next) > now) {
+        from = timeline.nextEra(from);
+        continue;
+      }
+      if (messages.pages().awaitIfPending(next, entry, waiter) != Lookup.FOUND) {
+        break;
+      }
       long sequence = entry.sequence;
       if (!config.allowMsgTtl() || !(lasting.contains(sequence) || byTtl.contains(sequence))) {
         if (!leave(sequence, entry.subject, now)) {
@@ -212,24 +237,31 @@ public final class Expiry {
         expired.add(sequence);
       }
       left--;
-      aged = sequence + 1;
+      timeline.eraOf(sequence).aged = sequence + 1;
     }
     return left == 0;
   }
 
-  /**
-   * Looks the next message up if it is older than a time. The index knows times to a millisecond.
-   */
-  private boolean findOlder(long than) {
-    Lookup next = messages.pages().index().next(aged, entry);
-    return next != Lookup.ABSENT
-        && earliestTime(next) + MILLISECOND <= than
-        && messages.pages().awaitIfPending(next, entry, waiter) == Lookup.FOUND;
+  /** Looks up the oldest message that may still expire, from a sequence to the end of its era. */
+  private Lookup nextToAge(long from) {
+    Lookup next = messages.pages().index().next(Math.max(from, timeline.eraOf(from).aged), entry);
+    return entry.sequence < timeline.nextEra(from) ? next : Lookup.ABSENT;
   }
 
-  /** The time of {@link #entry}, or of the first message of its chunk if the lookup is pending. */
-  private long earliestTime(Lookup lookup) {
-    return lookup == Lookup.PENDING ? messages.pages().firstTime(entry.sequence) : entry.time();
+  /** When {@link #entry} is too old, at the earliest. The index knows dates to a millisecond. */
+  private long dueByAge(Lookup lookup) {
+    if (lookup == Lookup.ABSENT) {
+      return NEVER;
+    }
+    Era era = timeline.eraOf(entry.sequence);
+    long date = entry.time();
+    if (lookup == Lookup.PENDING) {
+      boolean isOfEra = messages.pages().firstSequence(entry.sequence) >= era.first();
+      date = Math.max(era.agedDate, isOfEra ? messages.pages().firstTime(entry.sequence) : 0);
+    } else {
+      era.agedDate = date;
+    }
+    return era.storedAt(date) + MILLISECOND + maxAge;
   }
 
   private long retryTime(long now) {
@@ -276,22 +308,22 @@ public final class Expiry {
   /** Frees what it knows of messages, because the stream has none. */
   void clear() {
     expiries.clear();
+    undated = null;
     lasting = new HashSet<>();
   }
 
   /** Bytes of heap for messages with a time to live. */
   long memory() {
-    return expiries.memory() + 64L * lasting.size();
+    return expiries.memory() + (undated == null ? 0 : undated.memory()) + 64L * lasting.size();
   }
 
-  /** When something is too old, in ns since 1970. */
+  /** When something is too old. */
   long due() {
     long due = dueByTtl();
-    long from = Math.max(aged, messages.firstSequence());
-    Lookup next = maxAge > 0 ? messages.pages().index().next(from, entry) : Lookup.ABSENT;
-    if (next != Lookup.ABSENT) {
-      long time = earliestTime(next);
-      due = Math.min(due, Math.max(retryAt, time + MILLISECOND + maxAge));
+    for (long from = messages.firstSequence();
+        maxAge > 0 && from <= messages.lastSequence();
+        from = timeline.nextEra(from)) {
+      due = Math.min(due, Math.max(retryAt, dueByAge(nextToAge(from))));
     }
     if (ids.count() > 0) {
       due = Math.min(due, ids.oldest() + 2 * window);
@@ -300,7 +332,8 @@ public final class Expiry {
   }
 
   /** Takes the time of a message. */
-  void noteAge(long time) {
+  void noteAge(Record stored) {
+    long time = timeline.storedAt(stored.sequence(), stored.time());
     if (maxAge > 0 && time + maxAge + MILLISECOND < alarmed) {
       wanted = Math.min(wanted, time + maxAge + MILLISECOND);
     }
@@ -327,10 +360,11 @@ public final class Expiry {
    *
    * @param isNew false if this server has decided the message, so that the window has the id
    */
-  void noteId(byte[] id, int offset, int length, long sequence, long time, boolean isNew) {
+  void noteId(byte[] id, int offset, int length, long sequence, long date, boolean isNew) {
     if (length == 0 || window == 0) {
       return;
     }
+    long time = timeline.storedAt(sequence, date);
     if (isNew) {
       ids.forgetBefore(time - window); // a long replay must not gather more than the window
       ids.add(id, offset, length, sequence, time);
@@ -347,7 +381,12 @@ public final class Expiry {
   void noteLife(Record stored, PublishHeaders of) {
     long ttl = of.ttl();
     if (ttl > 0) {
-      long end = stored.time() + Timestamp.span(TimeUnit.SECONDS.toNanos(ttl));
+      long span = Timestamp.span(TimeUnit.SECONDS.toNanos(ttl));
+      if (timeline.awaitsClock(stored.sequence())) {
+        undated = undated == null ? new Expiries() : undated;
+        undated.add(stored.sequence(), stored.time() + span);
+      }
+      long end = timeline.storedAt(stored.sequence(), stored.time()) + span;
       expiries.add(stored.sequence(), end);
       wanted = config.allowMsgTtl() ? Math.min(wanted, end) : wanted;
       expiries.tidy(messages);
@@ -367,7 +406,7 @@ public final class Expiry {
 
   void configure(StreamConfig changed) {
     take(changed);
-    aged = 0;
+    timeline.rewindAging();
     wanted = 0;
   }
 
@@ -379,7 +418,7 @@ public final class Expiry {
 
   /** The record of expired messages was not stored. */
   void rejected() {
-    aged = 0;
+    timeline.rewindAging();
     if (config.allowMsgTtl()) {
       for (long sequence : ending) {
         expiries.add(sequence, 0);

@@ -23,6 +23,8 @@ import io.natrium.jetstream.messages.StoredMessages;
 import io.natrium.jetstream.messages.StreamMessages;
 import io.natrium.jetstream.messages.Timestamp;
 import io.natrium.jetstream.schedule.Schedule;
+import io.natrium.jetstream.time.ShardTime;
+import io.natrium.jetstream.time.WallClock;
 import io.natrium.jetstream.work.WorkMeter;
 import io.natrium.shared.log.Packed;
 import io.natrium.shared.log.Record;
@@ -32,10 +34,12 @@ import java.time.DateTimeException;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 
 /**
  * The messages of a stream that have a schedule: when it is due, a copy is stored on the subject
@@ -51,6 +55,7 @@ final class Schedules {
   private static final byte[] PURGE = ScheduleCheck.PURGE.getBytes(US_ASCII);
   private static final long SECOND = 1_000_000_000;
   private static final long RETRY_DELAY = SECOND / 10;
+  private static final long UNREVIEWED = Long.MIN_VALUE;
   private static final int READS_AT_ONCE = 4096;
 
   private enum Standing {
@@ -64,6 +69,7 @@ final class Schedules {
   private final StreamMessages messages;
   private final Publishing publishing;
   private final Expiry expiry;
+  private final ShardTime clock;
   private final Waiter waiter;
   private final Record record = new Record();
   private final Record found = new Record();
@@ -72,7 +78,7 @@ final class Schedules {
   private final HeaderLines lines = new HeaderLines();
   private final Expiries queue = new Expiries();
 
-  /** When messages are due, by their sequence. */
+  /** The dates at which messages are due, by their sequence. */
   private Map<Long, Long> due = new HashMap<>();
 
   /** When those that have fired are due next; never for those that a later message has ended. */
@@ -80,6 +86,18 @@ final class Schedules {
 
   /** For schedules that others send copies to: up to which sequence there are only such copies. */
   private Map<Long, Long> checked = new HashMap<>();
+
+  /** Those whose copy is in flight. After a step of the clock, the queue may have them twice. */
+  private final Set<Long> firing = new HashSet<>();
+
+  /** The schedules that repeat. */
+  private Map<Long, Schedule> repeating = new HashMap<>();
+
+  /** The dates that a retry or a step of the clock has replaced in {@link #due}. */
+  private Map<Long, Long> planned = new HashMap<>();
+
+  /** The offset of the clock with which the dates were last compared. */
+  private long reviewed = UNREVIEWED;
 
   private StreamConfig config;
 
@@ -94,6 +112,7 @@ final class Schedules {
     this.messages = messages;
     this.publishing = publishing;
     this.expiry = expiry;
+    clock = messages.timeline().clock();
     waiter = Waiter.retrying(expiry::wake);
     publishing.check().scheduleEnds().schedules(subject -> isRunning(scheduleOn(subject)));
   }
@@ -114,20 +133,63 @@ final class Schedules {
         config.allowMsgSchedules() ? ScheduleCheck.schedule(of) : Optional.empty();
     if (schedule.isPresent()) {
       long sequence = stored.sequence();
+      if (schedule.get().repeats()) {
+        repeating.put(sequence, schedule.get());
+        reviewIfAhead(stored.time());
+      }
       Long known = repeated.get(sequence);
       set(sequence, known == null ? schedule.get().next(stored.time(), stored.time()) : known);
     }
   }
 
-  private void set(long sequence, long time) {
-    due.put(sequence, time);
-    queue.add(sequence, time);
-    expiry.want(time);
+  private void reviewIfAhead(long date) {
+    if (date > clock.date() + WallClock.MAX_SKEW) {
+      reviewed = UNREVIEWED;
+      expiry.want(0);
+    }
+  }
+
+  /** A clock that was ahead must not suspend a schedule that repeats, nor one that is retried. */
+  private void review(long date) {
+    reviewed = clock.offset();
+    Map<Long, Long> former = planned;
+    planned = new HashMap<>();
+    former.forEach(
+        (sequence, original) -> {
+          if (isRunning(sequence)) {
+            set(sequence, original);
+          }
+        });
+    if (date < WallClock.EARLIEST) {
+      return;
+    }
+    new HashMap<>(repeating)
+        .forEach(
+            (sequence, schedule) -> {
+              long next = schedule.next(date, date);
+              if (isRunning(sequence) && due.get(sequence) - WallClock.MAX_SKEW > next) {
+                move(sequence, next);
+              }
+            });
+  }
+
+  private void move(long sequence, long date) {
+    planned.putIfAbsent(sequence, due.get(sequence));
+    set(sequence, date);
+  }
+
+  private void set(long sequence, long date) {
+    due.put(sequence, date);
+    queue.add(sequence, date);
+    expiry.want(clock.timeOf(date));
     queue.tidy(messages);
     if (due.size() > 1_000 + 2 * messages.count()) {
       due.keySet().removeIf(each -> !messages.queries().mayContain(each));
       repeated.keySet().retainAll(due.keySet());
       checked.keySet().retainAll(due.keySet());
+      repeating.keySet().retainAll(due.keySet());
+      planned.keySet().retainAll(due.keySet());
+      firing.retainAll(due.keySet());
     }
   }
 
@@ -140,6 +202,7 @@ final class Schedules {
     }
     String next = of.text(PublishHeader.SCHEDULE_NEXT);
     if (next.equals(ScheduleCheck.PURGE)) {
+      firing.remove(scheduleOn(subject));
       messages.keep(subject, 0);
       return;
     }
@@ -155,6 +218,9 @@ final class Schedules {
           .ifPresent(
               nanos -> {
                 repeated.put(sequence, nanos);
+                firing.remove(sequence);
+                planned.remove(sequence);
+                reviewIfAhead(messages.lastTime());
                 set(sequence, nanos);
               });
     }
@@ -190,14 +256,18 @@ final class Schedules {
 
   /** Adds records of what is due; gives the time at which to look again. */
   long fire(long now) {
+    long date = clock.date();
+    if (reviewed != clock.offset()) {
+      review(date);
+    }
     WorkMeter meter = messages.queries().readers().meter();
     long maxSteps = meter.steps() + WorkMeter.ROUND;
-    while (queue.due() <= now && !waiter.isWaiting() && meter.steps() < maxSteps) {
+    while (queue.due() <= date && !waiter.isWaiting() && meter.steps() < maxSteps) {
       meter.spend(WorkMeter.REMOVAL);
       long time = queue.due();
       long sequence = queue.poll();
       Long wanted = due.get(sequence);
-      if (wanted == null || wanted != time) {
+      if (wanted == null || wanted != time || firing.contains(sequence)) {
         continue;
       }
       Standing standing =
@@ -207,7 +277,7 @@ final class Schedules {
             case PENDING -> Standing.UNKNOWN;
           };
       if (standing == Standing.UNKNOWN) {
-        retry(sequence, time, now + RETRY_DELAY);
+        retry(sequence, time, date + RETRY_DELAY);
         continue;
       }
       ReadResult read = standing == Standing.ACTIVE ? read(sequence) : ReadResult.DELETED;
@@ -215,14 +285,16 @@ final class Schedules {
         due.remove(sequence);
         repeated.remove(sequence);
         checked.remove(sequence);
+        repeating.remove(sequence);
+        planned.remove(sequence);
       } else if (read != ReadResult.FOUND || messages.subjects().flights(entry.subject) > 0) {
         // A message in flight replaces the schedule, and must not be removed with it.
-        retry(sequence, time, now + SECOND);
+        retry(sequence, time, clock.date() + SECOND);
       } else {
         fire(sequence, time, now);
       }
     }
-    return waiter.isWaiting() ? Stream.NEVER : queue.due();
+    return waiter.isWaiting() ? Stream.NEVER : Math.max(now + 1, clock.timeOf(queue.due()));
   }
 
   private ReadResult read(long sequence) {
@@ -234,7 +306,7 @@ final class Schedules {
     if (waiter.isWaiting()) {
       queue.putBack(sequence, time);
     } else {
-      set(sequence, later);
+      move(sequence, later);
     }
   }
 
@@ -277,18 +349,19 @@ final class Schedules {
     if (schedule.isEmpty()) {
       return;
     }
-    long next = schedule.get().repeats() ? schedule.get().next(time, now) : 0;
+    long next = schedule.get().repeats() ? schedule.get().next(time, clock.date()) : 0;
     Message copy = copy(scheduled, sequence, next);
     if (copy == null) {
-      retry(sequence, time, now + SECOND);
+      retry(sequence, time, clock.date() + SECOND);
       return;
     }
     messages.queries().readers().meter().spend(WorkMeter.sending(1, copy.payloadLength()));
     Outcome outcome = publishing.accept(copy, headers.read(copy), now, record, new Answer());
     if (outcome == Outcome.STORE) {
       log.add(record);
+      firing.add(sequence);
     } else {
-      set(sequence, Math.max(next, now + SECOND));
+      move(sequence, Math.max(next, clock.date() + SECOND));
     }
   }
 
@@ -335,6 +408,7 @@ final class Schedules {
 
   /** Nothing that is in flight was stored, so what was due is due again. */
   void rejected() {
+    firing.clear();
     queue.clear();
     due.forEach(queue::add);
   }
@@ -346,15 +420,21 @@ final class Schedules {
 
   /** Frees what it knows of messages, because the stream has none. */
   void clear() {
+    firing.clear();
     queue.clear();
     due = new HashMap<>();
     repeated = new HashMap<>();
     checked = new HashMap<>();
+    repeating = new HashMap<>();
+    planned = new HashMap<>();
   }
 
   /** Bytes of heap for the schedules, with the set that keeps them from consumers. */
   long memory() {
-    return queue.memory() + 160L * due.size() + 96L * (repeated.size() + checked.size());
+    return queue.memory()
+        + 160L * due.size()
+        + 96L * (repeated.size() + checked.size() + planned.size())
+        + 192L * repeating.size();
   }
 
   /** Writes what {@link #read} needs. */
@@ -370,6 +450,8 @@ final class Schedules {
 
   /** Takes what was true at a checkpoint. The messages follow. */
   void read(byte[] state) {
+    reviewed = UNREVIEWED;
+    planned.clear();
     Packed packed = new Packed(state, 0, state.length);
     while (packed.hasMore()) {
       long sequence = packed.get();

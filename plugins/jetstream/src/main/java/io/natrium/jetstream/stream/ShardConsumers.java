@@ -86,9 +86,12 @@ public interface ShardConsumers {
   /** The log is closed: tells the clients that still wait, and adds no record. */
   default void dismiss() {}
 
-  /** When {@link #run} is to be called at the latest, in ns since 1970; 0 for now. */
+  /** When {@link #run} is to be called at the latest; 0 for now. */
   long due();
 
   /** Passes a record with the state of each consumer of a stream, borrowed for the call. */
   void describe(long stream, Consumer<Record> states);
+
+  /** The wall clock has stepped. */
+  default void onClockStep() {}
 }

@@ -4,6 +4,7 @@ import io.natrium.jetstream.config.Storage;
 import io.natrium.jetstream.index.DuplicateWindow;
 import io.natrium.jetstream.index.DuplicateWindow.Seeds;
 import io.natrium.jetstream.ingest.StorageUsage;
+import io.natrium.jetstream.time.ShardTime;
 import io.natrium.shared.log.CorruptRecordException;
 import io.natrium.shared.log.Packed;
 import io.natrium.shared.log.Record;
@@ -56,7 +57,7 @@ public final class StoredIds {
   private final RecordLog log;
   private final StorageUsage usage;
   private final boolean isFile;
-  private final DuplicateWindow window = new DuplicateWindow();
+  private final DuplicateWindow window;
 
   /** By the sequence of their records. */
   private final NavigableMap<Long, Run> stored = new TreeMap<>();
@@ -79,7 +80,8 @@ public final class StoredIds {
   /** Whether a recovery would have the same seeds. */
   private boolean areSeedsStored;
 
-  StoredIds(long stream, Storage storage, RecordLog log, StorageUsage usage) {
+  StoredIds(long stream, Storage storage, RecordLog log, StorageUsage usage, ShardTime clock) {
+    window = new DuplicateWindow(clock);
     shadow = ShadowStream.of(stream);
     isFile = storage == Storage.FILE;
     this.log = log;

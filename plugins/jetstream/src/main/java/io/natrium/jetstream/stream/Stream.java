@@ -23,11 +23,13 @@ import io.natrium.jetstream.messages.StreamInfo;
 import io.natrium.jetstream.messages.StreamListener;
 import io.natrium.jetstream.messages.StreamMessages;
 import io.natrium.jetstream.objects.ObjectVersions;
+import io.natrium.jetstream.time.ShardTime;
 import io.natrium.shared.log.Record;
 import io.natrium.shared.log.RecordLog;
 import io.natrium.spi.session.Message;
 import java.time.Instant;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
@@ -60,6 +62,7 @@ public final class Stream implements PublishTarget {
   private final ObjectVersions versions;
   private final StreamLifecycle lifecycle;
   private final StreamTimers timers;
+  private final BooleanSupplier isFresh = this::followsNewMessages;
 
   private StreamConfig config;
 
@@ -83,7 +86,8 @@ public final class Stream implements PublishTarget {
       RecordLog log,
       StorageUsage usage,
       OpenBatches batches,
-      String domain) {
+      String domain,
+      ShardTime clock) {
     this.number = number;
     this.domain = domain;
     this.account = state.account();
@@ -91,10 +95,10 @@ public final class Stream implements PublishTarget {
     this.usage = new StreamUsage(usage);
     config = state.config();
     lifecycle = new StreamLifecycle(config, state.stored().reason());
-    messages = new StreamMessages(log, number, config.storage());
+    messages = new StreamMessages(log, number, config.storage(), clock);
     messages.queries().onSettled(this::settle);
 
-    storedIds = new StoredIds(number, config.storage(), log, usage);
+    storedIds = new StoredIds(number, config.storage(), log, usage, clock);
     DuplicateWindow ids = storedIds.window();
     publishing = new Publishing(number, config, messages, ids, usage);
     inFlight = publishing.inFlight();
@@ -196,6 +200,11 @@ public final class Stream implements PublishTarget {
   /** Whether the records that it applies were decided by another server, or before a restart. */
   private boolean isReplaying() {
     return isRecovering || replica != null && !replica.leads();
+  }
+
+  /** Whether what a follower applies was published just now. Copies keep their old dates. */
+  private boolean followsNewMessages() {
+    return config.mirror().isEmpty() && !config.isBeingFilled() && replica.group().isCurrent();
   }
 
   /** What stores copies of other streams. */
@@ -336,6 +345,7 @@ public final class Stream implements PublishTarget {
   void recovered() {
     applied.restored();
     isRecovering = false;
+    messages.timeline().recovered();
     if (replica == null) {
       storedIds.acceptLoss();
     }
@@ -365,6 +375,9 @@ public final class Stream implements PublishTarget {
   long apply(Record stored, long position) {
     applied.restored();
     applied.beginRecord(stored);
+    if (isReplaying()) {
+      applied.noteDate(stored, isFresh);
+    }
     long result = 0;
     switch (stored.type()) {
       case MESSAGE -> store(stored, position);

@@ -29,6 +29,7 @@ import io.natrium.spi.session.Message;
  * @param sources how far its sources are copied, as {@link SourcePositions} writes it
  * @param erased see {@link StreamMessages#erased()}
  * @param archive see {@link Catalog#checkpoint}
+ * @param stepsBack see {@link io.natrium.jetstream.messages.Timeline#stepsBack}
  */
 public record StreamState(
     String account,
@@ -43,7 +44,8 @@ public record StreamState(
     byte[] schedules,
     byte[] sources,
     Ranges erased,
-    byte[] archive) {
+    byte[] archive,
+    byte[] stepsBack) {
 
   private static final byte[] NONE = {};
 
@@ -68,6 +70,7 @@ public record StreamState(
         NONE,
         sources,
         new Ranges(),
+        NONE,
         NONE);
   }
 
@@ -105,8 +108,11 @@ public record StreamState(
     packed.put(schedules);
     packed.put(sources);
     packed.put(erased.write().toArray());
-    if (archive.length > 0) {
+    if (archive.length > 0 || stepsBack.length > 0) {
       packed.put(archive);
+    }
+    if (stepsBack.length > 0) {
+      packed.put(stepsBack);
     }
     into.set(RecordType.STREAM, stream, ticket, time);
     into.message().wrap(packed.bytes()).subject(0, 0).headers(0, 0).payload(0, packed.position());
@@ -130,6 +136,7 @@ public record StreamState(
         packed.getBlock(),
         packed.getBlock(),
         Ranges.read(packed.getBlock()),
+        packed.getBlock(),
         packed.getBlock());
   }
 }

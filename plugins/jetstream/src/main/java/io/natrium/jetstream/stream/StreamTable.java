@@ -10,6 +10,7 @@ import io.natrium.jetstream.index.ReadQueue;
 import io.natrium.jetstream.index.SubjectIndex;
 import io.natrium.jetstream.ingest.Answer;
 import io.natrium.jetstream.ingest.Answers;
+import io.natrium.jetstream.time.Monotonic;
 import io.natrium.shared.log.ApplyError;
 import io.natrium.shared.log.FailureText;
 import io.natrium.shared.log.Record;
@@ -87,8 +88,8 @@ public final class StreamTable implements RecordLog.Applier {
   private long ticketsGiven;
   private long batches;
 
-  /** No rejection is logged before this {@code System.nanoTime()}. */
-  private long silentUntil = System.nanoTime();
+  /** No rejection is logged before this {@code Monotonic.nanos()}. */
+  private long silentUntil = Monotonic.nanos();
 
   private boolean isRecovering = true;
 
@@ -273,7 +274,7 @@ public final class StreamTable implements RecordLog.Applier {
   }
 
   private void rename(Stream stream, Record stored, long position) {
-    long now = stored.time();
+    long now = stream.messages().timeline().clock().now();
     if (!isRecovering) {
       listener.removed(stream);
     }
@@ -429,8 +430,8 @@ public final class StreamTable implements RecordLog.Applier {
     if (lost) {
       logFailure = "cannot store anything any more: " + FailureText.of(cause);
     }
-    if (System.nanoTime() - silentUntil >= 0) {
-      silentUntil = System.nanoTime() + TimeUnit.SECONDS.toNanos(10);
+    if (Monotonic.nanos() - silentUntil >= 0) {
+      silentUntil = Monotonic.nanos() + TimeUnit.SECONDS.toNanos(10);
       LOG.error(
           lost ? "JetStream cannot store anything any more: {}" : "JetStream cannot store: {}",
           cause.getMessage());

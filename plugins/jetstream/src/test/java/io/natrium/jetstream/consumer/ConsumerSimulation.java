@@ -11,6 +11,7 @@ import io.natrium.jetstream.config.ConsumerConfig;
 import io.natrium.jetstream.config.Retention;
 import io.natrium.jetstream.config.StreamConfig;
 import io.natrium.jetstream.ingest.HeapBudget;
+import io.natrium.jetstream.time.TestTime;
 import io.natrium.jetstream.work.WorkMeter;
 import io.natrium.shared.log.Record;
 import io.natrium.spi.memory.MemoryBudget;
@@ -26,6 +27,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 
 /** One run of random operations on the consumers of a stream. */
 final class ConsumerSimulation implements Outlet, ConsumerEvents {
@@ -49,6 +51,7 @@ final class ConsumerSimulation implements Outlet, ConsumerEvents {
   private ConsumerLog writer;
   private ConsumerTraffic traffic;
   private long now = Fixture.START;
+  final TestTime clock = new TestTime(() -> now);
   private long deliveries;
   private int ids;
   private int confirmed;
@@ -93,7 +96,8 @@ final class ConsumerSimulation implements Outlet, ConsumerEvents {
             1 << 20,
             new Record(),
             new AddedHeader(),
-            new HeapBudget(MemoryBudget.of(64 << 20)));
+            new HeapBudget(MemoryBudget.of(64 << 20)),
+            clock);
     StreamConfig config =
         StreamConfig.builder().name("S").subjects(List.of(">")).retention(retention).build();
     consumers =
@@ -111,7 +115,23 @@ final class ConsumerSimulation implements Outlet, ConsumerEvents {
     }
   }
 
+  /** No duration may notice it. */
+  private void stepClock() {
+    clock.offset = TimeUnit.HOURS.toNanos(random.nextInt(-5, 6));
+    note("the clock is ahead by ", clock.offset);
+    for (ScheduledConsumer each : List.copyOf(consumers.all())) {
+      new ConsumerAdmin(consumers).pause(each.name(), Optional.empty(), now);
+      schedule.wake(each);
+    }
+    settle();
+    store();
+  }
+
   private void step(int what) {
+    if (random.nextInt(50) == 0) {
+      stepClock();
+    }
+
     if (what < 30) {
       publish();
     } else if (what < 50) {
@@ -342,7 +362,7 @@ final class ConsumerSimulation implements Outlet, ConsumerEvents {
         .ifPresent(
             each -> {
               note("pause ", each.name());
-              Instant until = Instant.ofEpochSecond(0, now + 30 * STEP);
+              Instant until = Instant.ofEpochSecond(0, clock.date() + 30 * STEP);
               new ConsumerAdmin(consumers).pause(each.name(), Optional.of(until), now);
             });
   }

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.natrium.jetstream.config.AckPolicy;
 import io.natrium.jetstream.config.ConsumerConfig;
 import io.natrium.jetstream.ingest.HeapBudget;
+import io.natrium.jetstream.time.TestTime;
 import io.natrium.shared.log.Record;
 import io.natrium.spi.account.ReadLimit;
 import io.natrium.spi.memory.MemoryBudget;
@@ -27,6 +28,7 @@ final class Fixture implements ConsumerEvents {
   final List<String> events = new ArrayList<>();
   final HeapBudget heap = new HeapBudget(MemoryBudget.of(128 << 20));
   long now = START;
+  final TestTime clock = new TestTime(() -> now);
   int ids;
   int inboxNumber;
   Consumer consumer;
@@ -73,7 +75,8 @@ final class Fixture implements ConsumerEvents {
         1 << 20,
         new Record(),
         new AddedHeader(),
-        heap);
+        heap,
+        clock);
   }
 
   /** Stores messages with these payloads. */

@@ -10,6 +10,7 @@ import io.natrium.jetstream.config.ConsumerConfig;
 import io.natrium.jetstream.config.Retention;
 import io.natrium.jetstream.config.StreamConfig;
 import io.natrium.jetstream.ingest.HeapBudget;
+import io.natrium.jetstream.time.TestTime;
 import io.natrium.jetstream.work.WorkMeter;
 import io.natrium.shared.log.Record;
 import io.natrium.spi.memory.MemoryBudget;
@@ -24,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.concurrent.TimeUnit;
 
 /** One run of random operations on a consumer that keeps the order of keys. */
 final class KeyOrderSimulation implements Outlet, ConsumerEvents {
@@ -51,6 +53,7 @@ final class KeyOrderSimulation implements Outlet, ConsumerEvents {
   private ConsumerLog writer;
   private ConsumerTraffic traffic;
   private long now = Fixture.START;
+  final TestTime clock = new TestTime(() -> now);
   private boolean hasChangedFilter;
   private boolean isDiskFull;
   private int overtakes;
@@ -125,7 +128,8 @@ final class KeyOrderSimulation implements Outlet, ConsumerEvents {
             1 << 20,
             new Record(),
             new AddedHeader(),
-            new HeapBudget(MemoryBudget.of(64 << 20)));
+            new HeapBudget(MemoryBudget.of(64 << 20)),
+            clock);
     StreamConfig config =
         StreamConfig.builder().name("S").subjects(List.of(">")).retention(retention).build();
     consumers =
@@ -138,7 +142,23 @@ final class KeyOrderSimulation implements Outlet, ConsumerEvents {
     return consumers.all().iterator().next().consumer();
   }
 
+  /** No duration may notice it. */
+  private void stepClock() {
+    clock.offset = TimeUnit.HOURS.toNanos(random.nextInt(-5, 6));
+    note("the clock is ahead by ", clock.offset);
+    for (ScheduledConsumer each : List.copyOf(consumers.all())) {
+      new ConsumerAdmin(consumers).pause(each.name(), Optional.empty(), now);
+      schedule.wake(each);
+    }
+    schedule.run(now);
+    store();
+  }
+
   private void step(int what) {
+    if (random.nextInt(50) == 0) {
+      stepClock();
+    }
+
     if (what < 22) {
       publish();
     } else if (what < 40) {
@@ -159,7 +179,7 @@ final class KeyOrderSimulation implements Outlet, ConsumerEvents {
     } else if (what < 90) {
       note("pause");
       new ConsumerAdmin(consumers)
-          .pause("C", Optional.of(Instant.ofEpochSecond(0, now + 30 * STEP)), now);
+          .pause("C", Optional.of(Instant.ofEpochSecond(0, clock.date() + 30 * STEP)), now);
       store();
     } else if (what < 92) {
       store();

@@ -348,4 +348,14 @@ final class SimpleStream implements StoredMessages {
       }
     };
   }
+
+  @Override
+  public Query<Long> firstBehind(long date) {
+    return firstSince(date);
+  }
+
+  @Override
+  public long storedAt(long sequence, long date) {
+    return date;
+  }
 }

@@ -296,7 +296,8 @@ class ChangesInFlightTest {
             .subjectDeleteMarkerTtl(life));
     send("s.a", "Nats-TTL: 1s");
     ask("s.a", "Nats-TTL: never");
-    server.ahead = 2 * SECOND;
+    server.pause(2 * SECOND);
+    world.pass(2 * SECOND);
     ask("t", "");
     assertEquals(Set.of(2L), server.messages().keySet());
   }

@@ -22,6 +22,7 @@ final class Faults {
     CRASH_DURING_WRITE,
     POWER_LOSS,
     PAUSE,
+    CLOCK_STEP,
     ISOLATION,
     ONE_WAY_CUT,
     BAD_NETWORK,
@@ -63,6 +64,11 @@ final class Faults {
       case CRASH_DURING_WRITE -> crashDuringWrite(server);
       case POWER_LOSS -> group.members().forEach(each -> crash(each, each.store, true));
       case PAUSE -> server.pause(later(() -> {}));
+      case CLOCK_STEP -> {
+        // Less than the duplicate window, which a restart can only measure by dates.
+        server.store.clockAhead = random.nextLong(-1500 * SECOND, 1500 * SECOND);
+        later(() -> server.store.clockAhead = 0);
+      }
       case ISOLATION ->
           cut(
               SimulatedCluster.NAMES.stream()

@@ -435,7 +435,7 @@ class ReplicatedStreamTest {
     found(SimulatedCluster.stream());
     createWorker();
     publish(1);
-    leader().ahead = 3000 * SECOND;
+    leader().store.clockAhead = 3000 * SECOND;
     List<Message> deliveries = new ArrayList<>();
     world.subscribe(clients, "idler", deliveries::add);
     Message pull = Message.of("$JS.API.CONSUMER.MSG.NEXT.S.C", "idler", null, new byte[0]);

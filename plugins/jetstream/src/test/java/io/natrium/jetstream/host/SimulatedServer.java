@@ -27,6 +27,7 @@ import io.natrium.jetstream.stream.ShardConsumers;
 import io.natrium.jetstream.stream.Stream;
 import io.natrium.jetstream.stream.StreamState;
 import io.natrium.jetstream.stream.StreamTable;
+import io.natrium.jetstream.time.ShardClock;
 import io.natrium.shared.log.Record;
 import io.natrium.shared.log.RecordLog;
 import io.natrium.shared.raft.ConsensusGroup;
@@ -50,7 +51,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
-import java.util.function.LongSupplier;
 
 /** One process of a server: a real shard with streams, consumers and groups, but no thread. */
 final class SimulatedServer implements SimulatedWorld.Node, Shard.Setting {
@@ -65,8 +65,8 @@ final class SimulatedServer implements SimulatedWorld.Node, Shard.Setting {
   final AccountConsumers consumers;
   final Archiving archiving;
 
-  /** The ns by which the wall clock is ahead. */
-  long ahead;
+  /** Whether another replica runs a release without the gated features. */
+  boolean hasOlderPeers;
 
   /** Whether this server may lead from a damaged replica. */
   boolean allowsUncleanElection = true;
@@ -130,7 +130,7 @@ final class SimulatedServer implements SimulatedWorld.Node, Shard.Setting {
             account -> usage,
             store.directory,
             world.random,
-            () -> EPOCH + world.now());
+            new ShardClock(() -> EPOCH + world.now(), world::now));
     streams =
         new LocalStreams(
             "A",
@@ -337,7 +337,7 @@ final class SimulatedServer implements SimulatedWorld.Node, Shard.Setting {
                 account -> streams,
                 () -> options,
                 new OpenBatches(options.limits()::batches, memory()),
-                (account, stream) -> true)),
+                (account, stream, feature) -> !hasOlderPeers)),
         this);
   }
 
@@ -352,9 +352,9 @@ final class SimulatedServer implements SimulatedWorld.Node, Shard.Setting {
   }
 
   @Override
-  public LongSupplier clock() {
+  public ShardClock clock() {
     long skew = world.random.nextLong(SimulatedWorld.SECOND);
-    return () -> EPOCH + skew + ahead + world.now();
+    return new ShardClock(() -> EPOCH + skew + store.clockAhead + world.now(), world::now);
   }
 
   private record Watching(StreamTable.Listener next, SimulatedServer server)

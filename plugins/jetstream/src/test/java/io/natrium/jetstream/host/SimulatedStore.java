@@ -56,6 +56,9 @@ final class SimulatedStore {
    */
   boolean isUnreadable;
 
+  /** The ns by which the wall clock of its machine is ahead. */
+  long clockAhead;
+
   private final SimulatedWorld world;
   private @Nullable JournalLog log;
 

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.natrium.jetstream.time.TestTime;
 import io.natrium.shared.log.Packed;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -20,7 +21,7 @@ class DuplicateWindowTest {
 
   private record Added(String id, long sequence, long time) {}
 
-  private final DuplicateWindow ids = new DuplicateWindow();
+  private final DuplicateWindow ids = new DuplicateWindow(new TestTime(() -> 1L << 62));
 
   private static long find(DuplicateWindow window, String id) {
     byte[] bytes = ("--" + id).getBytes(UTF_8);
@@ -36,7 +37,7 @@ class DuplicateWindowTest {
     Packed written = new Packed();
     ids.write(written, ids.start(), ids.appliedEnd());
     Packed from = new Packed(written.bytes(), 0, written.position());
-    DuplicateWindow copy = new DuplicateWindow();
+    DuplicateWindow copy = new DuplicateWindow(new TestTime(() -> 1L << 62));
     copy.clear(DuplicateWindow.Seeds.read(from));
     copy.reserve(5_000);
     copy.append(from);

@@ -252,7 +252,7 @@ class IndexPagesTest {
       case 8 ->
           assertFound(
               next,
-              finish(0, at -> index.since(from << 20, at, entry))
+              finish(0, at -> index.since(from << 20, at, Long.MAX_VALUE, entry))
                   && blocking.get(entry.sequence, entry));
       default -> {
         for (long sequence = from; sequence < from + subject; sequence++) {

@@ -116,13 +116,13 @@ class MessageIndexTest {
       add(10);
     }
     for (Map.Entry<Long, Known> each : model.entrySet()) {
-      assertTrue(index.since(each.getValue().time, 0, entry) == Lookup.FOUND);
+      assertTrue(index.since(each.getValue().time, 0, Long.MAX_VALUE, entry) == Lookup.FOUND);
       assertTrue(entry.time() >>> 20 >= each.getValue().time >>> 20);
       Long before = model.lowerKey(entry.sequence);
       assertTrue(before == null || model.get(before).time >>> 20 < each.getValue().time >>> 20);
     }
-    assertFalse(index.since(time + (1 << 21), 0, entry) == Lookup.FOUND);
-    assertTrue(index.since(0, 0, entry) == Lookup.FOUND);
+    assertFalse(index.since(time + (1 << 21), 0, Long.MAX_VALUE, entry) == Lookup.FOUND);
+    assertTrue(index.since(0, 0, Long.MAX_VALUE, entry) == Lookup.FOUND);
     assertEquals(model.firstKey(), entry.sequence);
   }
 

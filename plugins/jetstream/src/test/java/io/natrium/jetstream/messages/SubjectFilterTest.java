@@ -12,6 +12,7 @@ import io.natrium.jetstream.index.SubjectListing;
 import io.natrium.jetstream.index.SubjectPage;
 import io.natrium.jetstream.index.Waiter;
 import io.natrium.jetstream.messages.StoredMessages.Filter;
+import io.natrium.jetstream.time.ShardClock;
 import io.natrium.shared.log.Record;
 import io.natrium.shared.log.RecordLog;
 import io.natrium.shared.log.RecordType;
@@ -42,7 +43,8 @@ class SubjectFilterTest {
               new Class<?>[] {RecordLog.class},
               (proxy, method, arguments) -> null);
 
-  private final StreamMessages messages = new StreamMessages(log, 1, Storage.FILE);
+  private final StreamMessages messages =
+      new StreamMessages(log, 1, Storage.FILE, new ShardClock());
   private final MessageQueries queries = messages.queries();
   private final Waiter waiter = Waiter.detached();
   private final TreeMap<Long, String> model = new TreeMap<>();

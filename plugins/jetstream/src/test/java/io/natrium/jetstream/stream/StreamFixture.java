@@ -13,6 +13,7 @@ import io.natrium.jetstream.ingest.StorageUsage;
 import io.natrium.jetstream.messages.Resident;
 import io.natrium.jetstream.messages.StoredMessages;
 import io.natrium.jetstream.messages.StreamMessages;
+import io.natrium.jetstream.time.TestTime;
 import io.natrium.shared.log.RecordLog;
 import io.natrium.spi.memory.MemoryBudget;
 import io.natrium.spi.session.Message;
@@ -37,6 +38,7 @@ public final class StreamFixture implements StreamTable.Listener {
   final StorageUsage usage = new StorageUsage(MemoryBudget.of(HEAP), (kind, copies) -> mostBytes);
   final OpenBatches batches = new OpenBatches(() -> BatchLimits.DEFAULT, MemoryBudget.of(8 << 20));
   public long now = 1_700_000_000L * SECOND;
+  final TestTime clock = new TestTime(() -> now);
   long alarm = Stream.NEVER;
   public Stream stream;
 
@@ -52,7 +54,7 @@ public final class StreamFixture implements StreamTable.Listener {
 
   @Override
   public Stream make(long number, StreamState state) {
-    return new Stream(number, state, log, usage, batches, "");
+    return new Stream(number, state, log, usage, batches, "", clock);
   }
 
   @Override

@@ -41,6 +41,7 @@ public final class Group {
   private final Election election;
   private final GroupHandle handle;
   private final Succession succession = new Succession(this);
+  private final Recency recency = new Recency();
   private final Fetches fetches = new Fetches();
   private final ArrayDeque<Gated> gate = new ArrayDeque<>();
   private ReplicatedState state;
@@ -114,6 +115,11 @@ public final class Group {
   /** Whether this member has its whole state and knows a leader. */
   public boolean isInTouch() {
     return !log.isPartial() && catchUp == null && !leader().isEmpty();
+  }
+
+  /** Whether an entry that this follower applies now was committed within the last heartbeats. */
+  public boolean isCurrent() {
+    return recency.isCurrentSince(host.now() - 3 * host.heartbeat(), log.applied().index());
   }
 
   /** The records that were added need not be in one entry with the next ones. */
@@ -273,6 +279,7 @@ public final class Group {
     endLeadership();
     election.heard(leader);
     everywhere = append.everywhere();
+    recency.heard(append.committed(), log.applied().index(), host.now());
     if (append.entries().isEmpty() && !journal.isSettled()) {
       send(leader, new Appended(append.term(), Outcome.BUSY, 0, append.stamp()));
     }
