@@ -74,7 +74,7 @@ func (s *stream) checkContents(c contents) error {
 		if first, isDoubled := present[p]; isDoubled && !s.mayCopyTwice() {
 			return fmt.Errorf("%v is doubled as %v", first, e)
 		}
-		if first, isDoubled := present[p.twin]; isDoubled && e.time.Sub(first.time) < s.minWindow/2 {
+		if first, isDoubled := present[p.twin]; isDoubled && s.withoutSteps(e.time.Sub(first.time)) < s.minWindow/2 {
 			return fmt.Errorf("%v has the Nats-Msg-Id of %v", e, first)
 		}
 		present[p] = e

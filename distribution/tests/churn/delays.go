@@ -32,7 +32,7 @@ func (c *consumer) backlog(through *client) (info backlog, err error) {
 	switch delay := info.Delivered.Delay; {
 	case delay == nil:
 		c.stream.fault("%v has no delay", c)
-	case delay.Age < 0 || delay.Age > time.Duration(now())+time.Minute:
+	case delay.Age < 0 || c.stream.withoutSteps(delay.Age) > time.Duration(now())+time.Minute:
 		c.stream.fault("%v has a delay of %v", c, delay.Age)
 	case !delay.Approximate && (delay.Seq == 0) != (info.Pending+info.AckPending == 0):
 		c.stream.fault("%v has %d pending and %d unacknowledged messages, but the delay %+v", c, info.Pending, info.AckPending, *delay)

@@ -13,6 +13,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync/atomic"
 
 	"github.com/nats-io/nats.go"
 	"natrium.io/tests/rig"
@@ -33,6 +34,8 @@ type deployment struct {
 	wan         rig.Relay
 	// declared has the jetstream blocks of the accounts that declare a stream. The serverLock guards it.
 	declared map[string]string
+	// hasWrongDates is set once a clock has stepped.
+	hasWrongDates atomic.Bool
 }
 
 const (
@@ -72,7 +75,7 @@ func newDeployment(executable string) (*deployment, error) {
 			return nil, err
 		}
 	}
-	return d, errors.Join(os.Mkdir(d.path("archive"), 0o755), d.install(home), d.installSaboteur())
+	return d, errors.Join(os.Mkdir(d.path("archive"), 0o755), d.install(home), d.installSaboteur(), d.buildClockShim())
 }
 
 func (d *deployment) path(name string) string { return filepath.Join(d.directory, name) }

@@ -65,6 +65,8 @@ func availableOperations() []operation {
 		{"sliced-delete", 1, wholeServer, nil, sliced(nil)},
 		{"sliced-plugin", 1, wholeServer, nil, sliced(turn.reloadPlugin)},
 		{"sliced-crash", 1, wholeServer, nil, sliced(turn.crash)},
+		{"freeze", 1, wholeServer, nil, turn.freeze},
+		{"clock-step", 3, wholeServer, nil, turn.stepClocks},
 		{"migrate-delete", 1, wholeServer, kind.isPublishedTo, migrating(inTurn(turn.deleteStream))},
 		{"migrate-restore", 1, wholeServer, kind.isPublishedTo, migrating(inTurn(turn.restore))},
 		{"migrate-plugin", 1, wholeServer, kind.isPublishedTo, migrating(turn.reloadPlugin)},
@@ -83,7 +85,6 @@ func availableOperations() []operation {
 			{"move", 6, oneStream, nil, turn.move},
 			{"peer-remove", 6, oneStream, nil, turn.removePeer},
 			{"meta-stepdown", 3, wholeServer, nil, turn.stepDownMeta},
-			{"freeze", 1, wholeServer, nil, turn.freeze},
 		}...)
 	}
 	if *replicas > 1 {

@@ -76,7 +76,9 @@ func (t turn) removePeer() error {
 // freeze stops a server for longer than an election takes, so that it comes back as a deposed leader.
 func (t turn) freeze() error {
 	s := pick(t.choices, t.servers...)
-	defer t.beginOutage(allAccounts)()
+	if isCluster() { // a single server only answers late
+		defer t.beginOutage(allAccounts)()
+	}
 	t.note("  %s freezes", s.tag)
 	t.require("freeze "+s.tag, s.process.Signal(syscall.SIGSTOP))
 	sleep(t.ctx, 4500*time.Millisecond)

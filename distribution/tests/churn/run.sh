@@ -28,6 +28,7 @@ case $campaign in
     runs=("-servers 5 -alone -ops move-cluster,gateway-cut,server-return -streams QUEUE -turns 1 -operators 1")
     ;;
   all)
+    clocks=clock-step,freeze,crash,consumer-pause,mqtt-session,message-erase
     runs=(
       "-servers 1 -alone -turns 10"
       "-servers 1 -seed 1 -seeds 10 -sample 8"
@@ -35,6 +36,8 @@ case $campaign in
       "-servers 3 -seed 1 -seeds 10 -sample 6 -turns 10"
       "-servers 3 -seed 11 -seeds 6 -sample 6 -turns 10 -shards 3"
       "-servers 3 -seed 17 -seeds 4 -sample 6 -turns 10 -replicas 1"
+      "-servers 1 -seeds 10 -sample 8 -turns 30 -ops $clocks"
+      "-servers 3 -seeds 10 -sample 6 -turns 30 -ops $clocks,stepdown"
       "-servers 5 -seeds 20 -sample 3 -turns 4"
       "-servers 3 -alone -sample 4 -turns 4"
       "-servers 1 -shards 8 -upload -streams FILE,ARCHIVE -seeds 10 -turns 6 -operators 2"

@@ -84,6 +84,10 @@ func (s *server) start() error {
 		return err
 	}
 	command := d.command(context.Background(), "nats-server", "-c", d.path(s.tag+".conf"))
+	if err := s.setClock(0); err != nil {
+		return err
+	}
+	command.Env = append(command.Env, s.clockEnvironment()...)
 	if s.process, err = rig.Start(command, d.path(s.tag+".log")); err != nil {
 		return err
 	}

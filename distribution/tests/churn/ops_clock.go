@@ -1,0 +1,70 @@
+package main
+
+import (
+	_ "embed"
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"os"
+	"os/exec"
+	"strings"
+	"time"
+)
+
+//go:embed clock/step.c
+var clockShim string
+
+func (d *deployment) buildClockShim() error {
+	command := exec.Command("cc", "-O2", "-shared", "-fPIC", "-o", d.path("step.so"), "-xc", "-", "-ldl")
+	command.Stdin = strings.NewReader(clockShim)
+	if output, err := command.CombinedOutput(); err != nil {
+		return fmt.Errorf("compiling the clock shim: %w: %s", err, output)
+	}
+	return nil
+}
+
+func (s *server) clockFile() string { return s.deployment.path(s.tag + ".clock") }
+
+func (s *server) clockEnvironment() []string {
+	return []string{"LD_PRELOAD=" + s.deployment.path("step.so") + " " + os.Getenv("LD_PRELOAD"), "CLOCK_STEP_FILE=" + s.clockFile()}
+}
+
+// setClock writes in place, because the server has mapped the file.
+func (s *server) setClock(hoursAhead int) error {
+	file, err := os.OpenFile(s.clockFile(), os.O_WRONLY|os.O_CREATE, 0o644)
+	if err != nil {
+		return err
+	}
+	return errors.Join(binary.Write(file, binary.NativeEndian, int64(hoursAhead)*3600), file.Close())
+}
+
+func (s *server) stepClock(hoursAhead int) error {
+	before, err := s.log()
+	if err = errors.Join(err, s.setClock(hoursAhead)); err != nil {
+		return err
+	}
+	return s.awaitLog(len(before), "The system clock has stepped", *patience)
+}
+
+// stepClocks sets the clock of one server or of all wrong in both directions, and then right. That is no outage.
+func (t turn) stepClocks() error {
+	servers := pick(t.choices, t.servers, []*server{pick(t.choices, t.servers...)})
+	sign := pick(t.choices, 1, -1)
+	t.hasWrongDates.Store(true)
+	for _, hours := range []int{sign * (1 + t.choices.IntN(30)), -sign * (1 + t.choices.IntN(30)), 0} {
+		inParallel(servers, func(s *server) {
+			t.note("  the clock of %s is %d hours ahead", s.tag, hours)
+			t.require("step the clock of "+s.tag, s.stepClock(hours))
+		})
+		sleep(t.ctx, shortLife) // after a restart, only its date would tell the age of a message
+	}
+	return nil
+}
+
+// withoutSteps takes the steps of clocks, which are whole hours, out of a difference between dates.
+func (d *deployment) withoutSteps(span time.Duration) time.Duration {
+	if d.hasWrongDates.Load() {
+		return span - span.Round(time.Hour)
+	}
+	return span
+}
