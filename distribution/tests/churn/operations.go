@@ -36,6 +36,7 @@ func availableOperations() []operation {
 		{"plugin", 2, wholeServer, nil, turn.reloadPlugin},
 		{"plugin-failure", 1, wholeServer, nil, turn.failPlugin},
 		{"files-vanish", 1, wholeServer, nil, turn.hidePlugins},
+		{"store-vanishes", 1, wholeServer, nil, turn.unmountStore},
 		{"delete", 20, oneStream, nil, turn.deleteStream},
 		{"purge", 40, oneStream, nil, turn.purge},
 		{"seal", 6, oneStream, kind.isPublishedTo, turn.seal},

@@ -140,6 +140,7 @@ var (
 
 func (s *server) checkLog() error {
 	text, err := s.log()
+	text = lostStore.ReplaceAllString(text, "")
 	text = jetStreamFailure.ReplaceAllStringFunc(text, func(lines string) string { return mqttRefusal.ReplaceAllString(lines, "") })
 	if found := trouble.FindString(watchdogReport.ReplaceAllString(text, "")); found != "" {
 		return errors.New(found)

@@ -201,7 +201,8 @@ public final class JetStreamPlugin implements ServerPlugin {
   private synchronized void follow() throws IOException {
     outage.close();
     if (options.enabled() && running == null && !isEnding) {
-      Optional<String> failure = new StoppedStore(kernel.handover()).failure();
+      StoppedStore stopped = new StoppedStore(kernel.handover());
+      Optional<String> failure = stopped.failure().or(() -> stopped.loss(options.storeDir()));
       if (failure.isPresent()) {
         stayStopped(failure.get());
         return;
@@ -215,6 +216,7 @@ public final class JetStreamPlugin implements ServerPlugin {
         reportOff(e);
         throw e;
       }
+      guardStore(stopped);
     } else if (!options.enabled() && running != null && !isEnding) {
       RunningJetStream former = running;
       running = null;
@@ -229,11 +231,44 @@ public final class JetStreamPlugin implements ServerPlugin {
     }
   }
 
+  private void guardStore(StoppedStore stopped) throws IOException {
+    stopped.expect(options.storeDir(), List.of());
+    RunningJetStream guarded = running;
+    guarded
+        .guard()
+        .onLoss(
+            loss -> {
+              stopped.remember(loss);
+              LOG.error(
+                  "JetStream has lost its store: {}; bring it back and restart the server", loss);
+              if (options.cluster().isClustered()) {
+                switching.execute(() -> leaveCluster(guarded, loss));
+              }
+            });
+    // An unused temporary directory is no volume that could come back and hide later streams.
+    if (temporary == null && options.limits().max(Storage.FILE) != 0) {
+      guarded.guard().watch(store.getParent());
+    }
+  }
+
+  /** A member without its store must not vote, lead or get replicas, not even of memory streams. */
+  private synchronized void leaveCluster(RunningJetStream lost, String loss) {
+    if (lost.equals(running) && !isEnding) {
+      running = null;
+      outage = context.monitoring().health("store", request -> Optional.of(stopped(loss)));
+      await(lost.abandon());
+      releaseStore();
+    }
+  }
+
+  private static Problem stopped(String failure) {
+    return new Problem(failure).remedy("repair the disk and restart the server");
+  }
+
   /** Fails every probe, as the store did when it stopped. */
   private void stayStopped(String failure) {
     LOG.error("JetStream stays stopped until the server restarts, because {}", failure);
-    Problem problem = new Problem(failure).remedy("repair the disk and restart the server");
-    outage = context.monitoring().health("journal", request -> Optional.of(problem));
+    outage = context.monitoring().health("journal", request -> Optional.of(stopped(failure)));
   }
 
   private void reportOff(Exception failure) {
@@ -342,6 +377,7 @@ public final class JetStreamPlugin implements ServerPlugin {
     if (open != null) {
       // A failed start is followed by no drain, and a drain may get no time.
       await(open.handOver(kernel.handover()));
+      new StoppedStore(kernel.handover()).expect(options.storeDir(), open.guard().directories());
     }
     releaseStore();
     if (temporary != null) {

@@ -22,6 +22,7 @@ import io.natrium.jetstream.source.HostedSources;
 import io.natrium.jetstream.stream.AccountStreams;
 import io.natrium.shared.log.journal.ChunkJournals;
 import io.natrium.shared.log.journal.JournalMeter;
+import io.natrium.shared.log.journal.StoreGuard;
 import io.natrium.spi.Registration;
 import io.natrium.spi.config.GoDuration;
 import io.natrium.spi.link.LeaderHandover;
@@ -221,6 +222,16 @@ final class RunningJetStream {
             ? CompletableFuture.completedStage(null)
             : cluster.get().leave().handle((done, failure) -> null);
     return left;
+  }
+
+  StoreGuard guard() {
+    return streams.guard();
+  }
+
+  /** Ends without a transfer of leadership, which needs a store. */
+  CompletionStage<Void> abandon() {
+    left = CompletableFuture.completedStage(null);
+    return close();
   }
 
   /** Writes streams in files with another kind of journal. Blocks. */

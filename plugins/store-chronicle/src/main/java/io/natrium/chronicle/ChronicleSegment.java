@@ -1,5 +1,6 @@
 package io.natrium.chronicle;
 
+import io.natrium.spi.store.FileIdentity;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -79,6 +80,7 @@ final class ChronicleSegment {
   private final ByteBuffer zeros = ByteBuffer.allocateDirect(SLICE);
   private final Path directory;
   private final Path file;
+  private final FileIdentity identity;
   private final SingleChronicleQueue queue;
   private final ExcerptAppender appender;
   private final long largest;
@@ -135,7 +137,10 @@ final class ChronicleSegment {
     this.directory = directory;
 
     Folders.clear(directory);
-    Files.createDirectories(directory);
+    if (!Files.isDirectory(directory.getParent())) {
+      Files.createDirectory(directory.getParent()); // but never the journal's own directory
+    }
+    Files.createDirectory(directory);
     probe(directory.resolve("room"));
     long block = BLOCK;
     while (block / 4 - OWN < largest) {
@@ -156,6 +161,7 @@ final class ChronicleSegment {
       queue = opened;
       addDocument(4); // the file is made with its first document
       file = only(directory);
+      identity = FileIdentity.of(file);
       end = documentEnd;
     } catch (IOException | RuntimeException | InternalError e) {
       if (opened != null) {
@@ -313,6 +319,9 @@ final class ChronicleSegment {
     try {
       appender.close();
       queue.close();
+      if (!identity.isInPlace()) {
+        return; // the name may now belong to another store
+      }
       // The next fsync closes the channel of the batches, perhaps before this runs.
       try (FileChannel own = FileChannel.open(file, StandardOpenOption.WRITE)) {
         shortenLastDocument(own);

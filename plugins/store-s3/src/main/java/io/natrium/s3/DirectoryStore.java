@@ -1,6 +1,8 @@
 package io.natrium.s3;
 
+import io.natrium.spi.plugin.Handover;
 import io.natrium.spi.store.ArchiveStore;
+import io.natrium.spi.store.FileIdentity;
 import io.natrium.spi.store.SegmentFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -23,6 +25,8 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Objects as files below a directory. It never creates that directory: where a file system is not
@@ -42,14 +46,42 @@ final class DirectoryStore implements ArchiveStore {
   private final Path root;
   private final Requests requests;
 
+  /** Null until the directory was seen. */
+  private volatile @Nullable FileIdentity known;
+
+  private volatile Consumer<FileIdentity> onFound = found -> {};
+
   DirectoryStore(Path root, Requests requests) {
     this.root = root.toAbsolutePath();
     this.requests = requests;
   }
 
+  /** Goes on with the directory that this server has used before a reload. */
+  void continueFrom(Handover handover) {
+    String name = "store-s3.directory:" + root;
+    FileIdentity.left(handover, name).forEach(former -> known = former);
+    onFound = found -> FileIdentity.leave(handover, name, List.of(found));
+  }
+
+  /** A volume that is mounted again may have a new identity, but a bare mount point is empty. */
   private void requireRoot() throws IOException {
     if (!Files.isDirectory(root)) {
       throw new Refusal("the directory is not there");
+    }
+    FileIdentity found = FileIdentity.of(root);
+    FileIdentity former = known;
+    if (!found.equals(former)) {
+      if (former != null && isEmpty()) {
+        throw new Refusal("the directory was unmounted or replaced by an empty one");
+      }
+      known = found;
+      onFound.accept(found);
+    }
+  }
+
+  private boolean isEmpty() throws IOException {
+    try (DirectoryStream<Path> folders = Files.newDirectoryStream(root, Files::isDirectory)) {
+      return !folders.iterator().hasNext();
     }
   }
 
@@ -71,6 +103,7 @@ final class DirectoryStore implements ArchiveStore {
       try {
         makeFolder(folderOf(file));
         writeOnce(file, content);
+        requireRoot();
         return file;
       } catch (NoSuchFileException emptied) { // a deletion has removed the empty folder
         if (attempt == ATTEMPTS) {
@@ -117,6 +150,7 @@ final class DirectoryStore implements ArchiveStore {
   }
 
   private Optional<byte[]> read(Path file, long offset, int length) throws IOException {
+    requireRoot();
     try (FileChannel channel = FileChannel.open(file)) {
       byte[] bytes = new byte[(int) Math.max(0, Math.min(length, channel.size() - offset))];
       for (int at = 0; at < bytes.length; ) {

@@ -2,6 +2,7 @@ package io.natrium.s3;
 
 import io.natrium.spi.plugin.ConfigHandle;
 import io.natrium.spi.plugin.Declaration;
+import io.natrium.spi.plugin.Handover;
 import io.natrium.spi.plugin.PluginContext;
 import io.natrium.spi.plugin.PluginExecutors;
 import io.natrium.spi.plugin.ServerPlugin;
@@ -27,6 +28,7 @@ public final class S3Plugin implements ServerPlugin {
   private @Nullable ConfigHandle<Map<String, ArchiveOptions>> options;
   private @Nullable PluginExecutors executors;
   private @Nullable ScheduledExecutorService timer;
+  private volatile Optional<Handover> handover = Optional.empty();
   private volatile Map<String, Archive> archives = Map.of();
 
   /** Makes the plugin. */
@@ -36,10 +38,12 @@ public final class S3Plugin implements ServerPlugin {
   public void declare(Declaration declaration) {
     options = declaration.section(new ArchivesSection(this::follow, System.getenv()));
     declaration.provides(Archives.class);
+    declaration.uses(Handover.class, false);
   }
 
   @Override
   public synchronized void start(PluginContext context) throws IOException {
+    context.whenAvailable(Handover.class, found -> handover = found);
     executors = context.executors();
     timer = executors.pool("timeout", 1);
     follow(ArchivesSection.prepare(Objects.requireNonNull(options).get()));
@@ -63,6 +67,11 @@ public final class S3Plugin implements ServerPlugin {
                 Requests.BASE_LIMIT);
     prepared.forEach(
         (name, archive) -> opened.put(name, archive.apply(requests.computeIfAbsent(name, pool))));
+    for (Archive archive : opened.values()) {
+      if (archive.store() instanceof DirectoryStore directory) {
+        handover.ifPresent(directory::continueFrom);
+      }
+    }
     archives = Map.copyOf(opened);
   }
 

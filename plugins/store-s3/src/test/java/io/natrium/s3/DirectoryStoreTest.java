@@ -37,6 +37,25 @@ class DirectoryStoreTest extends ArchiveStoreContract {
   }
 
   @Test
+  void refusesABareMountPointUntilTheVolumeIsBack() throws Exception {
+    Path mount = Files.createDirectory(root.resolve("mount"));
+    ArchiveStore store = stores.open("directory=" + mount);
+    store.put("a/b", new byte[1]).toCompletableFuture().get();
+    Path volume = Files.move(mount, root.resolve("volume"));
+    Files.createDirectory(mount);
+    for (var request :
+        List.of(
+            store.put("a/c", new byte[1]),
+            store.get("a/b", 0, 1),
+            store.list("", ""),
+            store.delete("a/b"))) {
+      assertThrows(ExecutionException.class, request.toCompletableFuture()::get);
+    }
+    Files.move(volume.resolve("a"), mount.resolve("a"));
+    assertTrue(store.get("a/b", 0, 1).toCompletableFuture().get().isPresent());
+  }
+
+  @Test
   void rejectsNamesThatLeaveItsDirectory() throws Exception {
     ArchiveStore inner = stores.open("directory=" + Files.createDirectory(root.resolve("inner")));
     for (String name : List.of("../x", root.resolve("x").toString(), "a//b", ".x", "")) {

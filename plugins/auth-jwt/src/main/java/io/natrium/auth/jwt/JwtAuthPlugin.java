@@ -8,16 +8,21 @@ import io.natrium.shared.jwt.OperatorClaims;
 import io.natrium.shared.trust.SigningRules;
 import io.natrium.spi.account.Accounts;
 import io.natrium.spi.auth.TrustedProxies;
+import io.natrium.spi.monitor.HealthCheck.Problem;
+import io.natrium.spi.monitor.MonitorRequest;
 import io.natrium.spi.nkey.AllowedAlgorithms;
 import io.natrium.spi.plugin.ConfigHandle;
 import io.natrium.spi.plugin.Declaration;
+import io.natrium.spi.plugin.Handover;
 import io.natrium.spi.plugin.PluginContext;
 import io.natrium.spi.plugin.ServerKeys;
 import io.natrium.spi.plugin.ServerPlugin;
 import io.natrium.spi.plugin.ServerProfile;
+import io.natrium.spi.store.FileIdentity;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Executor;
@@ -35,12 +40,14 @@ import org.slf4j.LoggerFactory;
 public final class JwtAuthPlugin implements ServerPlugin {
 
   private static final Logger LOG = LoggerFactory.getLogger(JwtAuthPlugin.class);
+  private static final String DIRECTORY = "auth-jwt.directory";
   private static final int THREADS = 2;
 
   /** Requests to the web server of a resolver at the same time. */
   private static final int FETCHES = 256;
 
   private ConfigHandle<OperatorOptions> options;
+  private volatile Optional<Handover> handover = Optional.empty();
   private volatile Optional<TrustedProxies> proxies = Optional.empty();
   private volatile Optional<ServerKeys> keys = Optional.empty();
   private volatile Optional<ServerProfile> profile = Optional.empty();
@@ -58,6 +65,7 @@ public final class JwtAuthPlugin implements ServerPlugin {
     declaration.uses(ServerKeys.class, false);
     declaration.uses(ServerProfile.class, false);
     declaration.uses(AllowedAlgorithms.class, false);
+    declaration.uses(Handover.class, false);
   }
 
   @Override
@@ -74,6 +82,7 @@ public final class JwtAuthPlugin implements ServerPlugin {
     context.whenAvailable(TrustedProxies.class, found -> proxies = found);
     context.whenAvailable(ServerKeys.class, found -> keys = found);
     context.whenAvailable(ServerProfile.class, found -> profile = found);
+    context.whenAvailable(Handover.class, found -> handover = found);
     Clock clock = Clock.systemUTC();
     ScheduledExecutorService workers = context.executors().pool("tokens", THREADS);
     ClaimedAccounts accounts =
@@ -181,7 +190,7 @@ public final class JwtAuthPlugin implements ServerPlugin {
       throws IOException {
     ResolverOptions written = options.get().resolver();
     if (written instanceof ResolverOptions.Directory kept) {
-      return directory(kept, requests, accounts, workers);
+      return directory(context, kept, requests, accounts, workers);
     }
     ClaimStore store =
         new ClaimStore(new ClaimStorage.InMemory(), this::rules, accounts, Clock.systemUTC());
@@ -223,13 +232,47 @@ public final class JwtAuthPlugin implements ServerPlugin {
     }
   }
 
+  /** A restart of the plugin must not begin anew where the server has lost its directory. */
+  private TokenDirectory open(ResolverOptions.Directory kept) throws IOException {
+    if (kept.full() && handover.isPresent()) {
+      for (FileIdentity former : FileIdentity.left(handover.get(), DIRECTORY)) {
+        if (former.path().equals(kept.directory())) {
+          former.require();
+        }
+      }
+    }
+    TokenDirectory directory = new TokenDirectory(kept, this::preloaded);
+    remember(directory);
+    return directory;
+  }
+
+  private void remember(TokenDirectory directory) {
+    handover.ifPresent(next -> FileIdentity.leave(next, DIRECTORY, List.of(directory.identity())));
+  }
+
+  /** Liveness probes pass, because a restart would begin with an empty directory. */
+  private static Optional<Problem> problem(TokenDirectory directory, MonitorRequest request) {
+    try {
+      if (!request.flag("js-enabled-only") && !request.flag("js-server-only")) {
+        directory.requireInPlace();
+      }
+      return Optional.empty();
+    } catch (IOException e) {
+      return Optional.of(
+          new Problem("the account resolver has lost its directory: " + e.getMessage())
+              .remedy("bring it back and reload the configuration"));
+    }
+  }
+
   private Started directory(
+      PluginContext context,
       ResolverOptions.Directory kept,
       ClaimsRequests requests,
       ClaimedAccounts accounts,
       ScheduledExecutorService workers)
       throws IOException {
-    TokenDirectory directory = new TokenDirectory(kept, this::preloaded);
+    TokenDirectory directory = open(kept);
+    context.monitoring().health("resolver_directory", request -> problem(directory, request));
     ClaimStore store = new ClaimStore(directory, this::rules, accounts, Clock.systemUTC());
     store.reconcile(directory.contested());
     Preload preload = new Preload(this::preloaded, store);
@@ -254,6 +297,7 @@ public final class JwtAuthPlugin implements ServerPlugin {
         new DirectoryResolver(kept.full(), store, preload, others, this::rules, workers),
         () -> {
           store.reconcile(directory.read());
+          remember(directory);
           preload.offerAll();
         });
   }

@@ -3,6 +3,7 @@ package io.natrium.auth.jwt;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.natrium.spi.nkey.PublicNkey;
+import io.natrium.spi.store.FileIdentity;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.security.MessageDigest;
@@ -31,6 +32,7 @@ final class TokenDirectory implements ClaimStorage {
   private final ResolverOptions.Directory options;
   private final Supplier<Map<String, String>> preload;
   private final ClaimFiles files;
+  private volatile FileIdentity identity;
 
   /** The accounts whose tokens are there, the least recently used first. */
   private final Map<String, Held> held = new LinkedHashMap<>(16, 0.75f, true);
@@ -47,11 +49,40 @@ final class TokenDirectory implements ClaimStorage {
     this.preload = preload;
     this.files = new ClaimFiles(options.directory());
     Files.createDirectories(options.directory());
+    identity = FileIdentity.of(options.directory());
     read();
+  }
+
+  FileIdentity identity() {
+    return identity;
+  }
+
+  /**
+   * Another directory would forget revocations and deletions, and lose updates when the first comes
+   * back. A cache only repeats what other servers keep. Thread: any.
+   */
+  void requireInPlace() throws IOException {
+    if (options.full()) {
+      identity.require();
+    }
+  }
+
+  /** Takes a directory that an operator has swapped in, unless it lacks accounts or deletions. */
+  private void followReplacement() throws IOException {
+    if (!identity.isInPlace() && Files.isDirectory(options.directory())) {
+      Set<String> deleted = files.deletedAccounts();
+      Set<String> all = new TreeSet<>(deleted);
+      all.addAll(files.accounts());
+      if (all.containsAll(held.keySet()) && deleted.containsAll(deletions.keySet())) {
+        identity = FileIdentity.of(options.directory());
+      }
+    }
   }
 
   /** Reads the directory again; gives the accounts whose files were changed by others. */
   synchronized Set<String> read() throws IOException {
+    followReplacement();
+    requireInPlace();
     Set<String> changed = new TreeSet<>();
     for (String account : files.accounts()) {
       Optional<String> token = ClaimFiles.read(files.jwt(account));
@@ -107,6 +138,7 @@ final class TokenDirectory implements ClaimStorage {
     if (!PublicNkey.isValid(account, PublicNkey.Kind.ACCOUNT)) {
       return Optional.empty();
     }
+    requireInPlace();
     Held known = held.get(account);
     if (known != null && isPastTtl(known) && mayEvict(account, known)) {
       remove(account);
@@ -134,7 +166,11 @@ final class TokenDirectory implements ClaimStorage {
 
   @Override
   public synchronized Optional<String> deletion(String account) throws IOException {
-    return deletions.containsKey(account) ? files.readDeletion(account) : Optional.empty();
+    if (!deletions.containsKey(account)) {
+      return Optional.empty();
+    }
+    requireInPlace();
+    return files.readDeletion(account);
   }
 
   @Override

@@ -6,6 +6,7 @@ import static io.natrium.auth.jwt.Resolver.deletion;
 import static io.natrium.auth.jwt.Resolver.full;
 import static io.natrium.auth.jwt.Resolver.jwt;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.natrium.shared.trust.Claim;
 import io.natrium.shared.trust.ClaimOrder.Verdict;
@@ -34,6 +35,21 @@ class ClaimStoreTest {
 
   private void write(String extension, Claim claim) throws IOException {
     Files.writeString(folder.resolve(SHOP + extension), claim.token());
+  }
+
+  @Test
+  void refusesUpdatesUntilItsDirectoryIsBack() throws Exception {
+    Path mount = folder.resolve("mount");
+    Resolver server = new Resolver(full(mount, false), Map.of(), () -> now);
+    server.push(jwt(SHOP, 5, ""));
+    Path volume = Files.move(mount, folder.resolve("volume"));
+    assertThrows(IOException.class, () -> server.push(jwt(SHOP, 6, "")));
+    Files.createDirectory(mount);
+    assertThrows(IOException.class, server::reload);
+    assertThrows(IOException.class, () -> server.push(deletion(SHOP, 6, "")));
+    Files.copy(volume.resolve(SHOP + ".jwt"), mount.resolve(SHOP + ".jwt"));
+    server.reload();
+    assertEquals(Verdict.WINS, server.push(jwt(SHOP, 6, "")));
   }
 
   @Test

@@ -183,7 +183,9 @@ final class Disposals {
   CompletableFuture<Boolean> note(Manifest duty) {
     return change(
         () -> {
-          Files.createDirectories(folder);
+          if (!Files.isDirectory(folder)) {
+            Files.createDirectory(folder);
+          }
           SegmentFiles.forceDirectory(folder.resolve(".."));
           return replace(file(duty), duty.write(server.encryption()));
         });

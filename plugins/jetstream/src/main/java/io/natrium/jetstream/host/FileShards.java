@@ -4,9 +4,12 @@ import io.natrium.jetstream.options.JetStreamOptions;
 import io.natrium.jetstream.shard.Shard;
 import io.natrium.jetstream.stream.StoreHasGroupsException;
 import io.natrium.jetstream.stream.Stream;
+import io.natrium.shared.log.StoreError;
 import io.natrium.shared.log.engine.JournalLog;
 import io.natrium.shared.log.files.DiskBudget;
 import io.natrium.shared.log.files.StoreShards;
+import io.natrium.shared.log.journal.StoreGuard;
+import io.natrium.shared.log.tool.PinnedFiles;
 import io.natrium.spi.memory.HeapCap;
 import io.natrium.spi.plugin.PluginExecutors;
 import io.natrium.spi.store.JournalProvider;
@@ -62,6 +65,7 @@ final class FileShards {
   private record Open(Shard shard, JournalLog log) {}
 
   private final Path store;
+  private final StoreGuard guard;
   private final JetStreamOptions options;
   private final PluginExecutors executors;
   private final ShardSettings settings;
@@ -83,12 +87,14 @@ final class FileShards {
 
   FileShards(
       Path store,
+      StoreGuard guard,
       JetStreamOptions options,
       PluginExecutors executors,
       ShardSettings settings,
       JournalProvider chunks,
       DiskBudget budget) {
-    this.chunks = chunks;
+    this.guard = guard;
+    this.chunks = guard.around(chunks);
     this.budget = budget;
     readers = executors.pool("store-reader", READERS);
     this.store = store;
@@ -105,6 +111,7 @@ final class FileShards {
   void open(JournalProvider journals, Groups groups) throws IOException {
     try {
       recoverAll(journals, groups);
+      guard.watch(store); // the journals know only where its symbolic links have led
     } catch (IOException | RuntimeException e) {
       CompletionStage<Void> closed = close();
       all().forEach(Shard::start); // only to run the task that closes it
@@ -112,6 +119,7 @@ final class FileShards {
       throw e;
     }
     all().forEach(Shard::start);
+    all().forEach(shard -> guard.onLoss(loss -> stop(shard, loss)));
     if (!leaving.isEmpty()) {
       LOG.warn(
           "The store belonged to a member of a cluster. Its streams go on without the cluster");
@@ -124,6 +132,13 @@ final class FileShards {
       awaitClosed(close(), failure);
       throw failure;
     }
+  }
+
+  private static void stop(Shard shard, String loss) {
+    shard.execute(
+        () -> {
+          throw new StoreError("use the store", new IOException(loss));
+        });
   }
 
   private void recoverAll(JournalProvider journals, Groups groups) throws IOException {
@@ -237,7 +252,8 @@ final class FileShards {
   void use(JournalProvider journals) {
     for (Open each : open.values()) {
       CompletableFuture<Void> changed = new CompletableFuture<>();
-      each.shard().execute(() -> each.log().use(journals).thenAccept(changed::complete));
+      each.shard()
+          .execute(() -> each.log().use(guard.around(journals)).thenAccept(changed::complete));
       each.shard().whenEnded().thenAccept(changed::complete);
       changed.join();
     }
@@ -288,10 +304,11 @@ final class FileShards {
       long segmentSize = number == META ? MIN_SEGMENT : Math.max(MIN_SEGMENT, whole / sharing);
       // The meta group is small, and must not wait for the compaction of streams.
       DiskBudget limit = number == META ? new DiskBudget(() -> -1) : budget;
+      guard.checkDirectories();
       opened =
           new JournalLog(
               directory(number),
-              Objects.requireNonNull(journals),
+              guard.around(Objects.requireNonNull(journals)),
               new JournalLog.Settings(
                   segmentSize,
                   options.syncInterval().toMillis(),
@@ -305,6 +322,7 @@ final class FileShards {
                   settings.memory().total()),
               owner,
               workers);
+      PinnedFiles.removeAbandoned(directory(number));
       journals = null;
       return opened;
     }

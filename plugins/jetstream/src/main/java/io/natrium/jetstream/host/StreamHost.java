@@ -20,6 +20,7 @@ import io.natrium.shared.log.FailureText;
 import io.natrium.shared.log.files.DiskBudget;
 import io.natrium.shared.log.journal.ChunkJournals;
 import io.natrium.shared.log.journal.FileJournals;
+import io.natrium.shared.log.journal.StoreGuard;
 import io.natrium.shared.log.memory.MemoryLog;
 import io.natrium.shared.raft.LocalPeer;
 import io.natrium.shared.raft.UncleanElection;
@@ -74,8 +75,11 @@ public final class StreamHost implements HealthCheck {
   /** What the blocks of a shard in memory are left as, with the version of their format. */
   private static final String LEFT = "jetstream/memory-v1/";
 
+  private static final long INSPECTION_MILLIS = 250;
+
   private final Supplier<JetStreamOptions> options;
   private final Path directory;
+  private final StoreGuard guard = new StoreGuard();
   private final AccountClients clients;
   private final PluginExecutors executors;
   private final long heapSize;
@@ -88,6 +92,10 @@ public final class StreamHost implements HealthCheck {
   private final Archiving archiving;
   private final StorageUsage usage;
   private final ScheduledExecutorService watchdogs;
+
+  /** Apart from the watchdogs, which have to report a disk that hangs. */
+  private final ScheduledExecutorService inspections;
+
   private final Map<String, LocalStreams> accounts = new ConcurrentHashMap<>();
   private final Shard[] memory = new Shard[Shard.MEMORY_SHARDS];
   private final MemoryLog[] memoryLogs = new MemoryLog[Shard.MEMORY_SHARDS];
@@ -145,6 +153,7 @@ public final class StreamHost implements HealthCheck {
     this.limits = limits;
     watchdogs = executors.pool("watchdog", 1);
     stepChecks = watchdogs.scheduleWithFixedDelay(new StepLog(), 1, 1, TimeUnit.SECONDS);
+    inspections = executors.pool("store-guard", 1);
     usage = new StorageUsage(budget, (kind, copies) -> limit(kind));
     OpenBatches batches = new OpenBatches(() -> options.get().limits().batches(), budget);
     archiving =
@@ -172,6 +181,11 @@ public final class StreamHost implements HealthCheck {
   /** Sets what tells which features the replicas of a stream support. */
   public void gateFeatures(FeatureGate isSupported) {
     features = isSupported;
+  }
+
+  /** What notices the loss of the store. The file shards then stop. */
+  public StoreGuard guard() {
+    return guard;
   }
 
   /** What keeps old messages in archives. */
@@ -206,6 +220,8 @@ public final class StreamHost implements HealthCheck {
     if (replicas != null || !Files.notExists(directory)) {
       openFiles();
     }
+    inspections.scheduleWithFixedDelay(
+        guard::inspect, INSPECTION_MILLIS, INSPECTION_MILLIS, TimeUnit.MILLISECONDS);
   }
 
   /** Recovers groups, whose client never connects, only to dissolve them. */
@@ -257,9 +273,11 @@ public final class StreamHost implements HealthCheck {
   }
 
   private void openFiles() throws IOException {
+    guard.checkDirectories();
     FileShards opened =
         new FileShards(
             directory,
+            guard,
             options.get(),
             executors,
             settings,
@@ -391,6 +409,14 @@ public final class StreamHost implements HealthCheck {
   /** Only a restart ends a failure, and may end a stall, so they count for every request. */
   @Override
   public Optional<Problem> problem(MonitorRequest request) {
+    if (guard.loss().isPresent()) {
+      return guard
+          .loss()
+          .map(
+              loss ->
+                  new Problem("JetStream has lost its store: " + loss)
+                      .remedy("bring the store back and restart the server"));
+    }
     return shards.stream()
         .map(FileShards::failure)
         .filter(failure -> !failure.isEmpty())
@@ -448,6 +474,7 @@ public final class StreamHost implements HealthCheck {
     isClosed = true;
     stepChecks.cancel(false);
     watchdogs.shutdown();
+    inspections.shutdown();
     List<CompletableFuture<Void>> closed = new ArrayList<>();
     for (Shard shard : memory) {
       if (shard != null) {

@@ -3,6 +3,7 @@ package io.natrium.shared.log.encryption;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.natrium.spi.store.FileIdentity;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -24,6 +25,7 @@ public final class KeyRing {
   private record Placed(DataKey key, int place) {}
 
   private final KeyFiles files;
+  private final FileIdentity store;
   private final Encryption encryption;
   private final SecureRandom random;
   private final Map<Integer, Placed> byId = new HashMap<>();
@@ -43,6 +45,7 @@ public final class KeyRing {
    */
   public KeyRing(Path directory, Encryption encryption) throws IOException {
     this.files = new KeyFiles(directory);
+    store = FileIdentity.of(directory);
     this.encryption = encryption;
     random = encryption.isOn() ? new SecureRandom() : null; // it would slow the start
     if (encryption.isOn()) {
@@ -151,6 +154,7 @@ public final class KeyRing {
   /** Puts the changes on stable storage. Blocks if there are any. */
   public void save() throws IOException {
     if (!changed.isEmpty()) {
+      store.require(); // or it would overwrite the keys of another store
       files.write(changed);
       changed.clear();
       unsaved.clear();

@@ -1,5 +1,6 @@
 package io.natrium.shared.log.files;
 
+import io.natrium.spi.store.FileIdentity;
 import java.io.File;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -33,11 +34,13 @@ public final class Reserve {
   private static final int SLICE = 256 << 10;
 
   private final Path file;
+  private final FileIdentity directory;
   private final long size;
   private volatile long held;
 
   Reserve(Path file, long size) throws IOException {
     this.file = file;
+    directory = FileIdentity.of(file.resolveSibling(".").normalize());
     this.size = size;
     held = Files.exists(file) ? Files.size(file) : 0;
   }
@@ -45,7 +48,7 @@ public final class Reserve {
   /** Gives space away; false if there is none left for the claim. */
   public synchronized boolean release(Claim claim) throws IOException {
     long left = size / 4 * claim.quartersLeft;
-    if (held <= left || !Files.exists(file)) {
+    if (held <= left || !Files.exists(file) || !directory.isInPlace()) {
       return false;
     }
     try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
@@ -87,6 +90,7 @@ public final class Reserve {
   /** Takes the space that it lacks; false if the disk has too little. */
   public synchronized boolean take() throws IOException {
     if (!isWhole() && hasRoom()) {
+      directory.require();
       try (FileChannel channel =
           FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
         ByteBuffer zeros = ByteBuffer.allocate(SLICE);

@@ -3,6 +3,7 @@ package io.natrium.shared.log.files;
 import io.natrium.shared.log.RecordType;
 import io.natrium.shared.log.encryption.Encryption;
 import io.natrium.shared.log.format.RecordFormat;
+import io.natrium.spi.store.FileIdentity;
 import io.natrium.spi.store.SegmentFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -46,6 +47,7 @@ public final class StoreDirectory implements AutoCloseable {
   private static final int NOTE_MAGIC = 0x014c_524e; // "NRL", 1
 
   private final Path path;
+  private final FileIdentity place;
   private final String claim;
   private final FileChannel lockFile;
   private long secret;
@@ -62,6 +64,7 @@ public final class StoreDirectory implements AutoCloseable {
   StoreDirectory(Path directory) throws IOException {
     Files.createDirectories(directory);
     path = directory.toRealPath();
+    place = FileIdentity.of(path);
     // To open and close a lock file a second time would give the lock of the process away. The
     // properties are the one thing that all class loaders share.
     claim = "natrium.store:" + path;
@@ -104,10 +107,11 @@ public final class StoreDirectory implements AutoCloseable {
   }
 
   /** A directory within this one, made if there is none. */
-  public Path directory(String name) throws IOException {
+  public synchronized Path directory(String name) throws IOException {
     Path directory = path.resolve(name);
     if (!Files.isDirectory(directory)) {
-      Files.createDirectories(directory);
+      place.require();
+      Files.createDirectory(directory);
       SegmentFiles.forceDirectory(path);
     }
     return directory;
@@ -225,6 +229,7 @@ public final class StoreDirectory implements AutoCloseable {
   }
 
   private void writeIdentity(long newSecret, int newCipher, int newVersion) throws IOException {
+    place.require();
     Path draft = path.resolve(IDENTITY + ".new");
     try (FileChannel channel =
         FileChannel.open(

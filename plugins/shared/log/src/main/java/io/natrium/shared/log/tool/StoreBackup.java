@@ -45,8 +45,11 @@ public final class StoreBackup {
     }
     int losses = 0;
     for (int i = 0; i < TRIES; i++) {
+      Files.createDirectories(to);
       try {
-        copy();
+        try (PinnedFiles pinned = new PinnedFiles(from)) {
+          copy(pinned);
+        }
         try (StoreInventory copied =
             new StoreInventory(to, Encryption.NONE, (stream, record) -> {})) {
           losses = copied.losses() + (copied.lacksKeys() ? 1 : 0);
@@ -56,6 +59,13 @@ public final class StoreBackup {
         }
       } catch (NoSuchFileException gone) {
         losses = -1;
+      } catch (IOException e) {
+        try {
+          clear(to); // such as on a full disk, where a part would only block the next try
+        } catch (IOException kept) {
+          e.addSuppressed(kept);
+        }
+        throw e;
       }
       if (i < TRIES - 1 || losses < 0) {
         clear(to);
@@ -67,35 +77,37 @@ public final class StoreBackup {
     return losses;
   }
 
-  private void copy() throws IOException {
-    Path pinned = to.resolve("pinned");
-    List<Path> links = new ArrayList<>();
+  private void copy(PinnedFiles pinned) throws IOException {
+    List<Path> folders = new ArrayList<>();
+    List<Path> files = new ArrayList<>();
     for (String journal : new String[] {"journal", "compacted", StoreFiles.CHUNKS}) {
       if (!Files.notExists(from.resolve(journal))) {
-        Files.createDirectories(pinned.resolve(journal));
-        Files.createDirectories(to.resolve(journal));
+        folders.add(to.resolve(journal));
         try (Stream<Path> all = Files.list(from.resolve(journal))) {
           for (Path file :
               all.filter(each -> !Files.isDirectory(each))
                   .sorted(Comparator.reverseOrder())
                   .toList()) {
-            links.add(StoreFiles.pin(file, pinned.resolve(journal).resolve(file.getFileName())));
+            pinned.pin(file);
+            files.add(file);
           }
         }
       }
     }
-    for (Path link : links) {
-      Path copy = to.resolve(link.getParent().getFileName()).resolve(link.getFileName());
-      Files.copy(link, copy);
-      force(copy);
-      if (link.equals(links.get(0))) {
+    for (Path folder : folders) {
+      Files.createDirectory(folder);
+    }
+    for (Path file : files) {
+      Path copy = to.resolve(from.relativize(file));
+      pinned.copy(file, copy);
+      if (file.equals(files.get(0))) {
         copyKeys(); // now: no later record is in the copy, and a deleted stream soon loses its key
       }
+      force(copy);
     }
     force(Files.createFile(to.resolve(MARKER)));
     Files.copy(from.resolve("STORE"), to.resolve("STORE"));
     force(to.resolve("STORE"));
-    clear(pinned);
   }
 
   private void copyKeys() throws IOException {

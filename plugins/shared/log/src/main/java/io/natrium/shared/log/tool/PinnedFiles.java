@@ -1,0 +1,127 @@
+package io.natrium.shared.log.tool;
+
+import static java.nio.file.StandardOpenOption.CREATE_NEW;
+import static java.nio.file.StandardOpenOption.WRITE;
+
+import io.natrium.shared.log.files.StoreFiles;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.channels.OverlappingFileLockException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFileAttributeView;
+import java.nio.file.attribute.PosixFilePermission;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps the files of a running store until they are copied. Hard links within the store are best:
+ * they take no file descriptors, and the server does not adopt a segment that has one. A file that
+ * cannot be linked, as on a read-only mount, is held open. Belongs to one thread.
+ */
+public final class PinnedFiles implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger("natrium.jetstream");
+  private static final String PREFIX = "pinned-";
+  private static final String LOCK = "PINS";
+
+  /** Further files are copied by name. They are the oldest chunks of a large store. */
+  private static final int MAX_OPEN = 3000;
+
+  private final Path folder;
+  private final Map<Path, Path> links = new HashMap<>();
+  private final Map<Path, FileChannel> open = new HashMap<>();
+  private @Nullable FileChannel lock;
+
+  PinnedFiles(Path store) {
+    removeAbandoned(store);
+    folder = store.resolve(PREFIX + UUID.randomUUID());
+    try {
+      Path draft = Files.createDirectory(folder).resolve(LOCK + ".new");
+      lock = FileChannel.open(draft, CREATE_NEW, WRITE);
+      lock.lock();
+      Files.move(draft, folder.resolve(LOCK));
+    } catch (IOException e) {
+      LOG.debug("The backup cannot write to {}", store, e);
+    }
+  }
+
+  /** Frees the space that the links of a killed backup hold. Blocks. */
+  public static void removeAbandoned(Path store) {
+    try (DirectoryStream<Path> folders = Files.newDirectoryStream(store, PREFIX + "*")) {
+      for (Path folder : folders) {
+        if (isAbandoned(folder)) {
+          StoreBackup.clear(folder);
+        }
+      }
+    } catch (IOException e) {
+      LOG.warn("Cannot remove the links of a former backup in {}: {}", store, e.getMessage());
+    }
+  }
+
+  private static boolean isAbandoned(Path folder) throws IOException {
+    if (Files.notExists(folder.resolve(LOCK))) {
+      return false;
+    }
+    try (FileChannel channel = FileChannel.open(folder.resolve(LOCK))) {
+      return channel.tryLock(0, Long.MAX_VALUE, true) != null;
+    } catch (OverlappingFileLockException inThisProcess) {
+      return false;
+    }
+  }
+
+  void pin(Path file) throws IOException {
+    Path link = lock == null ? file : StoreFiles.pin(file, folder.resolve("link-" + links.size()));
+    if (!link.equals(file)) {
+      links.put(file, link);
+    } else if (open.size() < MAX_OPEN) {
+      open.put(file, FileChannel.open(file));
+    }
+  }
+
+  /** Copies a file, and lets go of it so that the server can free its space. */
+  void copy(Path file, Path target) throws IOException {
+    try (FileChannel held = open.remove(file)) {
+      if (held == null) {
+        Files.copy(links.getOrDefault(file, file), target);
+      } else {
+        copy(held, target, folder.resolveSibling("STORE"));
+      }
+    }
+    Path link = links.get(file);
+    if (link != null) {
+      Files.delete(link);
+    }
+  }
+
+  private static void copy(FileChannel from, Path target, Path withSameMode) throws IOException {
+    try (FileChannel to = FileChannel.open(target, CREATE_NEW, WRITE)) {
+      if (Files.getFileAttributeView(target, PosixFileAttributeView.class) != null) {
+        Set<PosixFilePermission> mode = Files.getPosixFilePermissions(target);
+        if (mode.retainAll(Files.getPosixFilePermissions(withSameMode))) {
+          Files.setPosixFilePermissions(target, mode);
+        }
+      }
+      while (from.transferTo(to.position(), Integer.MAX_VALUE, to) > 0) {
+        // until the file ends
+      }
+    }
+  }
+
+  @Override
+  public void close() throws IOException {
+    try (FileChannel held = lock) {
+      for (FileChannel channel : open.values()) {
+        channel.close();
+      }
+      if (Files.exists(folder)) {
+        StoreBackup.clear(folder);
+      }
+    }
+  }
+}
