@@ -10,6 +10,7 @@ import io.natrium.jetstream.index.SubjectIndex;
 import io.natrium.jetstream.messages.Removal;
 import io.natrium.jetstream.messages.StreamListener;
 import io.natrium.jetstream.messages.StreamMessages;
+import io.natrium.jetstream.work.WorkMeter;
 import io.natrium.shared.log.Record;
 import io.natrium.shared.log.RecordType;
 import io.natrium.spi.session.Message;
@@ -198,7 +199,13 @@ public final class Publishing {
     }
     int subject =
         subjects.number(message.buffer(), message.subjectOffset(), message.subjectLength());
-    inFlight.add(subject, sequence, messages.size(message));
+    long size = messages.size(message);
+    inFlight.add(subject, sequence, size);
+    if (config.maxBytes() > 0 && messages.bytes() + inFlight.bytes() > config.maxBytes()) {
+      // A large message can evict thousands of small ones.
+      long evicted = size * messages.count() / Math.max(size, messages.bytes());
+      messages.queries().readers().meter().spend(evicted * WorkMeter.REMOVAL);
+    }
     return sequence;
   }
 
