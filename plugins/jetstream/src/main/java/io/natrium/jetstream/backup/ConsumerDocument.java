@@ -60,7 +60,8 @@ final class ConsumerDocument {
         mark(state.object("delivered")),
         mark(state.object("ack_floor")),
         bySequence(state.object("pending"), (all, key) -> pending(all.object(key))),
-        bySequence(state.object("redelivered"), JsonObject::number));
+        bySequence(state.object("redelivered"), JsonObject::number),
+        entry.time());
   }
 
   private static Pending pending(JsonObject pending) {

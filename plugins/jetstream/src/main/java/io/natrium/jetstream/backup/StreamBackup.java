@@ -135,11 +135,11 @@ public final class StreamBackup {
     out.write(ArchiveEntry.MAGIC.getBytes(US_ASCII));
     PieceTarget target = entries -> out.write(entries.bytes(), 0, entries.position());
     Packed documents = new Packed();
-    long now = WallClock.nanos();
-    ArchiveEntry.write(documents, "state.json", now, state);
+    long date = date();
+    ArchiveEntry.write(documents, "state.json", date, state);
     for (ConsumerSnapshot consumer : consumers) {
       String name = ConsumerDocument.FOLDER + consumer.config().name();
-      ArchiveEntry.write(documents, name, now, ConsumerDocument.write(consumer));
+      ArchiveEntry.write(documents, name, date, ConsumerDocument.write(consumer));
     }
     target.piece(documents);
     messages(target);
@@ -148,10 +148,16 @@ public final class StreamBackup {
     target.piece(documents);
   }
 
+  /** A restore compares it with the times of pending messages, so it comes from the same clock. */
+  private long date() {
+    return consumers.isEmpty() ? WallClock.nanos() : consumers.get(0).date();
+  }
+
   private void writeTar(OutputStream out) throws IOException {
+    long date = date();
     StreamFilesWriter files =
         new StreamFilesWriter(
-            info.config(), info.created(), (name, content) -> Tar.write(out, name, content));
+            info.config(), info.created(), (name, content) -> Tar.write(out, name, date, content));
     messages(
         entries -> {
           InputStream in = new ByteArrayInputStream(entries.bytes(), 0, entries.position());

@@ -151,11 +151,12 @@ public final class StreamRestore {
             });
     try (Spool spool = new Spool(bounds.folder())) {
       spool.fill(in, bounds.bytes());
-      Tar.read(spool.read(), bounds.parts(), files::survey);
+      long date = Tar.read(spool.read(), bounds.parts(), files::survey);
       if (!files.config().name().equals(config.name())) {
         throw new IOException("stream names do not match");
       }
-      List<ConsumerSnapshot> checked = check(files.consumers());
+      List<ConsumerSnapshot> checked =
+          check(files.consumers().stream().map(each -> each.dated(date)).toList());
       MessageTarget target =
           (sequence, time, message) -> add(new ArchiveEntry(time, sequence, message.copy()));
       Tar.read(

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
+import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -18,6 +19,7 @@ final class Tar {
   private static final int NAME_LENGTH = 100;
   private static final int MODE_AT = 100;
   private static final int SIZE_AT = 124;
+  private static final int MTIME_AT = 136;
   private static final int CHECKSUM_AT = 148;
   private static final int TYPE_AT = 156;
   private static final int MAGIC_AT = 257;
@@ -31,9 +33,10 @@ final class Tar {
 
   private Tar() {}
 
-  /** Reads an archive up to its end. */
-  static void read(InputStream in, PartLimit limit, FileTarget target) throws IOException {
+  /** Reads an archive up to its end; returns the date of its last file in ns since 1970, or 0. */
+  static long read(InputStream in, PartLimit limit, FileTarget target) throws IOException {
     String longName = "";
+    long seconds = 0;
     for (byte[] head = ArchiveEntry.bytes(in, BLOCK);
         head[0] != 0;
         head = ArchiveEntry.bytes(in, BLOCK)) {
@@ -48,11 +51,14 @@ final class Tar {
         longName = path.find() ? path.group(1) : "";
       } else {
         if (head[TYPE_AT] == FILE) {
+          String mtime = text(head, MTIME_AT, 12).strip();
+          seconds = mtime.matches("[0-7]{1,11}") ? Long.parseLong(mtime, 8) : 0;
           target.file(longName.isEmpty() ? name(head) : longName, content);
         }
         longName = "";
       }
     }
+    return TimeUnit.SECONDS.toNanos(seconds);
   }
 
   private static String name(byte[] head) {
@@ -72,8 +78,8 @@ final class Tar {
     return Math.floorMod(-content.length, BLOCK);
   }
 
-  /** Writes a file. */
-  static void write(OutputStream out, String name, byte[] content) throws IOException {
+  /** Writes a file with a date in ns since 1970. */
+  static void write(OutputStream out, String name, long date, byte[] content) throws IOException {
     boolean isLong = name.getBytes(UTF_8).length > NAME_LENGTH;
     if (isLong) {
       String line = " path=" + name + '\n';
@@ -82,16 +88,17 @@ final class Tar {
           rest
               + Integer.toString(rest + Integer.toString(rest).length())
                   .length(); // with its own digits
-      entry(out, "name", EXTENSION, (length + line).getBytes(UTF_8));
+      entry(out, "name", EXTENSION, date, (length + line).getBytes(UTF_8));
     }
-    entry(out, isLong ? "file" : name, FILE, content);
+    entry(out, isLong ? "file" : name, FILE, date, content);
   }
 
-  private static void entry(OutputStream out, String name, char type, byte[] content)
+  private static void entry(OutputStream out, String name, char type, long date, byte[] content)
       throws IOException {
     ByteBuffer head = ByteBuffer.allocate(BLOCK).put(name.getBytes(UTF_8));
     head.put(MODE_AT, "0000600".getBytes(UTF_8));
     head.put(SIZE_AT, "%011o".formatted(content.length).getBytes(UTF_8));
+    head.put(MTIME_AT, "%011o".formatted(TimeUnit.NANOSECONDS.toSeconds(date)).getBytes(UTF_8));
     head.put(CHECKSUM_AT, " ".repeat(8).getBytes(UTF_8)).put(TYPE_AT, (byte) type);
     head.put(MAGIC_AT, ("ustar\0" + "00").getBytes(UTF_8));
     int sum = 0;

@@ -187,7 +187,11 @@ final class ConsumerLog {
         // Even if a checkpoint has it all already: somebody may wait for this record.
         each.consumer().recordPulls();
         Packed pulls = each.consumer().state().pulls().takeChanges();
-        record.set(RecordType.CONSUMER_PROGRESS, each.stream(), ++written, now);
+        record.set(
+            RecordType.CONSUMER_PROGRESS,
+            each.stream(),
+            ++written,
+            each.consumer().state().dateOf(now));
         expected = written;
         log.add(ConsumerRecord.fill(record, each.name(), pulls, progress.finish()));
         progress.clear();
@@ -241,10 +245,10 @@ final class ConsumerLog {
   }
 
   /** Adds a record with all of a consumer that does not run, and returns it borrowed. */
-  Record write(long stream, ConsumerRecord consumer, long now) {
+  Record write(long stream, ConsumerRecord consumer) {
     packed.clear();
     consumer.write(packed);
-    add(RecordType.CONSUMER, stream, consumer.name(), packed, now);
+    add(RecordType.CONSUMER, stream, consumer.name(), packed, consumer.state().recorded());
     return record;
   }
 
@@ -266,7 +270,7 @@ final class ConsumerLog {
   }
 
   private void add(RecordType type, ScheduledConsumer each, Packed payload, long now) {
-    add(type, each.stream(), each.name(), payload, now);
+    add(type, each.stream(), each.name(), payload, each.consumer().state().dateOf(now));
   }
 
   private void add(RecordType type, long stream, String consumer, Packed payload, long now) {

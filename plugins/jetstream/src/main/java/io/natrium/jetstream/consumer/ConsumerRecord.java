@@ -99,11 +99,9 @@ record ConsumerRecord(
     String json = from.getText();
     StoredConfig<ConsumerConfig> config = StoredConfig.ofConsumer(json);
     AckPolicy policy = config.known().ackPolicy();
+    ConsumerState state = new ConsumerState(policy, from);
+    state.recorded(record.time());
     return new ConsumerRecord(
-        message.subject(),
-        config,
-        created,
-        new ConsumerState(policy, from),
-        StoredConfig.isOrdered(config.known(), json));
+        message.subject(), config, created, state, StoredConfig.isOrdered(config.known(), json));
   }
 }

@@ -17,13 +17,26 @@ import java.util.TreeMap;
  * @param pending the unacknowledged messages by sequence
  * @param redelivered by sequence, the deliveries after the first; a message that is here and not
  *     pending was given up
+ * @param date what the clock of the pending times showed at the backup, in ns since 1970; 0 if
+ *     unknown
  */
 public record ConsumerSnapshot(
     ConsumerConfig config,
     Mark delivered,
     Mark floor,
     SortedMap<Long, Pending> pending,
-    SortedMap<Long, Long> redelivered) {
+    SortedMap<Long, Long> redelivered,
+    long date) {
+
+  /** One without a date. */
+  public ConsumerSnapshot(
+      ConsumerConfig config,
+      Mark delivered,
+      Mark floor,
+      SortedMap<Long, Pending> pending,
+      SortedMap<Long, Long> redelivered) {
+    this(config, delivered, floor, pending, redelivered, 0);
+  }
 
   /**
    * How far a consumer is.
@@ -41,7 +54,7 @@ public record ConsumerSnapshot(
    */
   public record Pending(long number, long time) {}
 
-  static ConsumerSnapshot of(ScheduledConsumer consumer) {
+  static ConsumerSnapshot of(ScheduledConsumer consumer, long now) {
     ConsumerState state = consumer.consumer().state();
     SortedMap<Long, Pending> pending = new TreeMap<>();
     SortedMap<Long, Long> redelivered = new TreeMap<>();
@@ -65,12 +78,18 @@ public record ConsumerSnapshot(
             state.deliveredNumber(), Math.max(state.deliveredSequence(), messages.lastSequence())),
         new Mark(state.floorNumber(), state.floorSequence()),
         pending,
-        redelivered);
+        redelivered,
+        state.dateOf(now));
   }
 
   /** The same state with another configuration. */
   public ConsumerSnapshot with(ConsumerConfig changed) {
-    return new ConsumerSnapshot(changed, delivered, floor, pending, redelivered);
+    return new ConsumerSnapshot(changed, delivered, floor, pending, redelivered, date);
+  }
+
+  /** The same from a backup with a date. */
+  public ConsumerSnapshot dated(long ofBackup) {
+    return new ConsumerSnapshot(config, delivered, floor, pending, redelivered, ofBackup);
   }
 
   /**

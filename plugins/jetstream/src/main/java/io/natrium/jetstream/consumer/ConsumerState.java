@@ -38,6 +38,9 @@ final class ConsumerState implements Progress.Player {
    */
   private long offset;
 
+  /** The date of its last record or of its backup, 0 if that is unknown. */
+  private long recorded;
+
   /**
    * From this sequence on, the consumer has passed only messages that it has delivered or that its
    * present filter does not match. Below it, it may have had another filter or a later start.
@@ -65,6 +68,7 @@ final class ConsumerState implements Progress.Player {
     floorSequence = Math.max(0, Math.min(deliveredSequence, from.floor().sequence()));
     next = deliveredSequence + 1;
     deliveredFrom = next;
+    recorded = Math.max(0, from.date());
     for (Map.Entry<Long, ConsumerSnapshot.Pending> each :
         from.pending().subMap(1L, next).entrySet()) {
       long again = from.redelivered().getOrDefault(each.getKey(), 0L);
@@ -358,6 +362,14 @@ final class ConsumerState implements Progress.Player {
     return differs;
   }
 
+  long recorded() {
+    return recorded;
+  }
+
+  void recorded(long date) {
+    recorded = date;
+  }
+
   /** The date of one of its times. */
   long dateOf(long time) {
     return shift(time, offset);
@@ -370,7 +382,8 @@ final class ConsumerState implements Progress.Player {
 
   /** Shortens the waits that a clock has begun which was ahead, such as that of a former leader. */
   void followClock(long now) {
-    long ahead = deliveredAt - now;
+    long ahead = (recorded == 0 ? deliveredAt : recorded - offset) - now;
+    recorded = 0;
     for (int slot = 0; ahead > 0 && slot < pending.slots(); slot++) {
       if (!pending.isHole(slot) && pending.time(slot) > now) {
         take(

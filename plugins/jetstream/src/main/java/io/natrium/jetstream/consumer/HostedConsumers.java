@@ -153,7 +153,7 @@ public final class HostedConsumers implements ShardConsumers {
     log.flush(shard.now());
     for (ScheduledConsumer each : consumers.all()) {
       if (!each.config().direct()) {
-        stored.take(log.write(consumers.host().number(), new ConsumerRecord(each), shard.now()));
+        stored.take(log.write(consumers.host().number(), new ConsumerRecord(each)));
       }
     }
     return stored;
@@ -165,7 +165,7 @@ public final class HostedConsumers implements ShardConsumers {
     RecoveredConsumers kept = found == null ? new RecoveredConsumers() : found;
     // A group numbers its records apart from the shard, whose next records must count as later.
     java.util.function.Consumer<Record> keep =
-        each -> kept.take(each.set(RecordType.CONSUMER, number, 0, 0));
+        each -> kept.take(each.set(RecordType.CONSUMER, number, 0, each.time()));
     if (replicas.containsKey(number)) {
       replicas.get(number).write(keep);
     } else if (offline.containsKey(number)) {
@@ -327,7 +327,7 @@ public final class HostedConsumers implements ShardConsumers {
     for (ScheduledConsumer each : streams.get(stream).consumers().all()) {
       Packed packed = new Packed();
       ConsumerRecord.write(each.json(), each.consumer().created(), each.consumer().state(), packed);
-      record.set(RecordType.CONSUMER, stream, 0, shard.now());
+      record.set(RecordType.CONSUMER, stream, 0, each.consumer().state().dateOf(shard.now()));
       states.accept(ConsumerRecord.fill(record, each.name(), packed));
     }
   }
@@ -339,7 +339,7 @@ public final class HostedConsumers implements ShardConsumers {
     if (found == null) {
       log.checkpoint(all(), shard.now());
     } else {
-      found.checkpoint(log, shard.now());
+      found.checkpoint(log);
     }
   }
 

@@ -64,6 +64,7 @@ final class RecoveredConsumers {
                 .play(new Packed(message.buffer(), message.headerOffset(), message.headerLength()));
           }
           known.number = record.sequence();
+          known.consumer.state().recorded(record.time());
         }
       }
       default -> throw new IllegalArgumentException("no record of a consumer: " + record.type());
@@ -118,7 +119,8 @@ final class RecoveredConsumers {
       ConsumerRecord consumer = each.consumer;
       Packed payload = new Packed();
       consumer.write(payload);
-      Record record = new Record().set(RecordType.CONSUMER, stream, each.number, 0);
+      Record record =
+          new Record().set(RecordType.CONSUMER, stream, each.number, consumer.state().recorded());
       to.accept(ConsumerRecord.fill(record, consumer.name(), payload));
     }
   }
@@ -129,11 +131,11 @@ final class RecoveredConsumers {
   }
 
   /** Adds a record with all of every consumer for a checkpoint. */
-  void checkpoint(ConsumerLog log, long now) {
+  void checkpoint(ConsumerLog log) {
     log.begin(written);
     streams.forEach(
         (stream, consumers) ->
-            consumers.values().forEach(each -> log.write(stream, each.consumer, now)));
+            consumers.values().forEach(each -> log.write(stream, each.consumer)));
     written = log.written();
   }
 

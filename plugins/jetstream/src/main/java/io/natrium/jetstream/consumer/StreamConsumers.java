@@ -252,7 +252,10 @@ final class StreamConsumers implements StreamListener {
 
   /** All consumers for a backup, but the direct ones. */
   List<ConsumerSnapshot> snapshots() {
-    return consumers.values().stream().filter(this::isShown).map(ConsumerSnapshot::of).toList();
+    return consumers.values().stream()
+        .filter(this::isShown)
+        .map(each -> ConsumerSnapshot.of(each, context.clock().now()))
+        .toList();
   }
 
   @Override
