@@ -49,14 +49,17 @@ func (s *server) stepClock(hoursAhead int) error {
 // stepClocks sets the clock of one server or of all wrong in both directions, and then right. That is no outage.
 func (t turn) stepClocks() error {
 	servers := pick(t.choices, t.servers, []*server{pick(t.choices, t.servers...)})
-	sign := pick(t.choices, 1, -1)
+	ahead, behind := 1+t.choices.IntN(30), -1-t.choices.IntN(30)
 	t.hasWrongDates.Store(true)
-	for _, hours := range []int{sign * (1 + t.choices.IntN(30)), -sign * (1 + t.choices.IntN(30)), 0} {
+	for _, hours := range pick(t.choices, []int{ahead, behind, 0}, []int{behind, ahead, 0}) {
+		if hours < 0 { // a restore or a new replica has only the date of a message to tell its age
+			defer t.holdStreams(func(k kind) bool { return k.settings["max_age"] != nil })()
+		}
 		inParallel(servers, func(s *server) {
 			t.note("  the clock of %s is %d hours ahead", s.tag, hours)
 			t.require("step the clock of "+s.tag, s.stepClock(hours))
 		})
-		sleep(t.ctx, shortLife) // after a restart, only its date would tell the age of a message
+		sleep(t.ctx, shortLife) // the messages with the former dates expire before any restart
 	}
 	return nil
 }
