@@ -145,7 +145,8 @@ public final class TlsContext {
   private static ClientTrust clientTrust(TlsMaterial material, TlsEngine engine)
       throws TlsMaterialException {
     // Whom the platform trusts takes long to read, and matters only where clients are asked.
-    return ClientTrust.of(material.spec().asksForCertificate() ? material.named() : NOBODY, engine);
+    return ClientTrust.of(
+        material.spec().asksForCertificate() ? material.named(false) : NOBODY, engine);
   }
 
   private static SslContextBuilder forNativeServer(TlsMaterial material)
@@ -168,7 +169,7 @@ public final class TlsContext {
           .trustManager(InsecureTrustManagerFactory.INSTANCE)
           .endpointIdentificationAlgorithm(null);
     }
-    X509Certificate[] authorities = material.named();
+    X509Certificate[] authorities = material.named(true);
     return authorities == null ? builder : builder.trustManager(authorities);
   }
 
@@ -181,7 +182,7 @@ public final class TlsContext {
       throw new TlsMaterialException(
           "OCSP peer verification for client connections requires TLS verify (mTLS) to be enabled");
     }
-    return new PeerRules(spec.pinnedCerts(), spec.ocspPeer(), material.trusted());
+    return new PeerRules(spec.pinnedCerts(), spec.ocspPeer(), material.trusted(client));
   }
 
   private static List<String> protocols(TlsOptions spec) throws TlsMaterialException {

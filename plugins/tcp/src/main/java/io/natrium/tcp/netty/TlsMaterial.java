@@ -43,18 +43,23 @@ record TlsMaterial(
   }
 
   /** The authorities, those of the platform where the files name none. */
-  List<X509Certificate> trusted() throws TlsMaterialException {
-    X509Certificate[] named = named();
+  List<X509Certificate> trusted(boolean client) throws TlsMaterialException {
+    X509Certificate[] named = named(client);
     return List.of(named != null ? named : PemFiles.authoritiesOfPlatform());
   }
 
-  /** The authorities of the files or else of the environment; null leaves it to the platform. */
-  X509Certificate[] named() throws TlsMaterialException {
+  /**
+   * The authorities of the files or else of the environment; null leaves it to the platform. The
+   * system's vouch only for servers, so that they let nobody in.
+   */
+  X509Certificate[] named(boolean client) throws TlsMaterialException {
     if (authorities != null) {
       return authorities;
     }
     try {
-      return Authorities.ofEnvironment(System.getenv())
+      return (client
+              ? Authorities.ofSystem(System.getenv())
+              : Authorities.ofEnvironment(System.getenv()))
           .map(found -> found.certificates().toArray(X509Certificate[]::new))
           .orElse(null);
     } catch (GeneralSecurityException e) {
@@ -82,7 +87,7 @@ record TlsMaterial(
       }
       X509Certificate[] chain = identities.get(i).chain();
       try {
-        List<X509Certificate> issuers = chain.length > 1 ? List.of() : trusted();
+        List<X509Certificate> issuers = chain.length > 1 ? List.of() : trusted(false);
         obtained.add(Optional.of(stapling.obtain(file, chain, issuers)));
       } catch (TlsMaterialException e) {
         throw e;

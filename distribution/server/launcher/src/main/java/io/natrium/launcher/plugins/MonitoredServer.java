@@ -3,6 +3,7 @@ package io.natrium.launcher.plugins;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.natrium.kernel.plugin.pf4j.JarPluginSource;
+import io.natrium.spi.config.HostAuthorities;
 import io.natrium.spi.config.Url;
 import io.natrium.spi.json.JsonException;
 import io.natrium.spi.json.JsonObject;
@@ -11,6 +12,7 @@ import java.io.InputStream;
 import java.net.HttpURLConnection;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -19,6 +21,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
+import javax.net.ssl.HttpsURLConnection;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLSocketFactory;
+import org.slf4j.LoggerFactory;
 
 /**
  * Follows the plugins of a server in its document {@code /pluginz}. Used once, by the main thread.
@@ -216,6 +222,11 @@ public final class MonitoredServer implements PluginChanges.Follower {
   private JsonObject read() throws IOException {
     try {
       HttpURLConnection http = (HttpURLConnection) url.toUri().toURL().openConnection();
+      // Only the JVM's own context shows the client certificate of that property.
+      if (http instanceof HttpsURLConnection https
+          && System.getProperty("javax.net.ssl.keyStore") == null) {
+        https.setSSLSocketFactory(trustingTheHost());
+      }
       http.setConnectTimeout(TIMEOUT_MILLIS);
       http.setReadTimeout(TIMEOUT_MILLIS);
       String login = url.decodedCredentials();
@@ -232,8 +243,18 @@ public final class MonitoredServer implements PluginChanges.Follower {
       try (InputStream body = http.getInputStream()) {
         return JsonObject.read(new String(body.readAllBytes(), UTF_8));
       }
-    } catch (IOException | JsonException | IllegalArgumentException e) {
+    } catch (GeneralSecurityException | IOException | JsonException | IllegalArgumentException e) {
       throw new IOException("the monitoring port does not give /pluginz: " + e.getMessage(), e);
     }
+  }
+
+  private static SSLSocketFactory trustingTheHost() throws IOException, GeneralSecurityException {
+    SSLContext context = SSLContext.getInstance("TLS");
+    context.init(
+        null,
+        HostAuthorities.ofSystem(System.getenv())
+            .trustManagers(LoggerFactory.getLogger(MonitoredServer.class)::warn),
+        null);
+    return context.getSocketFactory();
   }
 }

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * How a client sets up TLS. Immutable.
  *
- * @param authorities those of a {@code ca_file}; empty for those of Java and the environment
+ * @param authorities those of a {@code ca_file}; empty for those of Java and the host
  * @param keys client certificates
  * @param insecure whether any server certificate is accepted
  * @param abortableWrites whether an abort ends a blocked upload, at the price that every connection
@@ -66,22 +66,24 @@ public record ClientTls(
       return factory(keys, new TrustManager[] {new AnyServer()});
     }
     Optional<Authorities> trusted =
-        authorities.isPresent() ? authorities : Authorities.ofEnvironment(environment);
+        authorities.isPresent() ? authorities : Authorities.ofSystem(environment);
     return factory(keys, trusted.isPresent() ? trusted.get().trustManagers() : null);
   }
 
   private static List<SSLSocketFactory> defaults(Map<String, String> environment)
       throws IOException, GeneralSecurityException {
     SSLSocketFactory jvm = HttpsURLConnection.getDefaultSSLSocketFactory();
-    Optional<Authorities> trusted = Authorities.ofEnvironment(environment);
+    boolean isReplaced = !SSLContext.getDefault().getProtocol().equals("Default");
+    Optional<Authorities> named = Authorities.ofEnvironment(environment);
+    Optional<Authorities> trusted = isReplaced ? named : Authorities.ofSystem(environment);
     if (trusted.isEmpty()) {
       return List.of(jvm);
     }
     // An embedding application may have replaced the JVM's factory, whose trust cannot be read
-    // and merged. So it stays a candidate, and goes first if it is known to be replaced.
+    // and merged. So it stays a candidate, and goes first if it is known to be replaced or
+    // no variable names a CA.
     SSLSocketFactory merged = factory(keysOfJvm(), trusted.get().trustManagers());
-    boolean isReplaced = !SSLContext.getDefault().getProtocol().equals("Default");
-    return isReplaced ? List.of(jvm, merged) : List.of(merged, jvm);
+    return isReplaced || named.isEmpty() ? List.of(jvm, merged) : List.of(merged, jvm);
   }
 
   /** The JDK applies its key store properties only to its default context. */

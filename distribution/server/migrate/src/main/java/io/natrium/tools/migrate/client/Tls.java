@@ -1,5 +1,6 @@
 package io.natrium.tools.migrate.client;
 
+import io.natrium.spi.config.HostAuthorities;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -21,6 +22,7 @@ import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
+import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 import org.jspecify.annotations.Nullable;
 
@@ -70,8 +72,7 @@ final class Tls {
 
   private SSLContext context() throws IOException {
     try {
-      TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");
-      trust.init(settings.has(Setting.TLSCA) ? authorities() : null);
+
       KeyStore own = emptyStore();
       if (hasIdentity()) {
         List<Certificate> chain = certificates(Setting.TLSCERT);
@@ -84,7 +85,7 @@ final class Tls {
       KeyManagerFactory keys = KeyManagerFactory.getInstance("SunX509");
       keys.init(own, new char[0]);
       SSLContext created = SSLContext.getInstance("TLS");
-      created.init(keys.getKeyManagers(), trust.getTrustManagers(), null);
+      created.init(keys.getKeyManagers(), trust(), null);
       return created;
     } catch (GeneralSecurityException | IllegalArgumentException e) {
       throw new MigrationException(
@@ -100,12 +101,19 @@ final class Tls {
     return store;
   }
 
-  private KeyStore authorities() throws GeneralSecurityException, IOException {
+  private TrustManager[] trust() throws GeneralSecurityException, IOException {
+    if (!settings.has(Setting.TLSCA)) {
+      return HostAuthorities.ofSystem(System.getenv())
+          .trustManagers(
+              text -> System.getLogger(Tls.class.getName()).log(System.Logger.Level.WARNING, text));
+    }
     KeyStore store = emptyStore();
     for (Certificate each : certificates(Setting.TLSCA)) {
       store.setCertificateEntry("ca" + store.size(), each);
     }
-    return store;
+    TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");
+    trust.init(store);
+    return trust.getTrustManagers();
   }
 
   private List<Certificate> certificates(Setting setting) throws GeneralSecurityException {
