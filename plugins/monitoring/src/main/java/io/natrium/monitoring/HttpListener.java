@@ -14,7 +14,6 @@ import io.netty.handler.codec.http.HttpDecoderConfig;
 import io.netty.handler.codec.http.HttpObjectAggregator;
 import io.netty.handler.codec.http.HttpServerCodec;
 import io.netty.handler.flow.FlowControlHandler;
-import io.netty.handler.ssl.SslHandler;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.Optional;
@@ -47,8 +46,8 @@ final class HttpListener {
   private final Set<Channel> connections = ConcurrentHashMap.newKeySet();
   private final CompletableFuture<Void> emptied = new CompletableFuture<>();
   private volatile boolean closing;
-  private volatile TlsOptions shown;
-  private volatile TlsContext encryption;
+  private TlsOptions shown;
+  private volatile CompletableFuture<TlsContext> encryption;
   private NettyListener listener;
 
   private HttpListener(
@@ -95,7 +94,9 @@ final class HttpListener {
     Optional<TlsOptions> material = certificates.own().get();
     if (material.isPresent()) {
       opened.shown = material.get();
-      opened.encryption = tcp.tlsContexts().load(certificates.wanted(material.get()), false);
+      opened.encryption =
+          CompletableFuture.completedFuture(
+              tcp.tlsContexts().load(certificates.wanted(material.get()), false));
     }
     opened.listener =
         NettyListener.open(
@@ -126,11 +127,15 @@ final class HttpListener {
   private void configure(ChannelPipeline pipeline, TcpLoop loop, PeerInfo peer) {
     Channel channel = pipeline.channel();
     if (encryption != null) {
-      renew();
-      SslHandler handler =
-          encryption.newHandler(
-              channel.alloc(), tcp.tlsContexts().handshakes(loop), peer.host(), peer.port());
-      pipeline.addLast(handler);
+      pipeline.addLast(
+          AwaitedTls.handler(
+              renewed(),
+              context ->
+                  context.newHandler(
+                      channel.alloc(),
+                      tcp.tlsContexts().handshakes(loop),
+                      peer.host(),
+                      peer.port())));
     }
     pipeline.addLast(
         new HttpServerCodec(
@@ -157,22 +162,23 @@ final class HttpListener {
     }
   }
 
-  /** Reads certificates that a reload brought; connections until then are shown the former. */
-  private void renew() {
+  /** The certificates of the last reload, or the former ones if those cannot be read. */
+  private synchronized CompletableFuture<TlsContext> renewed() {
     TlsOptions current = certificates.own().get().orElse(shown);
     if (current != shown) {
       shown = current;
-      tcp.tlsContexts()
-          .get(certificates.wanted(current), false)
-          .whenComplete(
-              (context, failure) -> {
-                if (failure == null) {
-                  encryption = context;
-                } else {
-                  LOG.error("The certificates of monitoring are not renewed", failure);
-                }
-              });
+      CompletableFuture<TlsContext> former = encryption;
+      encryption =
+          tcp.tlsContexts()
+              .get(certificates.wanted(current), false)
+              .exceptionallyCompose(
+                  failure -> {
+                    LOG.error("The certificates of monitoring are not renewed", failure);
+                    return former;
+                  })
+              .toCompletableFuture();
     }
+    return encryption;
   }
 
   private void forget(Channel channel) {

@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.natrium.kernel.NatsServer;
 import io.natrium.kernel.config.Overlay;
 import io.natrium.monitoring.MonitoringPlugin;
+import io.natrium.spi.config.TextFile;
 import io.natrium.spi.plugin.PluginContext;
 import io.natrium.spi.plugin.ServerPlugin;
 import io.natrium.testkit.Await;
@@ -30,6 +31,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -218,5 +220,35 @@ class HttpConnectionTest {
             .formatted(folder.resolve("cert.pem"), folder.resolve("key.pem"));
     String refusal = assertThrows(RuntimeException.class, () -> start(config)).getMessage();
     assertTrue(refusal.contains("needs \"verify: true\" in the block"), refusal);
+  }
+
+  @Test
+  void shouldShowANewCertificateToTheFirstConnectionAfterAReload(@TempDir Path folder)
+      throws Exception {
+    Certificates.install("ec", folder);
+    Path certificate = folder.resolve("cert.pem");
+    Path file =
+        Files.writeString(
+            folder.resolve("a.conf"),
+            "listen: '127.0.0.1:-1', https_port: -1, tls { cert_file: '%s', key_file: '%s' }"
+                .formatted(certificate, folder.resolve("key.pem")));
+    try (EmbeddedServer server =
+        EmbeddedServer.start(
+            "", builder -> builder.configFile(file).plugin("monitoring", new MonitoringPlugin()))) {
+      for (String name : List.of("server", "ec")) {
+        Certificates.install(name, folder);
+        server.server().reload();
+        HttpResponse<Void> answer =
+            HttpClient.newBuilder()
+                .sslContext(Certificates.trusting())
+                .build()
+                .send(
+                    HttpRequest.newBuilder(url(server.server()).resolve("/healthz")).build(),
+                    HttpResponse.BodyHandlers.discarding());
+        assertEquals(
+            TextFile.readCertificates(certificate, Assertions::fail).iterator().next(),
+            answer.sslSession().orElseThrow().getPeerCertificates()[0]);
+      }
+    }
   }
 }
