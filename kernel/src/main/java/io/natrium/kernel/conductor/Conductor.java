@@ -293,7 +293,7 @@ public final class Conductor {
       if (setup.listening()) {
         openness().refuseUncheckedUsers();
         listener.open(current.options(), plugins.faultOf(ClientListener.SCHEME));
-        openness().report(current.options().listener().host());
+        openness().report(current.options().listener());
       }
       current.listensAt(listener.port());
       system.observer().opening();
@@ -415,7 +415,7 @@ public final class Conductor {
    * @throws ReloadException if anything in it is wrong or cannot change; nothing is changed then
    */
   public void reload() throws ReloadException {
-    boolean requiredCredentials = auth.required();
+    boolean requiredCredentials = openness().isClosed(current.options().listener());
     ReloadOutcome outcome =
         thread.run(
             () ->
@@ -434,7 +434,7 @@ public final class Conductor {
     plugins.startConfigured(); // first, since one of them may have a say in who stays
     openness().reportUncheckedUsers();
     if (requiredCredentials && setup.listening()) {
-      openness().report(current.options().listener().host());
+      openness().report(current.options().listener());
     }
     // An unloaded authenticator has no section left that could ask for its clients to be checked.
     if (applied.reauthenticate() || !auth.absent().containsAll(absent)) {

@@ -2,9 +2,11 @@ package io.natrium.kernel.conductor;
 
 import io.natrium.kernel.ServerStartException;
 import io.natrium.kernel.auth.AuthCoordinator;
+import io.natrium.kernel.options.ListenerOptions;
 import io.natrium.kernel.plugin.lifecycle.PluginHost;
 import io.natrium.spi.account.ConfiguredUsers;
 import io.natrium.spi.account.UserCheck;
+import io.natrium.spi.config.TlsOptions;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -40,10 +42,18 @@ record Openness(AuthCoordinator auth, ConfiguredUsers users, PluginHost plugins)
         && plugins.providers(UserCheck.class).isEmpty();
   }
 
-  void report(String host) {
-    if (auth.required()) {
+  /** Whether every client needs credentials or a certificate. */
+  boolean isClosed(ListenerOptions listener) {
+    TlsOptions tls = listener.tls();
+    return auth.required()
+        || (tls != null && (tls.verify() || tls.verifyAndMap()) && !listener.allowNonTls());
+  }
+
+  void report(ListenerOptions listener) {
+    if (isClosed(listener)) {
       return;
     }
+    String host = listener.host();
     if (host.equals("localhost") || host.equals("::1") || host.startsWith("127.")) {
       LOG.info("Clients on this machine may connect without credentials");
     } else {

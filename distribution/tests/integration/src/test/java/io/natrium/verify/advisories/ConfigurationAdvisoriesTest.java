@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.natrium.spi.session.InternalClient;
+import io.natrium.testkit.Certificates;
 import io.natrium.testkit.EmbeddedServer;
 import io.natrium.testkit.LogLines;
 import io.natrium.testkit.RawClient;
@@ -157,6 +158,25 @@ class ConfigurationAdvisoriesTest {
           assertTrue(new String(answer, UTF_8).startsWith("{\"server\":"));
         }
       }
+    }
+  }
+
+  @Test
+  void aServerThatDemandsCertificatesIsNotCalledOpen() throws Exception {
+    String open = "may connect without credentials";
+    String config =
+        "listen: '127.0.0.1:-1', tls { cert_file: '%s', key_file: '%s', ca_file: '%s', verify: true }"
+            .formatted(
+                Certificates.file("ec-cert.pem"),
+                Certificates.file("ec-key.pem"),
+                Certificates.file("ca-cert.pem"));
+    Path file = Files.writeString(folder.resolve("a.conf"), config);
+    try (LogLines log = new LogLines(folder);
+        EmbeddedServer server = EmbeddedServer.start("", builder -> builder.configFile(file))) {
+      assertFalse(log.contain(open));
+      Files.writeString(file, config.replace("verify: true", "verify: false"));
+      server.server().reload();
+      assertTrue(log.contain(open));
     }
   }
 }
