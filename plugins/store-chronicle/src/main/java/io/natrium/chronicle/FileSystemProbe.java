@@ -47,6 +47,9 @@ final class FileSystemProbe {
 
   /** Why the file system of a directory, which need not exist, is unsafe; empty if it is safe. */
   static Optional<String> flaw(Path directory) {
+    if (directory.getFileSystem().getSeparator().equals("\\")) {
+      return Optional.of("Windows neither deletes nor shortens a mapped file");
+    }
     Path present = directory.toAbsolutePath();
     while (!Files.exists(present) && present.getParent() != null) {
       present = present.getParent();
