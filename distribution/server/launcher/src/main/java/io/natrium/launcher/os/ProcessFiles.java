@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.List;
 
-/** The pid file and the ports file. Files appear whole: written aside, then renamed. */
+/** The pid file and the ports file. New files appear whole: written aside, then renamed. */
 public final class ProcessFiles {
   private final long pid = ProcessHandle.current().pid();
   private final String program;
@@ -20,7 +20,17 @@ public final class ProcessFiles {
 
   /** Writes the process id. */
   public void writePid(String file) throws IOException {
-    write(Path.of(file), Long.toString(pid));
+    Path path = Path.of(file);
+    if (!Files.isWritable(path)) {
+      write(path, Long.toString(pid));
+      return;
+    }
+    // It may be a link, a mount, or prepared for this user in a folder of root.
+    try {
+      Files.writeString(path, Long.toString(pid));
+    } catch (IOException e) {
+      throw new IOException(FileFailure.describe(file, e), e);
+    }
   }
 
   /** Writes {@code PROGRAM_PID.ports} into the folder. */

@@ -49,6 +49,14 @@ class ProcessFilesTest {
   }
 
   @Test
+  void writesAnExistingPidFileInPlace(@TempDir Path folder) throws Exception {
+    Path file = Files.createFile(folder.resolve("server.pid"));
+    Path same = Files.createLink(folder.resolve("same"), file);
+    files.writePid(file.toString());
+    assertEquals(Long.toString(pid), Files.readString(same));
+  }
+
+  @Test
   void failsWhereItMayNotWrite(@TempDir Path folder) {
     String missing = folder.resolve("missing").toString();
     assertThrows(IOException.class, () -> files.writePorts(missing, PORTS));
