@@ -168,4 +168,12 @@ class CommandLineTest {
     }
     assertTrue(HelpText.tls().contains("TLS_AES_128_GCM_SHA256"));
   }
+
+  @Test
+  void helpNamesEverySubcommand() {
+    for (String name :
+        List.of("plugin", "store", "import-store", "migrate", "bundle", "cache", "version")) {
+      assertTrue(HelpText.usage().contains("\n    " + name + " "), name);
+    }
+  }
 }
