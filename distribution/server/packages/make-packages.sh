@@ -55,8 +55,9 @@ write_sbom() {
 archive_jdk_classes() {
   if "$runtime/bin/java" -version 2>/dev/null; then
     # The headers are those of the start script. A fixed collector and heap give the same bytes.
-    "$runtime/bin/java" -Xshare:dump -XX:+IgnoreUnrecognizedVMOptions -XX:+UseCompactObjectHeaders \
-      -XX:+UseG1GC -Xms128m -Xmx128m
+    headers=-XX:+UseCompactObjectHeaders
+    [ "$(sed -n 's/^JAVA_VERSION="\([0-9]*\).*/\1/p' "$runtime/release")" -ge 25 ] || headers=
+    "$runtime/bin/java" -Xshare:dump ${headers:+"$headers"} -XX:+UseG1GC -Xms128m -Xmx128m
   else
     echo "${0##*/}: this machine cannot run the runtime for $architecture, so its first start stays slower" >&2
   fi

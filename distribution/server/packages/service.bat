@@ -16,9 +16,8 @@ if not exist "%HOME_DIR%\data" mkdir "%HOME_DIR%\data"
 rem The service runs as LocalService, which has this SID in every language.
 icacls "%HOME_DIR%\data" /grant "*S-1-5-19:(OI)(CI)M" >nul
 if errorlevel 1 exit /b 1
-set "OPTIONS=-XX:+UseSerialGC;-XX:MaxNewSize=16m;-XX:+ExitOnOutOfMemoryError;-Dnatrium.home=%HOME_DIR%"
-set "OPTIONS=%OPTIONS%;-XX:CompileCommand=quiet;-XX:CompileCommand=exclude,java.util.concurrent.ThreadPoolExecutor::runWorker"
-set "OPTIONS=%OPTIONS%;-XX:CompileCommand=exclude,io.natrium.kernel.plugin.execution.PluginThreads::runTracked"
+call "%HOME_DIR%\lib\start\tuning.bat"
+set "OPTIONS=%TUNING: =;%;-Dnatrium.home=%HOME_DIR%"
 if defined NATRIUM_JAVA_OPTS set "OPTIONS=%OPTIONS%;%NATRIUM_JAVA_OPTS: =;%"
 "%WRAPPER%" //IS//natrium --DisplayName Natrium --Description "A NATS server" --Startup auto ^
   --Jvm "%NATRIUM_JAVA%\bin\server\jvm.dll" --Classpath "%HOME_DIR%\lib\*" ^

@@ -23,6 +23,12 @@
       <lineEnding>dos</lineEnding>
     </fileSet>
     <fileSet>
+      <directory>src/main/dist/lib</directory>
+      <outputDirectory>lib</outputDirectory>
+      <fileMode>0644</fileMode>
+      <directoryMode>0755</directoryMode>
+    </fileSet>
+    <fileSet>
       <directory>src/main/dist/conf</directory>
       <outputDirectory>conf</outputDirectory>
       <fileMode>0644</fileMode>

@@ -8,6 +8,7 @@ import io.natrium.kernel.config.ConfigException;
 import io.natrium.kernel.config.ConfigRejectedException;
 import io.natrium.launcher.bundle.BundleCommand;
 import io.natrium.launcher.cache.ClassCache;
+import io.natrium.launcher.cache.FormerCaches;
 import io.natrium.launcher.cache.OwnFiles;
 import io.natrium.launcher.cache.Preloading;
 import io.natrium.launcher.cache.Training;
@@ -181,7 +182,7 @@ final class Launcher {
     logger.debug(
         "Java {} of {}", System.getProperty("java.version"), System.getProperty("java.home"));
     if (!allSignals) {
-      logger.debug("Lame duck mode by USR2 is off, because _JAVA_SR_SIGNUM is not set");
+      logger.debug("Lame duck mode by USR2 is off, because _JAVA_SR_SIGNUM names no other signal");
     }
     try {
       process.start(server);
@@ -213,6 +214,7 @@ final class Launcher {
    * too, so a failure is only told.
    */
   private int train(NatsServer server, List<Path> plugins, Logger logger) {
+    FormerCaches.removeDuringTraining();
     try {
       Training.run(
           server, file -> servers.describe(file.toString(), Training.overlay(), plugins).build());

@@ -10,6 +10,7 @@ import java.time.LocalDateTime;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 import java.util.zip.ZipOutputStream;
@@ -24,7 +25,7 @@ record Layout(Installation installation, Selection selection, BundleOptions opti
 
   /** Writes the scripts and the options of the JVM. */
   void writeScripts() throws IOException {
-    for (String folder : List.of("", "bin", "conf", "lib")) {
+    for (String folder : List.of("", "bin", "conf", "lib", "lib/start")) {
       FileTree.createDirectory(tree.resolve(folder));
     }
     if (options.format() != BundleOptions.Format.FILE) {
@@ -32,6 +33,12 @@ record Layout(Installation installation, Selection selection, BundleOptions opti
     }
     for (String name : COPIED) {
       copyIfPresent(installation.home().resolve(name), tree.resolve(name));
+    }
+    Path start = installation.home().resolve("lib/start");
+    try (Stream<Path> parts = Files.exists(start) ? Files.list(start) : Stream.empty()) {
+      for (Path part : parts.toList()) {
+        FileTree.copy(part, tree.resolve("lib/start").resolve(part.getFileName()));
+      }
     }
     String name = "conf/jvm.options";
     Path jvmOptions = options.jvmOptions().orElse(installation.home().resolve(name));

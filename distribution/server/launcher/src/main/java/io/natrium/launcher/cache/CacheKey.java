@@ -32,6 +32,7 @@ final class CacheKey {
     key.add(System.getProperty("java.vm.vendor"));
     key.add(String.valueOf(System.getProperty(JarSigners.PROPERTY) != null));
     key.addFiles(home.resolve("bin"), "nats-server");
+    key.addFiles(home.resolve("lib/start"), "*.sh");
     key.addFiles(home.resolve("lib"), "*.jar");
     key.addFiles(home.resolve("plugins"), "*.jvmargs");
     key.addContents(home.resolve("plugins"));

@@ -79,7 +79,7 @@ public final class ClassCache {
       PluginCopies.hold();
       boolean exists = Files.exists(cache);
       // The child would share the limits of the container, and could have the server killed.
-      if (Boolean.getBoolean("natrium.container.small")) {
+      if (ControlGroups.ofThisProcess().areSmall()) {
         if (!exists) {
           LOG.warn(
               "Starts are slow without a class cache: run \"natrium cache\" when the image is"
@@ -144,6 +144,8 @@ public final class ClassCache {
     environment.keySet().removeIf(name -> name.startsWith("NATRIUM_ARG_"));
     environment.put("NATRIUM_TRAIN", cache.toString());
     environment.put("NATRIUM_TRAIN_KEY", key);
+    environment.put("NATRIUM_TRAIN_FROM", System.getProperty("user.dir")); // for relative @files
+
     environment.put(
         "TMPDIR", Path.of(System.getProperty("java.io.tmpdir")).toAbsolutePath().toString());
     String signers = System.getProperty(JarSigners.PROPERTY);

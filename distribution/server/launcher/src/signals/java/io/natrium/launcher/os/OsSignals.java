@@ -32,7 +32,7 @@ public final class OsSignals implements SignalHandler {
     }
     handler.take("HUP");
     handler.take("USR1");
-    if (System.getenv("_JAVA_SR_SIGNUM") == null) {
+    if (!freesUsr2(System.getenv("_JAVA_SR_SIGNUM"), System.getProperty("os.name", ""))) {
       return false;
     }
     handler.take("USR2");
@@ -69,6 +69,16 @@ public final class OsSignals implements SignalHandler {
         break;
       default:
         throw new IllegalStateException("no handler for " + signal);
+    }
+  }
+
+  /** HotSpot keeps USR2 unless the number is above SEGV and one that the system has. */
+  static boolean freesUsr2(String number, String system) {
+    try {
+      int signal = Integer.parseInt(number);
+      return system.equals("Linux") ? signal > 12 && signal <= 64 : signal > 11 && signal < 31;
+    } catch (NumberFormatException none) {
+      return false;
     }
   }
 

@@ -8,70 +8,66 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.nio.charset.Charset;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The start script with JDKs that only print how they were called. */
-class StartScriptTest {
-  private static final Path SCRIPT = Path.of("../../full/src/main/dist/bin/nats-server");
-
-  private record Result(int status, List<String> lines, String error) {
-    boolean has(String line) {
-      return lines.contains(line);
-    }
-
-    String startingWith(String prefix) {
-      return lines.stream().filter(line -> line.startsWith(prefix)).findFirst().orElse(null);
-    }
-  }
-
-  @TempDir private Path temp;
-  private Path root;
-  private Path home;
-  private final Map<String, String> environment = new HashMap<>();
-
-  @BeforeEach
-  void install() throws IOException {
-    assumeTrue(Files.isExecutable(Path.of("/bin/sh")), "needs a POSIX shell");
-    root = temp.toRealPath();
-    home = root.resolve("natrium home");
-    Files.createDirectories(home.resolve("bin"));
-    Files.createDirectories(home.resolve("lib"));
-    Files.createFile(home.resolve("lib/b.jar"));
-    Files.createFile(home.resolve("lib/a.jar"));
-    Path script = home.resolve("bin/nats-server");
-    Files.copy(SCRIPT, script, StandardCopyOption.REPLACE_EXISTING);
-    assertTrue(script.toFile().setExecutable(true));
-    environment.put("PATH", "/usr/bin:/bin");
-    environment.put("NATRIUM_JAVA_DIRS", "");
-    environment.put("NATRIUM_CGROUP_ROOT", root.resolve("no-cgroups").toString());
-  }
-
+class StartScriptTest extends ScriptFixture {
   @Test
   void takesTheNewestJdk() throws Exception {
     jdk("jdk-17", "17.0.9");
     Path newest = jdk("jdk-25b", "25.0.10");
     jdk("jdk-25a", "25.0.2");
     jdk("jdk-8", "1.8.0_402");
-    environment.put("JAVA_HOME", root.resolve("jdk-17").toString());
+    environment.put("JAVA_HOME", root.resolve("jdk-8").toString());
     environment.put("NATRIUM_JAVA_DIRS", root + "/jdk-*");
     assertEquals(newest + "/bin/java", run().lines().get(0));
+  }
+
+  @Test
+  void prefersJavaHomeToANewerJdkButNotToABundledRuntime() throws Exception {
+    jdk("jdk-25", "25");
+    environment.put("NATRIUM_JAVA_DIRS", root + "/jdk-*");
+    environment.put("JAVA_HOME", jdk("my jdk", "21.0.1") + "/");
+    assertEquals(root + "/my jdk/bin/java", run().lines().get(0));
+    assertEquals(jdk(home + "/runtime", "17") + "/bin/java", run().lines().get(0));
+  }
+
+  @Test
+  void asksAShimForItsJdk() throws Exception {
+    Path real = jdk("real jdk", "25");
+    Path shim = Files.createDirectory(root.resolve("shims")).resolve("java");
+    Files.writeString(
+        shim, "#!/bin/sh\necho '  java.home = " + real + "\n  java.version = 25' >&2");
+    assertTrue(shim.toFile().setExecutable(true));
+    environment.put("PATH", jdk("old", "11") + "/bin:" + shim.getParent() + ":/usr/bin:/bin");
+    Result result = run();
+    assertEquals(real + "/bin/java", result.lines().get(0));
+    assertTrue(result.has("-XX:+UseCompactObjectHeaders"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "brew/opt/openjdk@99/libexec/openjdk.jdk/Contents/Home",
+    "brew/opt/openjdk/libexec",
+    "a user/Library/Java/JavaVirtualMachines/99/Contents/Home"
+  })
+  void findsTheJdksOfHomebrewAndMacUsers(String folder) throws Exception {
+    environment.remove("NATRIUM_JAVA_DIRS");
+    environment.put("HOME", root + "/a user");
+    environment.put("HOMEBREW_PREFIX", root + "/brew");
+    assertEquals(jdk(folder, "99") + "/bin/java", run().lines().get(0));
   }
 
   @ParameterizedTest
@@ -154,7 +150,7 @@ class StartScriptTest {
     assertTrue(result.has("@" + home + "/plugins/x.jvmargs"), lines.toString());
     assertTrue(result.has("-Da=b") && result.has("-Dc=d"), lines.toString());
     assertTrue(result.has("-Djava.io.tmpdir=/some where"), lines.toString());
-    assertTrue(result.has("signal 60"), lines.toString());
+    assertTrue(result.has(OS.LINUX.isCurrentOs() ? "signal 60" : "signal 26"), lines.toString());
     assertFalse(result.has("-Xrs"));
     int main = lines.indexOf("io.natrium.launcher.Main");
     assertEquals(List.of("-p", "1", "a  b", "", "$x"), lines.subList(main + 1, main + 6));
@@ -287,23 +283,6 @@ class StartScriptTest {
     assertTrue(run().has("-Xmx512m"));
   }
 
-  @ParameterizedTest
-  @CsvSource({
-    "cpu.max, 25000 100000, true",
-    "cpu.max, 100000 100000, false",
-    "cpu.max, max 100000, false",
-    "memory.max, 268435456, true",
-    "memory.max, 1073741824, false"
-  })
-  void tellsTheServerOfAContainerWithoutRoomForASecondJvm(String file, String limit, boolean small)
-      throws Exception {
-    useJdk("25.0.3");
-    Path cgroups = Files.createDirectories(root.resolve("cgroups"));
-    environment.put("NATRIUM_CGROUP_ROOT", cgroups.toString());
-    Files.writeString(cgroups.resolve(file), limit + "\n");
-    assertEquals(small, run().has("-Dnatrium.container.small=true"));
-  }
-
   @Test
   void usesTheClassCacheOnlyIfItIsThere() throws Exception {
     useJdk("25.0.3");
@@ -389,16 +368,12 @@ class StartScriptTest {
 
     replace(jar, "first");
     environment.remove("FAKE_JAVA");
-    Files.createFile(cache.resolveSibling("25.0.2+1.aot"));
-    Files.createFile(cache.resolveSibling("25.0.2+1.aot.key"));
-    Path foreign = Files.createFile(cache.resolveSibling("25-of-somebody.aot"));
-    Files.createFile(cache.resolveSibling("25.0.2+1-77.aot.123.config"));
-    Files.createDirectory(cache.resolveSibling("25.0.2+1-77.aot.lock"));
+
     Files.createFile(cache.resolveSibling(cache.getFileName() + ".456"));
     Path another = Files.createFile(Path.of(cache.toString().replace("25.0.3+1-", "17.0.9+1-")));
     assertEquals(0, run().status());
     try (Stream<Path> left = Files.list(cache.getParent())) {
-      assertEquals(Set.of(cache, Path.of(cache + ".key"), foreign, another), left.collect(toSet()));
+      assertEquals(Set.of(cache, Path.of(cache + ".key"), another), left.collect(toSet()));
     }
   }
 
@@ -431,14 +406,12 @@ class StartScriptTest {
     useJdk("25.0.3");
     Files.createFile(Files.createDirectories(home.resolve("plugins")).resolve("a-jetstream-1.jar"));
     Path cache = cache(run());
-    Path former = Files.createDirectories(cache.getParent()).resolve("25.0.2+1-77.core.aot");
-    Files.createFile(former);
+    Files.createDirectories(cache.getParent());
     environment.put("NATRIUM_TRAIN", cache.toString());
     environment.put("NATRIUM_TRAIN_KEY", "key");
 
     assertTrue(run().has("-Dnatrium.train.core=true"));
     assertTrue(Files.exists(cache) && Files.exists(core(cache)));
-    assertFalse(Files.exists(former));
 
     environment.put("FAKE_JAVA", "[ \"$1\" = -Dnatrium.train.core=true ] && exit 1");
     assertEquals(0, run().status());
@@ -548,10 +521,6 @@ class StartScriptTest {
     assertTrue(result.has("variable NATRIUM_ARG_6=nats://u:p@h:1"), line);
   }
 
-  private void useJdk(String version) throws IOException {
-    environment.put("NATRIUM_JAVA", jdk("used-" + version, version).toString());
-  }
-
   @Test
   void takesBackThatSignalsAreIgnored() throws Exception {
     assumeTrue(
@@ -566,59 +535,5 @@ class StartScriptTest {
       assertTrue(result.has("-p"), result.toString());
       assertTrue(result.has("ignored of HUP, INT, TERM: none"), signals + ' ' + result);
     }
-  }
-
-  /** A folder that looks like a JDK; its java prints its name, its arguments, its environment. */
-  private Path jdk(String name, String version) throws IOException {
-    Path folder = root.resolve(name);
-    Files.createDirectories(folder.resolve("bin"));
-    Files.writeString(
-        folder.resolve("release"),
-        "IMPLEMENTOR=\"Nobody\"\nJAVA_RUNTIME_VERSION=\""
-            + version
-            + "+1\"\nJAVA_VERSION=\""
-            + version
-            + "\"\n");
-    Path java = folder.resolve("bin/java");
-    Files.writeString(
-        java,
-        "#!/bin/sh\necho \"$0\"\nfor a; do printf '%s\\n' \"$a\"; done\n"
-            + "echo \"signal $_JAVA_SR_SIGNUM\"\n"
-            + "ignored=$(sed -n 's/^SigIgn:[^0-9a-f]*/0x/p' /proc/self/status 2>/dev/null)\n"
-            + "[ $((${ignored:-0} & 0x4003)) -eq 0 ] && echo 'ignored of HUP, INT, TERM: none'\n"
-            + "env | grep -E 'NATRIUM_(ARG|OUTBOUND)_' | sed 's/^/variable /'\n"
-            + "for a; do case $a in -XX:AOTCacheOutput=*) echo made >\"${a#*=}\" ;; esac; done\n"
-            + "eval \"$FAKE_JAVA\"\nexit 0\n");
-    assertTrue(java.toFile().setExecutable(true));
-    return folder;
-  }
-
-  private Result run(String... arguments) throws Exception {
-    List<String> command = new ArrayList<>();
-    command.add(home.resolve("bin/nats-server").toString());
-    command.addAll(List.of(arguments));
-    return run(command, root);
-  }
-
-  private Result run(List<String> command, Path directory) throws Exception {
-    List<String> whole = new ArrayList<>(command);
-    if (!whole.get(0).startsWith("/")) {
-      // the shell resolves a relative name against its own folder
-      whole.addAll(0, List.of("/bin/sh"));
-    }
-    Path output = root.resolve("output");
-    Path error = root.resolve("error");
-    ProcessBuilder builder = new ProcessBuilder(whole);
-    builder.environment().clear();
-    builder.environment().putAll(environment);
-    builder.directory(directory.toFile());
-    builder.redirectOutput(output.toFile());
-    builder.redirectError(error.toFile());
-    Process process = builder.start();
-    assertTrue(process.waitFor(30, TimeUnit.SECONDS), "the script did not end");
-    return new Result(
-        process.exitValue(),
-        Files.readAllLines(output, StandardCharsets.UTF_8),
-        Files.readString(error, StandardCharsets.UTF_8));
   }
 }

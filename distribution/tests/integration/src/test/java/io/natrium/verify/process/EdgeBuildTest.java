@@ -46,6 +46,7 @@ class EdgeBuildTest {
     for (String folder : List.of("bin", "conf", "lib")) {
       copy(EDGE.resolve(folder), "", Files.createDirectory(home.resolve(folder)));
     }
+    copy(EDGE.resolve("lib/start"), "", home.resolve("lib/start"));
     copy(EDGE.resolve("optional"), "", home.resolve("lib"));
   }
 

@@ -1,0 +1,106 @@
+# shellcheck shell=sh disable=SC2034,SC2154 # the parts of bin/nats-server share variables
+# Chooses the JDK. Sets best to its folder, and best_major, best_rank and best_build to its version.
+
+# Sets major and rank from version: 17.0.9 has the rank 17000009.
+rank_version() {
+  [ -n "$version" ] || return 1
+  [ -n "$build" ] || build=$version
+  IFS=. read -r major minor patch rest <<EOF
+$version
+EOF
+  major=${major%%[!0-9]*} minor=${minor%%[!0-9]*} patch=${patch%%[!0-9]*}
+  rank=$((${major:-0} * 1000000 + ${minor:-0} * 1000 + ${patch:-0}))
+}
+
+# Reads version, rank and build of the JDK in folder $1 from its release file.
+read_release() {
+  jdk=$1 version='' build=''
+  [ -r "$1/release" ] && [ -x "$1/bin/java" ] || return 1
+  while IFS='=' read -r key value; do
+    case $key in
+      JAVA_RUNTIME_VERSION) build=${value#\"} build=${build%\"} ;;
+      JAVA_VERSION) version=${value#\"} version=${version%\"} ;;
+    esac
+    [ -n "$version" ] && [ -n "$build" ] && break
+  done <"$1/release"
+  rank_version
+}
+
+# The same for the program $1, which may be a link or a shim. Only a shim costs the start of a JVM.
+identify() {
+  [ -x "$1" ] || return 1
+  read_release "${1%/bin/java}" && return
+  target=$(readlink -f "$1" 2>/dev/null) && read_release "${target%/bin/java}" && return
+  settings=$(
+    unset JAVA_TOOL_OPTIONS JDK_JAVA_OPTIONS _JAVA_OPTIONS
+    "$1" -Xmx16m -XshowSettings:properties -version 2>&1 </dev/null
+  ) || return
+  while read -r key _ value; do
+    case $key in
+      java.home) jdk=$value ;;
+      java.version) version=$value ;;
+      java.runtime.version) build=$value ;;
+    esac
+  done <<EOF
+$settings
+EOF
+  [ -x "$jdk/bin/java" ] && rank_version
+}
+
+# Takes the JDK that was read last, if it will do and is the newest so far.
+consider() {
+  if [ "${major:-0}" -ge 17 ] && [ "$rank" -gt "$best_rank" ]; then
+    best=$jdk best_rank=$rank best_major=$major best_build=$build
+  fi
+}
+
+search() {
+  old_ifs=$IFS IFS=:
+  # shellcheck disable=SC2086 # a list
+  set -- $PATH
+  IFS=$old_ifs
+  for dir; do
+    [ -x "$dir/java" ] && read_release "${dir%/bin}" && consider
+  done
+  for dir in ${NATRIUM_JAVA_DIRS-/usr/lib/jvm/* /usr/java/* /usr/local/java/* /opt/java/* /opt/*jdk* \
+    /Library/Java/JavaVirtualMachines/*/Contents/Home "$HOME"/Library/Java/JavaVirtualMachines/*/Contents/Home \
+    "${HOMEBREW_PREFIX:-/opt/homebrew}"/opt/openjdk*/libexec/openjdk.jdk/Contents/Home \
+    /usr/local/opt/openjdk*/libexec/openjdk.jdk/Contents/Home \
+    "${HOMEBREW_PREFIX:-/home/linuxbrew/.linuxbrew}"/opt/openjdk*/libexec \
+    "$HOME"/.sdkman/candidates/java/* "$HOME"/.jdks/*}; do
+    # the links beside the folders name the same JDKs again
+    [ ! -h "$dir" ] && read_release "$dir" && consider
+  done
+  for dir; do
+    [ -z "$best" ] && identify "${dir:-.}/java" && consider
+  done
+}
+
+# "natrium bundle" loads the plugins to check them, so it runs on the JDK that they are to run on.
+if [ "${1-}" = bundle ]; then
+  NATRIUM_CACHE=off previous=''
+  for argument; do
+    [ "$previous" = --jdk ] && argument=--jdk=$argument
+    case $argument in --jdk=?*) [ -x "${argument#*=}/bin/jlink" ] && NATRIUM_JAVA=${argument#*=} ;; esac
+    previous=$argument
+  done
+fi
+
+best='' best_rank=0 best_major=0 best_build=''
+if [ -n "$NATRIUM_JAVA" ]; then
+  case $NATRIUM_JAVA in
+    */bin/java) best=${NATRIUM_JAVA%/bin/java} ;;
+    *) best=${NATRIUM_JAVA%/} ;;
+  esac
+  [ -x "$best/bin/java" ] || fail "NATRIUM_JAVA=$NATRIUM_JAVA is no JDK: $best/bin/java is missing"
+  if identify "$best/bin/java"; then
+    best_rank=$rank best_major=$major best_build=$build
+    [ "$major" -ge 17 ] || fail "NATRIUM_JAVA=$NATRIUM_JAVA is Java $version: 17 or newer is needed"
+  fi
+elif [ -x "$home/runtime/bin/java" ]; then
+  identify "$home/runtime/bin/java" && consider
+else
+  [ -n "$JAVA_HOME" ] && identify "${JAVA_HOME%/}/bin/java" && consider
+  [ -n "$best" ] || search
+fi
+[ -n "$best" ] || fail "no JDK 17 or newer found: install one, or name it with JAVA_HOME or NATRIUM_JAVA"

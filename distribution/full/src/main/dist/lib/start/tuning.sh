@@ -1,0 +1,86 @@
+# shellcheck shell=sh disable=SC2034,SC2154 # the parts of bin/nats-server share variables
+# Sets tuning to our JVM options: those that this JDK has, on settings that the user has left open.
+# docs/internals/jvm.md has the reasons.
+
+prefer() {
+  for option; do
+    if [ -n "$decided" ]; then
+      name_setting "$option"
+      is_decided "$setting" && continue
+    fi
+    tuning="$tuning $option"
+  done
+}
+
+# Some builds of a JDK lack a compiler or 64-bit headers, and with them their options.
+tuning=-XX:+UnlockDiagnosticVMOptions
+prefer -XX:+IgnoreUnrecognizedVMOptions -XX:+ExitOnOutOfMemoryError -XX:MetaspaceSize=64m
+# These would undo the logging options that the JVM reads before them.
+[ -n "$logs_early" ] || tuning="$tuning -Xlog:disable -Xlog:all=error:stderr"
+
+# Reflection is rare, and its faster way takes long to prepare. Netty's events for the flight recorder
+# would load all of the recorder during the first TLS handshake.
+prefer -Djdk.reflect.useNativeAccessorOnly=true -Dio.netty.jfr.enabled=false
+
+[ "$best_major" -ge 22 ] && tuning="$tuning --enable-native-access=ALL-UNNAMED"
+[ "$best_major" -ge 23 ] && prefer --sun-misc-unsafe-memory-access=allow
+# The class cache would hold machine code for the processor that made it, and an image runs on others.
+[ "$best_major" -ge 25 ] && prefer -XX:-AOTAdapterCaching
+
+# Earlier JDKs lack these two, or have them as experiments and then refuse to start.
+[ "$best_major" -ge 25 ] && prefer -XX:+UseCompactObjectHeaders
+case $best_major in 17) since=17000012 ;; 21) since=21000004 ;; *) since=23000000 ;; esac
+[ "$best_rank" -ge $since ] && prefer -XX:TrimNativeHeapInterval=10000
+
+if ! is_decided collector; then
+  # The heap begins small, grows as it is needed and shrinks at a collection.
+  prefer -XX:+UseSerialGC -XX:InitialRAMPercentage=0.1 -XX:-ShrinkHeapInSteps -Dnatrium.heap.keeper=true
+  if [ "$best_major" -ge 25 ]; then
+    prefer -XX:MinHeapFreeRatio=10 -XX:MaxHeapFreeRatio=20
+  else
+    # These JDKs collect everything whenever the heap grows, so it grows in large steps.
+    prefer -XX:MinHeapFreeRatio=60 -XX:MaxHeapFreeRatio=70 -XX:MinHeapDeltaBytes=32m
+  fi
+  # A small young generation keeps pauses short: they are spent on what survives, such as a large
+  # configuration that is read again. Messages are not on the heap, except those of a migration.
+  young=16m
+  [ "${1-}" = migrate ] && [ -z "$given_heap$given_initial" ] && young=64m
+  prefer -XX:MaxNewSize=$young
+  to_mib "$given_heap"
+  if [ "$mib" -eq 0 ] || [ "$mib" -ge 100 ]; then prefer -XX:NewSize=$young; fi
+fi
+
+# Half of a start's processor time would go into compiling code of the JDK that only a start runs.
+# So the compilers wait ten times as long as usual, except for io.natrium, io.netty, io.microraft.
+# With less inlining the optimizing compiler takes half the time, and its code is as fast.
+prefer -XX:FreqInlineSize=120 -XX:MaxInlineLevel=7 -XX:InlineSmallCode=1000
+others=10 ours=0.1
+if [ -n "$make" ]; then
+  # A training starts a dozen servers, and every server compiles at once what the training has compiled.
+  others=100 ours=0.01
+  # Every server optimizes at once what the training has optimized, so that is the hottest code only.
+  prefer -XX:Tier4InvocationThreshold=300000 -XX:Tier4CompileThreshold=600000
+  prefer -XX:Tier4BackEdgeThreshold=1000000
+elif [ "$best_major" -ge 25 ]; then
+  # What was cold in the training would stay slow for 100 to 250 times as many calls as usual.
+  prefer -XX:Tier0ProfileDelayFactor=1 -XX:Tier2ProfileDelayFactor=25
+fi
+tuning="$tuning -XX:CompileCommand=quiet"
+is_decided CompileThresholdScaling ||
+  tuning="$tuning -XX:CompileThresholdScaling=$others -XX:CompileCommand=CompileThresholdScaling,io.*::*,$ours"
+
+# The threads of all plugins stay in these methods for life. Compiled, they can refer to a class of one
+# plugin, and the threads of the others would then keep all its classes after it is unloaded.
+tuning="$tuning -XX:CompileCommand=exclude,io.natrium.kernel.plugin.execution.PluginThreads::runTracked"
+tuning="$tuning -XX:CompileCommand=exclude,java.util.concurrent.ThreadPoolExecutor::runWorker"
+
+# The JVM's own threads would wake an idle server 5 to 25 times a second, to tidy up and to count.
+prefer -XX:AsyncDeflationInterval=30000
+if [ "$best_major" -ge 23 ]; then
+  prefer -XX:ServiceThreadCleanupInterval=30000
+else
+  prefer -XX:PerfDataSamplingInterval=5000 -XX:GuaranteedSafepointInterval=30000
+fi
+
+# shellcheck disable=SC2086 # lists
+prefer $file_defaults $heap $direct

@@ -1,0 +1,104 @@
+package io.natrium.launcher.script;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Which of its own JVM options the start script passes. */
+class JvmOptionsTest extends ScriptFixture {
+  @BeforeEach
+  void limitMemory() throws IOException {
+    useJdk("25.0.3");
+    environment.put("NATRIUM_CGROUP_ROOT", root.toString());
+    environment.put("TMPDIR", "/tmp");
+    Files.writeString(root.resolve("memory.max"), "4294967296\n");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "24.0.2, 25, -XX:+UseCompactObjectHeaders",
+    "17.0.9, 17.0.12, -XX:TrimNative",
+    "21.0.2, 21.0.4, -XX:TrimNative",
+    "22, 23, -XX:TrimNative",
+    "21.0.9, 24, -XX:ServiceThread",
+    "25, 21, -XX:PerfDataSampling"
+  })
+  void givesAJdkOnlyOptionsThatItHas(String without, String with, String option) throws Exception {
+    useJdk(without);
+    assertNull(run().startingWith(option));
+    useJdk(with);
+    assertNotNull(run().startingWith(option));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "-Xmx3g, -Xmx",
+    "-XX:MaxRAMPercentage=75, -Xmx",
+    "-Xms3g, -Xmx2048m",
+    "-Xmn64m, -XX:MaxNewSize",
+    "-XX:MaxNewSize=8m, -XX:NewSize",
+    "-XX:MinHeapFreeRatio=40, -XX:MaxHeapFreeRatio",
+    "-XX:MaxDirectMemorySize=9m, -XX:MaxDirect",
+    "-XX:+UseZGC, -XX:MaxNewSize",
+    "-XX:-ExitOnOutOfMemoryError, -XX:+ExitOn",
+    "-Xlog:gc, -Xlog",
+    "-Xshare:off, -Dnatrium.cache",
+    "-XX:AOTCache=mine, -Dnatrium.cache",
+    "-Djava.io.tmpdir=/mine, -Djava.io.tmpdir",
+    "-Dio.netty.jfr.enabled=true, -Dio.netty.jfr"
+  })
+  void leavesOutWhatWouldOverruleTheUser(String theirs, String ours) throws Exception {
+    assertNotNull(run().startingWith(ours));
+    environment.put("JAVA_TOOL_OPTIONS", theirs);
+    Result result = run();
+    assertEquals(0, result.status(), result.error());
+    assertNull(result.startingWith(ours));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "JAVA_TOOL_OPTIONS, \"-XX:+UseG1GC\", false",
+    "JDK_JAVA_OPTIONS, -Da=b\t-XX:+UseG1GC, false",
+    "_JAVA_OPTIONS, -XX:+UseG1GC, false",
+    "NATRIUM_JAVA_OPTS, @outer, false",
+    "JDK_JAVA_OPTIONS, \"@my options\", false",
+    "JAVA_TOOL_OPTIONS, -XX:Flags=flags, false",
+    "JAVA_TOOL_OPTIONS, -Da=\"it's -XX:+UseG1GC \", true",
+    "JDK_JAVA_OPTIONS, @loop @missing, true"
+  })
+  void findsACollectorWhereverTheJvmWould(String variable, String value, boolean isSerial)
+      throws Exception {
+    Files.writeString(root.resolve("my options"), "-Da=b\r\n-XX:+UseG1GC\r\n");
+    Files.writeString(root.resolve("outer"), "-XX:VMOptionsFile='my options'");
+    Files.writeString(root.resolve("flags"), "+UseG1GC\n");
+    Files.writeString(root.resolve("loop"), "@loop # -XX:+UseG1GC\n");
+    environment.put(variable, value);
+    Result result = run();
+    assertEquals("", result.error());
+    assertEquals(isSerial, result.has("-XX:+UseSerialGC"));
+  }
+
+  @Test
+  void letsTheDefaultsOfTheEdgeBuildGiveWayToo() throws Exception {
+    Files.copy(
+        Path.of("../../edge/src/main/dist/conf/jvm.options"),
+        Files.createDirectory(home.resolve("conf")).resolve("jvm.options"));
+    assertEquals(
+        List.of("-Xmx128m"),
+        run().lines().stream().filter(line -> line.startsWith("-Xmx")).distinct().toList());
+    environment.put("JAVA_TOOL_OPTIONS", "-Xmx1g");
+    Result result = run();
+    assertNull(result.startingWith("-Xmx"));
+    assertTrue(result.has("-Xss512k") && result.has("variable NATRIUM_OUTBOUND_MIB=32"));
+  }
+}
