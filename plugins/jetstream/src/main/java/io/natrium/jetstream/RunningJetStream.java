@@ -124,6 +124,7 @@ final class RunningJetStream {
         new OutOfStorage(context, () -> profile.get().cluster(), options.get().domain()));
     streams.uncleanElections(new UncleanElections(context, options));
     streams.chunkJournals(meter.around(new ChunkJournals(this::mayAdoptSegments)));
+    streams.clockSteps().exchange(kernel.handover());
     streams.use(meter.around(journals));
     try {
       streams.open(Peer.idOf(context.server().name()));

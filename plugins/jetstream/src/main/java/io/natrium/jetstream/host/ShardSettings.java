@@ -10,6 +10,8 @@ import io.natrium.jetstream.stream.ShardConsumers;
 import io.natrium.jetstream.stream.Stream;
 import io.natrium.jetstream.stream.StreamState;
 import io.natrium.jetstream.stream.StreamTable;
+import io.natrium.jetstream.time.ClockSteps;
+import io.natrium.jetstream.time.ShardClock;
 import io.natrium.shared.log.RecordLog;
 import io.natrium.shared.log.memory.MemoryLog;
 import io.natrium.spi.memory.MemoryBudget;
@@ -40,6 +42,7 @@ record ShardSettings(
     Archiving archiving,
     Function<Shard, ShardConsumers> consumers,
     Function<Shard, ShardSources> sources,
+    ClockSteps clockSteps,
     FeatureGate features) {
 
   /** The log of a file shard. It learns of the shard's streams on the shard's thread. */
@@ -105,6 +108,11 @@ record ShardSettings(
     @Override
     public MemoryBudget memory() {
       return memory;
+    }
+
+    @Override
+    public ShardClock clock() {
+      return clockSteps.newClock();
     }
 
     @Override

@@ -14,8 +14,8 @@ import io.natrium.jetstream.shard.ShardSources;
 import io.natrium.jetstream.stream.AccountStreams;
 import io.natrium.jetstream.stream.ShardConsumers;
 import io.natrium.jetstream.stream.Stream;
+import io.natrium.jetstream.time.ClockSteps;
 import io.natrium.jetstream.time.ShardClock;
-import io.natrium.jetstream.time.StepLog;
 import io.natrium.shared.log.FailureText;
 import io.natrium.shared.log.files.DiskBudget;
 import io.natrium.shared.log.journal.ChunkJournals;
@@ -111,6 +111,7 @@ public final class StreamHost implements HealthCheck {
   /** Null unless the server is in a cluster. */
   private HostedReplicas replicas;
 
+  private final ClockSteps clockSteps = new ClockSteps();
   private final Future<?> stepChecks;
 
   private UncleanElection.Policy uncleanElections = UncleanElection.Policy.SILENT;
@@ -152,7 +153,7 @@ public final class StreamHost implements HealthCheck {
     heapSize = budget.total();
     this.limits = limits;
     watchdogs = executors.pool("watchdog", 1);
-    stepChecks = watchdogs.scheduleWithFixedDelay(new StepLog(), 1, 1, TimeUnit.SECONDS);
+    stepChecks = watchdogs.scheduleWithFixedDelay(clockSteps, 1, 1, TimeUnit.SECONDS);
     inspections = executors.pool("store-guard", 1);
     usage = new StorageUsage(budget, (kind, copies) -> limit(kind));
     OpenBatches batches = new OpenBatches(() -> options.get().limits().batches(), budget);
@@ -175,6 +176,7 @@ public final class StreamHost implements HealthCheck {
             archiving,
             consumers,
             sources,
+            clockSteps,
             (account, stream, feature) -> features.allows(account, stream, feature));
   }
 
@@ -186,6 +188,10 @@ public final class StreamHost implements HealthCheck {
   /** What notices the loss of the store. The file shards then stop. */
   public StoreGuard guard() {
     return guard;
+  }
+
+  public ClockSteps clockSteps() {
+    return clockSteps;
   }
 
   /** What keeps old messages in archives. */
@@ -314,6 +320,7 @@ public final class StreamHost implements HealthCheck {
    * among them: they come back from their groups.
    */
   public synchronized void handOver(Handover handover) {
+    clockSteps.exchange(handover);
     for (int at = 0; at < memory.length; at++) {
       if (memory[at] != null && memory[at].table().describe(memoryLogs[at]::add)) {
         handover.exchange(LEFT + at, memoryLogs[at].blocks());

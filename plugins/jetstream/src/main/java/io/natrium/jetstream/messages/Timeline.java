@@ -54,7 +54,8 @@ public final class Timeline {
     this.totals = totals;
     started = clock.now();
     recoveredOffset = clock.offset();
-    latest = new Era(0, 0, clock.offset(), started);
+    // After a reload, the messages may be dated from before a step forward.
+    latest = new Era(0, 0, Math.min(clock.offset(), clock.firstOffset()), started);
     eras.add(latest);
   }
 

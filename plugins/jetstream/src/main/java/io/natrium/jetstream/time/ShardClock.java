@@ -18,7 +18,7 @@ public final class ShardClock implements ShardTime {
   private final LongSupplier wall;
   private final LongSupplier monotonic;
   private final long origin;
-  private final long firstOffset;
+  private long firstOffset;
   private long offset;
   private long now;
   private long date;
@@ -38,6 +38,21 @@ public final class ShardClock implements ShardTime {
     origin = now - ticks;
     offset = date - now;
     firstOffset = offset;
+  }
+
+  /** The wall clock minus the monotonic one. Unlike the offset, all shards agree on it. */
+  public long setting() {
+    return origin + offset;
+  }
+
+  /**
+   * Tells a new clock of a {@link #setting} from before its time, by which messages may be dated.
+   */
+  public ShardClock after(long setting) {
+    if (setting <= setting() - MIN_STEP) {
+      firstOffset = setting - origin;
+    }
+    return this;
   }
 
   /** Reads the clocks; returns the ns by which the wall clock has stepped since the last call. */

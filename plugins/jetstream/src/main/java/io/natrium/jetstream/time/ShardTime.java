@@ -19,7 +19,7 @@ public interface ShardTime {
   /** The date minus the time. It changes only when the wall clock steps. */
   long offset();
 
-  /** The offset before the first step. */
+  /** The lowest offset that the server has had up to the start of this shard. */
   long firstOffset();
 
   /** When the wall clock shows a date unless it steps; the max value stands for never. */

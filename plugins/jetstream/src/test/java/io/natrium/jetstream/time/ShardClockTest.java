@@ -35,4 +35,12 @@ class ShardClockTest {
     assertEquals(0, clock.read());
     assertEquals(0, clock.read());
   }
+
+  @Test
+  void knowsOfAStepForwardBeforeItWasMade() {
+    long date = clock.date();
+    ShardClock later = new ShardClock(() -> wall() + HOUR, () -> ticks).after(clock.setting());
+    assertEquals(later.now(), later.timeOfPast(date));
+    assertEquals(later.offset() - HOUR, later.firstOffset());
+  }
 }
