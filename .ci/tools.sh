@@ -47,7 +47,7 @@ unpack_prometheus() (
 
 install_tools() {
   local pair release packages=()
-  for pair in mvn:maven python3:python3-venv strace:strace ip:iproute2 curl:curl unzip:unzip openssl:openssl "${CHROMIUM:-chromium}:chromium"; do
+  for pair in mvn:maven python3:python3-venv strace:strace cc:build-essential ip:iproute2 curl:curl unzip:unzip openssl:openssl "${CHROMIUM:-chromium}:chromium"; do
     command -v "${pair%:*}" >/dev/null || packages+=("${pair##*:}")
   done
   if [ ${#packages[@]} -gt 0 ]; then
