@@ -54,6 +54,16 @@ consider() {
   fi
 }
 
+# Whether that JDK is a runtime cut down for another application, without the module for signals.
+is_cut_down() {
+  [ -r "$jdk/release" ] || return 1
+  while IFS='=' read -r key value; do
+    [ "$key" = MODULES ] || continue
+    case $value in *jdk.unsupported[\ \"]*) return 1 ;; *) return 0 ;; esac
+  done <"$jdk/release"
+  return 1
+}
+
 search() {
   old_ifs=$IFS IFS=:
   # shellcheck disable=SC2086 # a list
@@ -100,7 +110,7 @@ if [ -n "$NATRIUM_JAVA" ]; then
 elif [ -x "$home/runtime/bin/java" ]; then
   identify "$home/runtime/bin/java" && consider
 else
-  [ -n "$JAVA_HOME" ] && identify "${JAVA_HOME%/}/bin/java" && consider
+  [ -n "$JAVA_HOME" ] && identify "${JAVA_HOME%/}/bin/java" && ! is_cut_down && consider
   [ -n "$best" ] || search
 fi
 [ -n "$best" ] || fail "no JDK 17 or newer found: install one, or name it with JAVA_HOME or NATRIUM_JAVA"

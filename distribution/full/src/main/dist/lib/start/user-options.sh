@@ -3,7 +3,7 @@
 #
 #   given          the options, in the JVM's order
 #   decided        the names of the settings that they decide
-#   options        conf/jvm.options if the JVM can read it; otherwise converted has its options
+#   options        conf/jvm.options if the JVM can read it; otherwise converted has its options, one a line
 #   file_defaults  the options in that file's "#default:" lines, which count as ours
 
 # Sets setting to the name of what option $1 decides. Options that overrule each other share one.
@@ -54,21 +54,25 @@ note_option() {
 read_words() {
   word='' quote=''
   for piece in $1; do
+    comment=''
     piece=${piece%[[:cntrl:]]}
-    case $2$quote$piece in [1-9]'#'*) break ;; esac
     while :; do
       plain=${piece%%[\"\']*}
+      case $2:$quote:$plain in [1-9]::*'#'*) word=$word${plain%%'#'*} comment=1; break ;; esac
       word=$word$plain piece=${piece#"$plain"}
       [ -n "$piece" ] || break
       mark=${piece%"${piece#?}"} piece=${piece#?}
       case $quote in '') quote=$mark ;; "$mark") quote='' ;; *) word=$word$mark ;; esac
     done
+    set -- "$1" "$2" "$3" "$comment" # a nested file changes the variables
     if [ -n "$quote" ]; then
       word="$word "
     elif [ -n "$word" ]; then
+      [ "$2" = "$converting" ] && converted=$converted$word$newline
       note_option "$3$word" "$2"
       word='' quote=''
     fi
+    [ -z "$4" ] || break
   done
 }
 
@@ -97,11 +101,20 @@ read_user_options() {
   read_words "$JAVA_TOOL_OPTIONS $JDK_JAVA_OPTIONS" 0
   is_decided Xlog && logs_early=1
   [ -n "$options" ] && read_file "$options" 0
-  read_words "$converted $NATRIUM_JAVA_OPTS $_JAVA_OPTIONS" 0
+  if [ -n "$decoded" ]; then
+    converting=1 # the depth of the file's own options
+    read_lines 1 <<EOF
+$decoded
+EOF
+    converting='' decoded=''
+  fi
+  for option in $NATRIUM_JAVA_OPTS; do note_option "$option" 0; done # quotes mean nothing there
+  read_words "$_JAVA_OPTIONS" 0
   set +f
 }
 
-options='' converted='' file_defaults=''
+options='' decoded='' converting='' converted='' file_defaults='' newline='
+'
 [ -z "$signalling" ] && [ -r "$home/conf/jvm.options" ] && options=$home/conf/jvm.options
 # Java reads no byte order mark and no UTF-16 in such a file, so its options go on the command line.
 if [ -n "$options" ]; then
@@ -110,14 +123,12 @@ if [ -n "$options" ]; then
     '' | [#-]*) ;;
     *)
       case $(od -An -N2 -tx1 "$options") in
-        *'ef bb'*) converted=$(tail -c +4 "$options") options= ;;
+        *'ef bb'*) decoded=$(tail -c +4 "$options") options= ;;
         *'ff fe'* | *'fe ff'*)
-          converted=$(iconv -f UTF-16 -t UTF-8 "$options") || fail "save $options as UTF-8"
+          decoded=$(iconv -f UTF-16 -t UTF-8 "$options") || fail "save $options as UTF-8"
           options=
           ;;
       esac
-      file_defaults=$(printf '%s\n' "$converted" | sed -n 's/^#default: //p' | tr '\r\n' '  ')
-      converted=$(printf '%s\n' "$converted" | sed 's/#.*//' | tr '\r\n' '  ')
       ;;
   esac
 fi

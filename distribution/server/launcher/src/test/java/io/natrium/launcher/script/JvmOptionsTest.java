@@ -71,6 +71,7 @@ class JvmOptionsTest extends ScriptFixture {
     "JDK_JAVA_OPTIONS, -Da=b\t-XX:+UseG1GC, false",
     "_JAVA_OPTIONS, -XX:+UseG1GC, false",
     "NATRIUM_JAVA_OPTS, @outer, false",
+    "NATRIUM_JAVA_OPTS, -Da=it's -XX:+UseG1GC, false",
     "JDK_JAVA_OPTIONS, \"@my options\", false",
     "JAVA_TOOL_OPTIONS, -XX:Flags=flags, false",
     "JAVA_TOOL_OPTIONS, -Da=\"it's -XX:+UseG1GC \", true",

@@ -87,10 +87,31 @@ class StartScriptTest extends ScriptFixture {
   void readsOptionsWithAByteOrderMark(String charset) throws Exception {
     useJdk("25.0.3");
     Path options = Files.createDirectories(home.resolve("conf")).resolve("jvm.options");
-    Files.writeString(options, "\uFEFF# heap\r\n-Xmx99m\r\n-Da=b", Charset.forName(charset));
+    String text = "\uFEFF# heap\r\n-Xmx99m# heap\r\n-Dc=\"d e#f\"\r\n-Da=b";
+    Files.writeString(options, text, Charset.forName(charset));
     Result result = run();
+    assertTrue(result.has("-Dc=d e#f"), result.toString());
     assertTrue(result.has("-Xmx99m") && result.has("-Da=b"), result.toString());
     assertFalse(result.has("@" + options) || result.has("heap"), result.toString());
+  }
+
+  @Test
+  void passesOnVariablesWhoseNamesItUses() throws Exception {
+    useJdk("25.0.3");
+    environment.put("key", "it's $x * a=b");
+    environment.put("best", "1");
+    environment.put("FAKE_JAVA", "echo \"$key/$best\"");
+    assertTrue(run().has("it's $x * a=b/1"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"java.base, other", "java.base jdk.unsupported, named"})
+  void skipsAJavaHomeThatIsCutDown(String modules, String chosen) throws Exception {
+    Path named = jdk("named", "21");
+    Files.writeString(named.resolve("release"), "JAVA_VERSION=21\nMODULES=\"" + modules + "\"\n");
+    environment.put("JAVA_HOME", named.toString());
+    environment.put("NATRIUM_JAVA_DIRS", jdk("other", "25").toString());
+    assertEquals(root.resolve(chosen) + "/bin/java", run().lines().get(0));
   }
 
   @Test
@@ -129,6 +150,9 @@ class StartScriptTest extends ScriptFixture {
     assertTrue(result.has("-Dnatrium.program=my-server"), result.toString());
 
     assertTrue(run(List.of("./nats-server"), home.resolve("bin")).has("-Dnatrium.home=" + home));
+    assertTrue(run(List.of("nats-server"), home.resolve("bin")).has("-Dnatrium.home=" + home));
+    Files.createSymbolicLink(root.resolve("tools"), home.resolve("bin"));
+    assertTrue(run(List.of("tools/nats-server"), root).has("-Dnatrium.home=" + home));
     assertTrue(run(List.of("bin/nats-server"), home).has("-Dnatrium.home=" + home));
     assertTrue(
         run(List.of("../bin/nats-server"), home.resolve("lib")).has("-Dnatrium.home=" + home));
