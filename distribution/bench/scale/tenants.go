@@ -101,7 +101,6 @@ func tenants(r *run) {
 			r.fail("plugin_failed", errors.New(string(line)))
 		}
 	}
-
 }
 
 // judge takes all phases together. Most are so short that their own p99 is about their longest wait.

@@ -36,7 +36,7 @@ final class PluginHealth implements HealthCheck {
   /**
    * Looks at what an operation has left.
    *
-   * @param reloaded whether the configuration was read anew, which fails on keys without an owner
+   * @param reloaded whether the configuration was read again, which fails on keys without an owner
    */
   void review(boolean reloaded) {
     expected

@@ -232,7 +232,7 @@ public final class JwtAuthPlugin implements ServerPlugin {
     }
   }
 
-  /** A restart of the plugin must not begin anew where the server has lost its directory. */
+  /** A restart of the plugin must not start empty where the server has lost its directory. */
   private TokenDirectory open(ResolverOptions.Directory kept) throws IOException {
     if (kept.full() && handover.isPresent()) {
       for (FileIdentity former : FileIdentity.left(handover.get(), DIRECTORY)) {

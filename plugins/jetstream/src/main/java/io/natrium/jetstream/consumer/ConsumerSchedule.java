@@ -87,7 +87,7 @@ final class ConsumerSchedule {
     }
   }
 
-  /** When somebody is to run; 0 for now. */
+  /** When somebody is to run; 0 means at once. */
   long due() {
     if (!ready.isEmpty()) {
       return 0;

@@ -86,7 +86,7 @@ public interface ShardConsumers {
   /** The log is closed: tells the clients that still wait, and adds no record. */
   default void dismiss() {}
 
-  /** When {@link #run} is to be called at the latest; 0 for now. */
+  /** When {@link #run} is to be called at the latest; 0 means at once. */
   long due();
 
   /** Passes a record with the state of each consumer of a stream, borrowed for the call. */

@@ -12,7 +12,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Where the copy of an application's stream begins. A date holds even if the stream is created
- * anew, so a sequence is used only where the dates of the stream would give another start.
+ * again, so a sequence is used only where the dates of the stream would give another start.
  * Immutable.
  *
  * @param sequence the first one, 0 to begin at the date
