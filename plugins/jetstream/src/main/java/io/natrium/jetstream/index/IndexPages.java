@@ -27,6 +27,8 @@ public final class IndexPages {
   /** Entries that are unpacked in one round. */
   private static final int UNPACKED_AT_ONCE = 4096;
 
+  private static final long STEPS_PER_ENTRY = 64;
+
   /** What a message in a file counts for the limits beside its subject, headers and payload. */
   private static final int FRAMING = 30;
 
@@ -302,11 +304,12 @@ public final class IndexPages {
       if (pageIn.unpacking == null && !load(pageIn)) {
         return;
       }
-      // No cache counts an index while it is unpacked, so only a few may wait for their next slice.
-      if (unpack(pageIn, queue.isBacklogged() ? Integer.MAX_VALUE : UNPACKED_AT_ONCE)) {
+      int maxEntries = queue.mayDeferUnpacking() ? UNPACKED_AT_ONCE : Integer.MAX_VALUE;
+      queue.meter().spend(STEPS_PER_ENTRY * Math.min(maxEntries, pageIn.block.chunk.live()));
+      if (unpack(pageIn, maxEntries)) {
         pageIn.readers.forEach(ReadQueue::resume);
       } else {
-        queue.defer(pageIn.self);
+        queue.deferUnpacking(() -> proceed(pageIn));
       }
     } catch (IOException e) {
       LOG.debug("Cannot read {}", pageIn.block, e); // the log has reported the cause

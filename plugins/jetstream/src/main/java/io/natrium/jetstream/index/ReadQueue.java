@@ -26,6 +26,9 @@ public final class ReadQueue {
   /** After so many slices one more search begins anyway, so that consumers cannot starve gets. */
   private static final int MAX_OVERTAKINGS = 1024;
 
+  /** No cache counts an index while it is unpacked, so only a few wait for their next slice. */
+  private static final int MAX_UNPACKINGS = 8;
+
   private static final Logger LOG = LoggerFactory.getLogger(ReadQueue.class);
 
   /** What the streams of a shard share. */
@@ -33,7 +36,7 @@ public final class ReadQueue {
     final FairQueue<ReadQueue> streams = new FairQueue<>();
     final Executor nextRound;
     final WorkMeter meter;
-    int deferred;
+    int unpackings;
     boolean isScheduled;
 
     Turns(Executor nextRound, WorkMeter meter) {
@@ -94,7 +97,6 @@ public final class ReadQueue {
   /** Resumes a reader in a later round, unless it is waiting already. */
   public void defer(Waiter waiter) {
     if (!waiter.isWaiting()) {
-      turns.deferred++;
       enqueue(deferred, waiter);
     }
   }
@@ -122,16 +124,26 @@ public final class ReadQueue {
     }
   }
 
-  /** Whether a reader that is deferred now has to wait for several rounds. */
-  boolean isBacklogged() {
-    return turns.deferred >= 2 * SLICES_PER_ROUND;
+  /** Whether the shard has room for another index that is half unpacked. */
+  boolean mayDeferUnpacking() {
+    return turns.unpackings < MAX_UNPACKINGS;
+  }
+
+  /** Runs the next slice of an unpacking in a later round. */
+  void deferUnpacking(Runnable slice) {
+    turns.unpackings++;
+    defer(
+        Waiter.retrying(
+            () -> {
+              turns.unpackings--;
+              slice.run();
+            }));
   }
 
   private void resumeNext() {
     int due = deferred.size() < MAX_SEARCHES ? 1 : MAX_OVERTAKINGS;
     boolean admits = !unadmitted.isEmpty() && (deferred.isEmpty() || overtakings >= due);
     overtakings = admits || unadmitted.isEmpty() ? 0 : overtakings + 1;
-    turns.deferred -= admits ? 0 : 1;
     Waiter next = (admits ? unadmitted : deferred).remove();
     places--;
     takePlace();

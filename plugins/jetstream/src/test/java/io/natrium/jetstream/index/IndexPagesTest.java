@@ -445,4 +445,38 @@ class IndexPagesTest {
     assertEquals(999, singly.size());
     assertEquals(List.of(0, 1, 0), chunks.stream().map(TestChunk::live).toList());
   }
+
+  @Test
+  void unpacksInSlicesHoweverManySearchesWait() throws IOException {
+    restore(make(10_000, false));
+    pages.await(1, Waiter.detached());
+    IntStream.range(0, 20).forEach(any -> pages.defer(Waiter.detached()));
+
+    finishLoads();
+
+    assertEquals(1, pageIns);
+    assertTrue(pages.isPagedOut(1), "the whole index was unpacked in one round");
+    assertTrue(pages.readers().meter().steps() > 0, "the slice was not charged");
+    assertFound(Optional.of(model.get(1L)), finish(1, at -> index.get(at, entry)));
+  }
+
+  @Test
+  void keepsOnlyAFewIndexesHalfUnpacked() throws IOException {
+    pages.use(new IndexCache(1 << 20, 1 << 20), new ReadQueue(loads::add), () -> true);
+    for (int batch = 0; batch < 2; batch++) {
+      List<Long> firsts = new ArrayList<>();
+      while (firsts.size() < 10) {
+        firsts.add(restore(make(5000, false)).descriptor().first());
+      }
+      firsts.forEach(pages::prefetch);
+
+      finishLoads();
+
+      assertEquals(8, firsts.stream().filter(pages::isPagedOut).count());
+      while (!loads.isEmpty()) {
+        finishLoads();
+      }
+      assertEquals(0, firsts.stream().filter(pages::isPagedOut).count());
+    }
+  }
 }
