@@ -156,8 +156,13 @@ public final class StreamLeaders {
         need == Need.DESCRIPTION
             && (deadline.isNear() || (node.meta().hasSynced() && lacksMajority(stream))));
     int at = Math.max(0, online.indexOf(guess(id)));
+    String asked = online.get(at);
+    BooleanSupplier isObsolete =
+        need == Need.ONCE
+            ? () -> false
+            : node.group(id).map(group -> group.watchSuccessorOf(asked)).orElse(() -> false);
     return node.calls()
-        .call(online.get(at), service, arguments, deadline)
+        .call(asked, service, arguments, deadline, isObsolete)
         .whenComplete(
             (result, failure) -> {
               if (node.state().stream(id).isPresent()) {

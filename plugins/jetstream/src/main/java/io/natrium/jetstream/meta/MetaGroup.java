@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
 /**
@@ -116,13 +117,17 @@ public final class MetaGroup {
   /** Completes when the state has every change that was committed before the call. */
   public CompletionStage<Void> sync(Deadline deadline) {
     return control
-        .repeat(
-            () -> calls.call(leader(), REVISION, Map.of(), deadline),
-            (result, failure) -> failure != null,
-            deadline)
+        .repeat(() -> askRevision(deadline), (result, failure) -> failure != null, deadline)
         .exceptionally(PeerCalls::unavailable)
         .thenCompose(result -> reach(result.number(REVISION), deadline))
         .thenRun(() -> hasSynced = true);
+  }
+
+  private CompletionStage<JsonObject> askRevision(Deadline deadline) {
+    String asked = leader();
+    BooleanSupplier isObsolete =
+        group.map(member -> member.watchSuccessorOf(asked)).orElse(() -> false);
+    return calls.call(asked, REVISION, Map.of(), deadline, isObsolete);
   }
 
   /** Completes when the state has a revision. */

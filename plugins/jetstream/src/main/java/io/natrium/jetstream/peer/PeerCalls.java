@@ -19,6 +19,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -44,7 +45,11 @@ public final class PeerCalls {
     CompletionStage<Map<String, Object>> answer(JsonObject arguments);
   }
 
-  private record Pending(String peer, Deadline deadline, CompletableFuture<JsonObject> result) {}
+  private record Pending(
+      String peer,
+      Deadline deadline,
+      BooleanSupplier isObsolete,
+      CompletableFuture<JsonObject> result) {}
 
   private final InternalClient system;
   private final Peers peers;
@@ -74,13 +79,23 @@ public final class PeerCalls {
   /** Calls a service of a server, which may be this one. */
   public CompletionStage<JsonObject> call(
       String peer, String service, Map<String, Object> arguments, Deadline deadline) {
+    return call(peer, service, arguments, deadline, () -> false);
+  }
+
+  /** Calls a service, and stops waiting once the caller would rather ask another server. */
+  public CompletionStage<JsonObject> call(
+      String peer,
+      String service,
+      Map<String, Object> arguments,
+      Deadline deadline,
+      BooleanSupplier isObsolete) {
     long id = ++last;
     JsonOut out = begin(id).name("from").value(peers.self()).name("call").value(service);
     if (!peers.isOnline(peer) || !send(peer, out.name("arguments").tree(arguments))) {
       return CompletableFuture.failedStage(ErrorCode.CLUSTER_NOT_LEADER.exception());
     }
     CompletableFuture<JsonObject> result = new CompletableFuture<>();
-    pending.put(id, new Pending(peer, deadline, result));
+    pending.put(id, new Pending(peer, deadline, isObsolete, result));
     return result;
   }
 
@@ -90,11 +105,13 @@ public final class PeerCalls {
     throw new ApiException(ApiError.of(failure));
   }
 
-  /** Fails the calls that are overdue, or whose server is offline. */
+  /** Fails the calls that are overdue or obsolete, or whose server is offline. */
   public void expire() {
     for (Long id : List.copyOf(pending.keySet())) {
       Pending call = pending.get(id);
-      if (call.deadline().isOver() || !peers.isOnline(call.peer())) {
+      if (call.deadline().isOver()
+          || call.isObsolete().getAsBoolean()
+          || !peers.isOnline(call.peer())) {
         pending.remove(id);
         call.result().completeExceptionally(ErrorCode.CLUSTER_NOT_AVAILABLE.exception());
       }

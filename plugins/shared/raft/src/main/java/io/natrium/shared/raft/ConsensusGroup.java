@@ -2,6 +2,7 @@ package io.natrium.shared.raft;
 
 import java.util.List;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 
 /**
  * This server's member of a Raft group. Thread: any; no method blocks. The stages complete on the
@@ -15,6 +16,15 @@ public interface ConsensusGroup {
 
   /** What this member knows of the group; at most one heartbeat old. */
   GroupStatus status();
+
+  /** Tells whether this member has since learned of a new leader other than a peer. */
+  default BooleanSupplier watchSuccessorOf(String peer) {
+    String known = status().leader();
+    return () -> {
+      String leader = status().leader();
+      return !leader.isEmpty() && !leader.equals(known) && !leader.equals(peer);
+    };
+  }
 
   /**
    * Replicates a command for the {@link StateMachine}. The group of a stream takes no commands.
