@@ -72,7 +72,10 @@ final class AssignmentEndpoints {
   /** Answers once this server knows every change that was confirmed before the request. */
   private Endpoint.Handler current(Endpoint.Handler handler) {
     return call ->
-        cluster.meta().sync(Deadline.ofRequest()).thenCompose(synced -> handler.answer(call));
+        cluster
+            .meta()
+            .sync(cluster.environment().requestDeadline())
+            .thenCompose(synced -> handler.answer(call));
   }
 
   private Map<String, Object> description(StreamId id, StreamInfo info) {
@@ -120,7 +123,12 @@ final class AssignmentEndpoints {
             (long) wanted.maxAckPending());
     return cluster
         .leaders()
-        .call(id, CHECK_CONSUMER_LIMITS, limits, StreamLeaders.Need.READ, Deadline.ofRequest())
+        .call(
+            id,
+            CHECK_CONSUMER_LIMITS,
+            limits,
+            StreamLeaders.Need.READ,
+            cluster.environment().requestDeadline())
         .exceptionallyCompose(
             failure ->
                 // A leader of an earlier release does not have the check.
@@ -149,13 +157,13 @@ final class AssignmentEndpoints {
     arguments.put("cluster", cluster.peers().own().cluster());
     arguments.put("leader", cluster.leaders().guess(id));
     return cluster
-        .ask(decision, arguments, Deadline.ofRequest())
+        .ask(decision, arguments, cluster.environment().requestDeadline())
         .thenCompose(
             changed -> {
               if (changed) {
                 StreamEndpoints.tell(call.advisories(), event, action, id.name());
               }
-              return describe(id, Deadline.ofRequest());
+              return describe(id, cluster.environment().requestDeadline());
             });
   }
 
@@ -172,7 +180,7 @@ final class AssignmentEndpoints {
 
   private CompletionStage<Consumer<JsonOut>> list(ApiCall call) {
     Page<String> page = StreamEndpoints.page(call, Page.DESCRIPTIONS);
-    Deadline deadline = Deadline.in(LONGEST_LIST);
+    Deadline deadline = cluster.environment().deadline(LONGEST_LIST);
     Map<String, String> offline = new ConcurrentSkipListMap<>();
     List<CompletionStage<Map<String, Object>>> infos =
         page.elements().stream()

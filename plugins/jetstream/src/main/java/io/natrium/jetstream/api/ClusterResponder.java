@@ -139,7 +139,7 @@ final class ClusterResponder implements Responder {
   }
 
   private CompletionStage<Reply> elsewhere(ApiCall call, Endpoint endpoint) {
-    Deadline deadline = Deadline.ofRequest();
+    Deadline deadline = cluster.environment().requestDeadline();
     if (endpoint.path().equals(RESTORE)) {
       StreamConfig config = BackupEndpoints.wanted(call);
       return cluster
@@ -181,7 +181,11 @@ final class ClusterResponder implements Responder {
             () ->
                 cluster
                     .calls()
-                    .call(peer.get(), service, fields(account, request), Deadline.ofRequest()))
+                    .call(
+                        peer.get(),
+                        service,
+                        fields(account, request),
+                        cluster.environment().requestDeadline()))
         .exceptionally(PeerCalls::unavailable)
         .thenApply(ClusterResponder::reply);
   }
@@ -278,7 +282,7 @@ final class ClusterResponder implements Responder {
         .control()
         .await(
             () -> subjects.stream().allMatch(account.client()::hasInterest),
-            Deadline.in(LONGEST_INTEREST))
+            cluster.environment().deadline(LONGEST_INTEREST))
         .thenApply(known -> reply);
   }
 

@@ -7,7 +7,6 @@ import io.natrium.jetstream.config.ErrorCode;
 import io.natrium.jetstream.config.Placement;
 import io.natrium.jetstream.config.StreamConfigJson;
 import io.natrium.jetstream.meta.StreamId;
-import io.natrium.jetstream.peer.Deadline;
 import io.natrium.jetstream.peer.Peer;
 import io.natrium.spi.json.JsonOut;
 import java.util.List;
@@ -114,7 +113,7 @@ final class PeerEndpoints {
   }
 
   private CompletionStage<?> ask(Decision decision, Map<String, Object> arguments) {
-    return cluster.ask(decision, arguments, Deadline.ofRequest());
+    return cluster.ask(decision, arguments, cluster.environment().requestDeadline());
   }
 
   private static CompletionStage<Consumer<JsonOut>> success(CompletionStage<?> work) {
@@ -161,7 +160,7 @@ final class PeerEndpoints {
     Map<String, Object> arguments = id.fields();
     arguments.putAll(more);
     return ask(decision, arguments)
-        .thenCompose(changed -> assignments.describe(id, Deadline.ofRequest()));
+        .thenCompose(changed -> assignments.describe(id, cluster.environment().requestDeadline()));
   }
 
   /** The peer id of the server that a request names. */

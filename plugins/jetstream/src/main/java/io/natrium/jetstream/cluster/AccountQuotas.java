@@ -2,7 +2,7 @@ package io.natrium.jetstream.cluster;
 
 import io.natrium.jetstream.config.AccountLimits;
 import io.natrium.jetstream.config.Storage;
-import io.natrium.jetstream.host.StreamHost;
+import io.natrium.jetstream.host.ReplicaHost;
 import io.natrium.jetstream.meta.Assignment;
 import io.natrium.jetstream.peer.Deadline;
 import java.time.Duration;
@@ -21,7 +21,7 @@ import org.jspecify.annotations.NullMarked;
  * this server. Owner: the control thread; the shards ask for the result.
  */
 @NullMarked
-final class AccountQuotas implements StreamHost.Allowance {
+final class AccountQuotas implements ReplicaHost.Allowance {
   private static final Duration INTERVAL = Duration.ofMillis(500);
   private static final Duration INTERVAL_WITHOUT_LIMITS = Duration.ofSeconds(1);
 
@@ -38,9 +38,9 @@ final class AccountQuotas implements StreamHost.Allowance {
   private final Map<String, Elsewhere> elsewhere = new ConcurrentHashMap<>();
   private final Set<String> reassigned = new HashSet<>();
   private CompletableFuture<?> poll = CompletableFuture.completedFuture(null);
-  private Deadline nextPoll = Deadline.in(Duration.ZERO);
+  private Deadline nextPoll = Deadline.PAST;
 
-  AccountQuotas(Node node, StreamHost host) {
+  AccountQuotas(Node node, ReplicaHost host) {
     this.node = node;
     totals = new AccountTotals(node, host);
   }
@@ -85,7 +85,7 @@ final class AccountQuotas implements StreamHost.Allowance {
     }
     // Also accounts without a stream here, so that a new stream is limited from its first message.
     List<String> limited = node.state().accounts().stream().filter(this::isLimited).toList();
-    nextPoll = Deadline.in(limited.isEmpty() ? INTERVAL_WITHOUT_LIMITS : INTERVAL);
+    nextPoll = node.environment().deadline(limited.isEmpty() ? INTERVAL_WITHOUT_LIMITS : INTERVAL);
     elsewhere.keySet().retainAll(Set.copyOf(limited));
     node.sizes().retain(node::isMember);
     CompletionStage<Void> sizes = node.sizes().refresh(any -> true);

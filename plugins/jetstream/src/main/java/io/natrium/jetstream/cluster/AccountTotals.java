@@ -1,7 +1,7 @@
 package io.natrium.jetstream.cluster;
 
 import io.natrium.jetstream.config.ErrorCode;
-import io.natrium.jetstream.host.StreamHost;
+import io.natrium.jetstream.host.ReplicaHost;
 import io.natrium.jetstream.peer.Deadline;
 import io.natrium.jetstream.peer.Peer;
 import io.natrium.spi.json.JsonObject;
@@ -41,13 +41,13 @@ final class AccountTotals {
   }
 
   private final Node node;
-  private final StreamHost host;
+  private final ReplicaHost host;
   private final Map<String, Versioned> own = new HashMap<>();
   private final Map<String, Remote> remotes = new HashMap<>();
 
   private long version;
 
-  AccountTotals(Node node, StreamHost host) {
+  AccountTotals(Node node, ReplicaHost host) {
     this.node = node;
     this.host = host;
     node.calls().serve(CHANGES, arguments -> CompletableFuture.completedStage(report(arguments)));
@@ -104,7 +104,7 @@ final class AccountTotals {
             peer.id(),
             (id, known) ->
                 known == null || !known.run.equals(peer.run()) ? new Remote(peer.run()) : known);
-    Deadline deadline = Deadline.in(PATIENCE);
+    Deadline deadline = node.environment().deadline(PATIENCE);
     if (peer.protocol() < Peer.PROTOCOL) {
       return accounts.stream()
           .map(

@@ -1,6 +1,6 @@
 package io.natrium.jetstream.cluster;
 
-import io.natrium.jetstream.host.StreamHost;
+import io.natrium.jetstream.host.ReplicaHost;
 import io.natrium.jetstream.meta.RemovalNotices;
 import io.natrium.jetstream.meta.StreamId;
 import io.natrium.jetstream.peer.Deadline;
@@ -28,11 +28,11 @@ final class Admission {
   private final Node node;
   private final Reconciler reconciler;
   private final DurableCatchUp durables;
-  private final StreamHost host;
+  private final ReplicaHost host;
   private final RemovalNotices notices;
   private final BooleanSupplier isServerReady;
-  private Deadline forLeader = Deadline.in(MAX_WITHOUT_LEADER);
-  private Deadline atLatest = Deadline.in(MAX_WAIT);
+  private Deadline forLeader;
+  private Deadline atLatest;
   private volatile boolean isOpen;
 
   /** Pauses the clients of a host that is not open yet. */
@@ -40,7 +40,7 @@ final class Admission {
       Node node,
       Reconciler reconciler,
       DurableCatchUp durables,
-      StreamHost host,
+      ReplicaHost host,
       RemovalNotices notices,
       BooleanSupplier isServerReady) {
     this.isServerReady = isServerReady;
@@ -50,6 +50,8 @@ final class Admission {
     this.durables = durables;
     this.host = host;
     host.pauseClients();
+    forLeader = node.environment().deadline(MAX_WITHOUT_LEADER);
+    atLatest = node.environment().deadline(MAX_WAIT);
   }
 
   boolean isOpen() {
@@ -58,8 +60,8 @@ final class Admission {
 
   /** The store is open. */
   void start() {
-    forLeader = Deadline.in(MAX_WITHOUT_LEADER);
-    atLatest = Deadline.in(MAX_WAIT);
+    forLeader = node.environment().deadline(MAX_WITHOUT_LEADER);
+    atLatest = node.environment().deadline(MAX_WAIT);
     List<StreamId> alone =
         node.replicas().all().stream()
             .filter(Admission::mayLeadAlone)
@@ -84,7 +86,7 @@ final class Admission {
       return;
     }
     if (!isServerReady.getAsBoolean()) { // it has not dialed the other servers yet
-      forLeader = Deadline.in(MAX_WITHOUT_LEADER);
+      forLeader = node.environment().deadline(MAX_WITHOUT_LEADER);
     }
     if (node.meta().hasSynced() && durables.isDone() && !reconciler.hasStaleReplicas()) {
       open();

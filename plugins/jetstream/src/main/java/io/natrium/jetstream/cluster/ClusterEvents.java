@@ -6,7 +6,6 @@ import io.natrium.jetstream.meta.Assignment;
 import io.natrium.jetstream.meta.StreamId;
 import io.natrium.jetstream.peer.Deadline;
 import io.natrium.jetstream.peer.Peer;
-import io.natrium.jetstream.time.WallClock;
 import io.natrium.shared.raft.ConsensusGroup;
 import io.natrium.shared.raft.GroupStatus;
 import io.natrium.spi.json.JsonOut;
@@ -55,13 +54,13 @@ final class ClusterEvents {
   void review(StreamId id) {
     Optional<GroupStatus> status = status(id);
     if (status.filter(group -> group.leader().isEmpty()).isPresent()) {
-      leaderless.putIfAbsent(id, Deadline.in(QUORUM_INTERVAL));
+      leaderless.putIfAbsent(id, node.environment().deadline(QUORUM_INTERVAL));
     } else {
       leaderless.remove(id);
     }
     if (status.filter(GroupStatus::isLeader).isEmpty()) {
       leading.remove(id);
-    } else if (leading.putIfAbsent(id, WallClock.instant()) == null) {
+    } else if (leading.putIfAbsent(id, node.environment().instant()) == null) {
       LOG.info("JetStream cluster new stream leader for {}", id);
       tell(id, "LEADER_ELECTED", status.orElseThrow());
     }

@@ -5,7 +5,6 @@ import io.natrium.jetstream.meta.MetaGroup;
 import io.natrium.jetstream.meta.MetaMembership;
 import io.natrium.jetstream.meta.StreamId;
 import io.natrium.jetstream.replica.Replicas;
-import io.natrium.jetstream.time.WallClock;
 import io.natrium.shared.raft.ConsensusGroup;
 import io.natrium.spi.monitor.HealthCheck;
 import io.natrium.spi.monitor.MonitorRequest;
@@ -127,7 +126,8 @@ record ClusterHealth(
 
   /** After a restart the server may have to catch up, so only streams founded in this run count. */
   private boolean isStarting(Assignment stream) {
-    Duration age = Duration.between(Instant.EPOCH.plusNanos(stream.created()), WallClock.instant());
+    Duration age =
+        Duration.between(Instant.EPOCH.plusNanos(stream.created()), node.environment().instant());
     return age.abs().compareTo(START_GRACE) < 0
         && stream.founding().runs().contains(node.peers().own().run())
         && reconciler.failure(stream.id()).isEmpty();

@@ -99,7 +99,7 @@ record ClusterStreams(
     StreamId id = new StreamId(account, config.name());
     Map<String, Object> arguments = id.fields();
     arguments.putAll(Map.of("config", AssignedConfig.of(config).json(), "peer", node.self()));
-    Deadline deadline = Deadline.ofRequest();
+    Deadline deadline = node.environment().requestDeadline();
     return decisions
         .ask(decision, arguments, deadline)
         .thenCompose(
@@ -120,11 +120,12 @@ record ClusterStreams(
     Map<String, Object> arguments = id.fields();
     arguments.put("peer", node.self());
     return node.meta()
-        .sync(Deadline.ofRequest())
+        .sync(node.environment().requestDeadline())
         .thenCompose(
             current -> {
               ErrorCode.STREAM_NOT_FOUND.when(!node.state().require(id).isRestoredBy(node.self()));
-              return decisions.ask(Decision.DELETE, arguments, Deadline.ofRequest());
+              return decisions.ask(
+                  Decision.DELETE, arguments, node.environment().requestDeadline());
             })
         .thenAccept(changed -> {});
   }
@@ -150,7 +151,8 @@ record ClusterStreams(
             message.headerLength() == 0 ? "" : base64.encodeToString(message.headers()),
             "payload",
             base64.encodeToString(message.payload()));
-    leaders.call(id, PUBLISH, fields, StreamLeaders.Need.ONCE, Deadline.ofRequest());
+    leaders.call(
+        id, PUBLISH, fields, StreamLeaders.Need.ONCE, node.environment().requestDeadline());
     return true;
   }
 

@@ -32,7 +32,7 @@ public final class ClusterUsage {
   private final Node node;
   private final PeerTable<String, ApiCounts> requests;
   private volatile Supplier<Map<String, ApiCounts>> ownRequests = Map::of;
-  private Deadline nextRefresh = Deadline.in(Duration.ZERO);
+  private Deadline nextRefresh = Deadline.PAST;
 
   ClusterUsage(Node node) {
     this.node = node;
@@ -55,7 +55,7 @@ public final class ClusterUsage {
 
   void tick() {
     if (nextRefresh.isOver()) {
-      nextRefresh = Deadline.in(INTERVAL);
+      nextRefresh = node.environment().deadline(INTERVAL);
       requests.retain(node::isMember);
       requests.refresh(peer -> !peer.equals(node.self()));
     }
@@ -143,7 +143,7 @@ public final class ClusterUsage {
         node.state().streams(account).stream()
             .flatMap(stream -> stream.peers().stream())
             .collect(Collectors.toSet());
-    Deadline deadline = Deadline.in(PATIENCE);
+    Deadline deadline = node.environment().deadline(PATIENCE);
     List<CompletionStage<JsonObject>> calls =
         holders.stream()
             .map(peer -> node.calls().call(peer, USAGE, Map.of("account", account), deadline))

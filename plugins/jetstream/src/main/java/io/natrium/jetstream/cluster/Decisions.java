@@ -62,7 +62,7 @@ final class Decisions {
             !arguments.has("config")
                 || (node.local().resolve(arguments.text("account")) && !membership.isGrowing());
     return node.control()
-        .await(isPrepared, Deadline.in(PATIENCE))
+        .await(isPrepared, node.environment().deadline(PATIENCE))
         .thenComposeAsync(prepared -> measure(decision, arguments), node.control())
         .thenCompose(
             measured -> node.meta().change(change -> !plan(decision, arguments, change).isEmpty()))
@@ -103,7 +103,7 @@ final class Decisions {
               .orElse(change);
       case REPLACE_PEER -> change.put(peers.replace(supported(id), peer));
       case MOVE -> change.put(peers.move(supported(id), peer, arguments.texts("tags")));
-      case CANCEL -> change.put(PeerPlanner.cancel(supported(id)));
+      case CANCEL -> change.put(peers.cancel(supported(id)));
       case EVACUATE_SERVER -> peers.evacuate(peer, change);
       case REMOVE_SERVER -> peers.remove(peer, change);
       case RECORD_DURABLES -> DurableRecorder.plan(node, arguments, change);

@@ -27,12 +27,13 @@ final class DurableCatchUp {
   private final Consumer<StreamId> onDone;
   private final Set<StreamId> pending = new HashSet<>();
   private final Set<StreamId> inFlight = new HashSet<>();
-  private Deadline retriesEnd = Deadline.in(MAX_WAIT);
+  private Deadline retriesEnd;
   private boolean isOver;
 
   DurableCatchUp(Node node, Consumer<StreamId> onDone) {
     this.node = node;
     this.onDone = onDone;
+    retriesEnd = node.environment().deadline(MAX_WAIT);
   }
 
   /** Takes the streams of the store that need no other server. */
@@ -54,7 +55,7 @@ final class DurableCatchUp {
       return;
     }
     if (!node.meta().hasSynced()) {
-      retriesEnd = Deadline.in(MAX_WAIT);
+      retriesEnd = node.environment().deadline(MAX_WAIT);
       return;
     }
     List.copyOf(pending).stream().filter(inFlight::add).forEach(this::catchUp);

@@ -42,7 +42,7 @@ public final class DurableRecorder {
   private final DurableCatchUp catchUp;
   private final Set<StreamId> dirty = ConcurrentHashMap.newKeySet();
   private final Set<StreamId> inFlight = new HashSet<>();
-  private Deadline nextWarning = Deadline.in(Duration.ZERO);
+  private Deadline nextWarning = Deadline.PAST;
 
   DurableRecorder(Node node, Decisions decisions) {
     this.node = node;
@@ -72,7 +72,7 @@ public final class DurableRecorder {
             () ->
                 (!dirty.contains(id) && !inFlight.contains(id))
                     || !node.peers().isOnline(node.meta().leader()),
-            Deadline.in(MAX_WAIT));
+            node.environment().deadline(MAX_WAIT));
   }
 
   private void record(StreamId id) {
@@ -141,7 +141,7 @@ public final class DurableRecorder {
     arguments.put("put", put);
     arguments.put("removed", recorded.keySet().stream().limit(MAX_REQUEST_NAMES).toList());
     return decisions
-        .ask(Decision.RECORD_DURABLES, arguments, Deadline.ofRequest())
+        .ask(Decision.RECORD_DURABLES, arguments, node.environment().requestDeadline())
         .thenAcceptAsync(changed -> warnIfFull(stream, changed), node.control());
   }
 
@@ -149,7 +149,7 @@ public final class DurableRecorder {
     if (!changed
         && node.state().durableBytes() + MAX_REQUEST_BYTES > budget(stream, node.heap())
         && nextWarning.isOver()) {
-      nextWarning = Deadline.in(Duration.ofMinutes(1));
+      nextWarning = node.environment().deadline(Duration.ofMinutes(1));
       LOG.warn(
           "The meta group has no room for more durable consumers: new ones of {} are lost if all its replicas lose their state",
           stream.id());

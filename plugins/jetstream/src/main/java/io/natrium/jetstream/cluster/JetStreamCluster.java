@@ -1,13 +1,12 @@
 package io.natrium.jetstream.cluster;
 
-import io.natrium.jetstream.advisory.Advisories;
 import io.natrium.jetstream.config.ErrorCode;
 import io.natrium.jetstream.config.Feature;
 import io.natrium.jetstream.config.Storage;
 import io.natrium.jetstream.config.StreamConfig;
 import io.natrium.jetstream.config.Versions;
 import io.natrium.jetstream.consumer.AccountConsumers;
-import io.natrium.jetstream.host.StreamHost;
+import io.natrium.jetstream.host.ReplicaHost;
 import io.natrium.jetstream.meta.Assignment;
 import io.natrium.jetstream.meta.KnownServer;
 import io.natrium.jetstream.meta.MetaGroup;
@@ -17,6 +16,7 @@ import io.natrium.jetstream.options.JetStreamOptions;
 import io.natrium.jetstream.peer.Census;
 import io.natrium.jetstream.peer.ControlThread;
 import io.natrium.jetstream.peer.Deadline;
+import io.natrium.jetstream.peer.Environment;
 import io.natrium.jetstream.peer.Peer;
 import io.natrium.jetstream.peer.PeerCalls;
 import io.natrium.jetstream.peer.Peers;
@@ -56,7 +56,8 @@ public final class JetStreamCluster {
   private static final String DISCARD = "discard";
 
   private final ServerIdentity server;
-  private final String run = Advisories.id();
+  private final Environment environment;
+  private final String run;
   private final Supplier<ServerProfile> profile;
   private final InternalClient system;
   private final InternalClient replication;
@@ -74,7 +75,7 @@ public final class JetStreamCluster {
   private final OrphanRequests orphans;
   private final ClusterEvents events;
   private final OwnerTraffic traffic;
-  private Deadline nextBeat = Deadline.in(Duration.ZERO);
+  private Deadline nextBeat = Deadline.PAST;
   private CompletableFuture<?> firstSync = CompletableFuture.completedFuture(null);
   private CompletableFuture<?> handover = CompletableFuture.completedFuture(null);
   private boolean isStarted;
@@ -90,12 +91,14 @@ public final class JetStreamCluster {
       PluginContext context,
       Supplier<ServerProfile> profile,
       Supplier<JetStreamOptions> options,
-      StreamHost host,
+      ReplicaHost host,
       LocalAccounts local,
       GatewayDomains domains,
       BooleanSupplier isServerReady) {
     this.server = context.server();
     this.profile = profile;
+    environment = host.environment();
+    run = environment.newId();
     String account = context.accounts().system();
     if (account.isEmpty()) {
       throw new IllegalStateException(
@@ -106,7 +109,7 @@ public final class JetStreamCluster {
     control = new ControlThread(context.executors().pool("cluster", 1));
     String domain = options.get().domain();
     String prefix = "$JSC.NATRIUM." + (domain.isEmpty() ? "_" : domain);
-    Peers peers = new Peers(system, prefix, server.name());
+    Peers peers = new Peers(system, prefix, server.name(), environment);
     PeerCalls calls = new PeerCalls(system, peers, control);
     Duration heartbeat = options.get().cluster().heartbeat().orElse(LocalPeer.HEARTBEAT);
     Replicas replicas =
@@ -229,7 +232,7 @@ public final class JetStreamCluster {
     node.peers().expire();
     node.calls().expire();
     if (nextBeat.isOver()) {
-      nextBeat = Deadline.in(isJoining ? EAGER_BEAT : BEAT);
+      nextBeat = environment.deadline(isJoining ? EAGER_BEAT : BEAT);
       node.peers().beat();
 
       traffic.review();
@@ -237,7 +240,7 @@ public final class JetStreamCluster {
       handOverIfLeaving(); // it may have been elected again
     }
     if (isJoining && firstSync.isDone() && !node.meta().leader().isEmpty()) {
-      firstSync = node.meta().sync(Deadline.in(BEAT)).toCompletableFuture();
+      firstSync = node.meta().sync(environment.deadline(BEAT)).toCompletableFuture();
     }
     membership.tick();
     reconciler.tick();
@@ -271,14 +274,17 @@ public final class JetStreamCluster {
     List<String> peers = node.state().stream(id).map(Assignment::peers).orElse(List.of());
     Map<String, Object> request = id.fields();
     request.put(Decisions.OF_CLIENT, true);
-    return ask(Decision.DELETE, request, Deadline.ofRequest())
+    return ask(Decision.DELETE, request, environment.requestDeadline())
         .thenComposeAsync(
             changed -> {
               Map<String, Object> arguments = id.fields();
               arguments.put("revision", node.state().revision());
               return Stages.successes(
                   peers.stream()
-                      .map(peer -> node.calls().call(peer, DISCARD, arguments, Deadline.in(BEAT)))
+                      .map(
+                          peer ->
+                              node.calls()
+                                  .call(peer, DISCARD, arguments, environment.deadline(BEAT)))
                       .toList());
             },
             control);
@@ -290,13 +296,13 @@ public final class JetStreamCluster {
             () ->
                 node.state().revision() >= arguments.number("revision")
                     && !reconciler.isBuried(StreamId.read(arguments)),
-            Deadline.in(BEAT))
+            environment.deadline(BEAT))
         .thenApply(done -> Map.of());
   }
 
   /** Completes when this server has no replica of that name that the cluster has deleted. */
   public CompletionStage<Void> awaitDeletion(StreamId id) {
-    Deadline deadline = Deadline.ofRequest();
+    Deadline deadline = environment.requestDeadline();
     return node.meta()
         .sync(deadline)
         .thenCompose(current -> control.await(() -> !reconciler.isBuried(id), deadline))
@@ -336,7 +342,7 @@ public final class JetStreamCluster {
 
   /** Completes when this server has an account, or with false if no resolver brings it in time. */
   public CompletionStage<Boolean> resolve(String account) {
-    return control.await(() -> node.local().resolve(account), Deadline.ofRequest());
+    return control.await(() -> node.local().resolve(account), environment.requestDeadline());
   }
 
   /** The streams of an account with the configurations of the whole cluster. */
@@ -347,6 +353,10 @@ public final class JetStreamCluster {
   /** The consumers that an account has on this server. */
   public AccountConsumers consumers(String account) {
     return node.local().consumers(account);
+  }
+
+  public Environment environment() {
+    return environment;
   }
 
   public MetaGroup meta() {
@@ -396,7 +406,7 @@ public final class JetStreamCluster {
           isLeaving = true;
           node.peers().beat();
           handOverIfLeaving();
-          return control.await(() -> handover.isDone(), Deadline.in(LONGEST_HANDOVER));
+          return control.await(() -> handover.isDone(), environment.deadline(LONGEST_HANDOVER));
         });
   }
 

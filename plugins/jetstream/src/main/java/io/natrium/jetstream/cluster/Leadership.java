@@ -3,7 +3,6 @@ package io.natrium.jetstream.cluster;
 import io.natrium.jetstream.config.ErrorCode;
 import io.natrium.jetstream.config.Placement;
 import io.natrium.jetstream.meta.StreamId;
-import io.natrium.jetstream.peer.Deadline;
 import io.natrium.jetstream.peer.Peer;
 import io.natrium.shared.log.FailureText;
 import io.natrium.shared.raft.ConsensusGroup;
@@ -76,7 +75,7 @@ public final class Leadership {
         .callLeader(
             STEP_DOWN,
             Map.of("cluster", wish.cluster(), "tags", wish.tags(), "preferred", wish.preferred()),
-            Deadline.ofRequest());
+            node.environment().requestDeadline());
   }
 
   /**
@@ -113,7 +112,7 @@ public final class Leadership {
   /** A random one among the best, so that the leaders of a server spread over the others. */
   private Optional<String> successor(ConsensusGroup group, Placement wish) {
     List<GroupStatus.Member> members = new ArrayList<>(group.status().members());
-    Collections.shuffle(members);
+    Collections.shuffle(members, node.environment().random());
     return members.stream()
         .filter(
             member ->
@@ -208,7 +207,7 @@ public final class Leadership {
                                           peer,
                                           RESCUE,
                                           Map.of("peers", survivors),
-                                          Deadline.ofRequest())
+                                          node.environment().requestDeadline())
                                       .toCompletableFuture())
                           .toArray(CompletableFuture[]::new))
                   .thenApply(done -> new Rescue(before, survivors.size() / 2 + 1));

@@ -10,6 +10,7 @@ import io.natrium.jetstream.meta.MetaState;
 import io.natrium.jetstream.meta.StreamId;
 import io.natrium.jetstream.options.JetStreamOptions;
 import io.natrium.jetstream.peer.ControlThread;
+import io.natrium.jetstream.peer.Environment;
 import io.natrium.jetstream.peer.Peer;
 import io.natrium.jetstream.peer.PeerCalls;
 import io.natrium.jetstream.peer.Peers;
@@ -39,6 +40,10 @@ record Node(
 
   MetaState state() {
     return meta.state();
+  }
+
+  Environment environment() {
+    return peers.environment();
   }
 
   String self() {

@@ -3,7 +3,6 @@ package io.natrium.jetstream.cluster;
 import io.natrium.jetstream.config.ErrorCode;
 import io.natrium.jetstream.config.OrphanConfig;
 import io.natrium.jetstream.meta.StreamId;
-import io.natrium.jetstream.peer.Deadline;
 import io.natrium.jetstream.peer.Peer;
 import io.natrium.jetstream.peer.PeerCalls;
 import io.natrium.jetstream.replica.Replicas;
@@ -41,7 +40,7 @@ public final class OrphanRequests {
             fields -> {
               StreamId id = existing(fields);
               return node.meta()
-                  .sync(Deadline.ofRequest())
+                  .sync(node.environment().requestDeadline())
                   .thenCompose(current -> reconciler.adopt(id.account(), id.name()))
                   .thenApply(done -> Map.of());
             });
@@ -96,7 +95,8 @@ public final class OrphanRequests {
     ErrorCode.CLUSTER_SERVER_NOT_MEMBER.when(
         node.peers().get(peer).isEmpty() && node.state().server(peer).isEmpty());
     return node.control()
-        .begin(() -> node.calls().call(peer, service, arguments, Deadline.ofRequest()))
+        .begin(
+            () -> node.calls().call(peer, service, arguments, node.environment().requestDeadline()))
         .exceptionally(PeerCalls::unavailable);
   }
 }

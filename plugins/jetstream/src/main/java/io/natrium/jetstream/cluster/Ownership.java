@@ -5,7 +5,6 @@ import io.natrium.jetstream.meta.KnownServer;
 import io.natrium.jetstream.meta.Reconfiguration;
 import io.natrium.jetstream.meta.StreamId;
 import io.natrium.jetstream.replica.Replicas;
-import io.natrium.jetstream.time.WallClock;
 import io.natrium.shared.raft.GroupStatus;
 import java.util.List;
 import java.util.Optional;
@@ -98,7 +97,8 @@ record Ownership(Node node) {
             .server(origin.get(0))
             .filter(
                 server ->
-                    !server.isMember() && WallClock.millis() - server.removed() > CLAIM_MILLIS)
+                    !server.isMember()
+                        && node.environment().epochMillis() - server.removed() > CLAIM_MILLIS)
             .isPresent();
   }
 }

@@ -10,7 +10,6 @@ import io.natrium.jetstream.meta.PeerSet;
 import io.natrium.jetstream.meta.Reconfiguration;
 import io.natrium.jetstream.peer.Peer;
 import io.natrium.jetstream.placement.PeerSelection;
-import io.natrium.jetstream.time.WallClock;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -54,11 +53,11 @@ final class PeerPlanner {
     return stream.target().peers().stream().filter(each -> !each.equals(peer)).toList();
   }
 
-  private static Assignment retarget(Assignment stream, PeerSet target) {
-    return stream.towards(target, stream.isMoving(), WallClock.nanos());
+  private Assignment retarget(Assignment stream, PeerSet target) {
+    return stream.towards(target, stream.isMoving(), node.environment().epochNanos());
   }
 
-  private static Optional<Assignment> replacement(Assignment stream, String peer, Placer placer) {
+  private Optional<Assignment> replacement(Assignment stream, String peer, Placer placer) {
     Optional<Assignment> next =
         placer
             .without(peer, stream, stream.config())
@@ -71,8 +70,7 @@ final class PeerPlanner {
   /**
    * Empty if there is no other server; a rejection if there is one, but the messages do not fit.
    */
-  private static Optional<Assignment> replacementThatFits(
-      Assignment stream, String peer, Placer placer) {
+  private Optional<Assignment> replacementThatFits(Assignment stream, String peer, Placer placer) {
     Optional<Assignment> next = replacement(stream, peer, placer);
     long bytes = placer.bytes(stream.id());
     if (next.isEmpty()
@@ -115,10 +113,10 @@ final class PeerPlanner {
             .in(cluster, without(peer, stream))
             .or(() -> selection.anywhere(cluster))
             .orElseThrow(selection::failure);
-    return stream.towards(target, true, WallClock.nanos());
+    return stream.towards(target, true, node.environment().epochNanos());
   }
 
-  static Assignment cancel(Assignment stream) {
+  Assignment cancel(Assignment stream) {
     Reconfiguration change =
         stream.change().orElseThrow(ErrorCode.STREAM_RECONFIGURE_NOT_IN_PROGRESS::exception);
     StreamConfig origin = change.originConfig().known();
@@ -157,7 +155,7 @@ final class PeerPlanner {
           .or(() -> rest.peers().isEmpty() ? Optional.empty() : Optional.of(retarget(stream, rest)))
           .ifPresent(change::put);
     }
-    return change.put(removed.removedAt(WallClock.millis()));
+    return change.put(removed.removedAt(node.environment().epochMillis()));
   }
 
   /** The largest first, while the most servers still have room for them. */

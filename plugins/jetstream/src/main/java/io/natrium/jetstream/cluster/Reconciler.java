@@ -12,7 +12,6 @@ import io.natrium.jetstream.meta.Assignment;
 import io.natrium.jetstream.meta.KnownServer;
 import io.natrium.jetstream.meta.StreamId;
 import io.natrium.jetstream.meta.Tombstone;
-import io.natrium.jetstream.peer.Deadline;
 import io.natrium.jetstream.replica.Replicas;
 import io.natrium.shared.log.FailureText;
 import io.natrium.shared.raft.ConsensusGroup;
@@ -121,7 +120,7 @@ final class Reconciler {
     busy.add(id);
     long revision = node.state().revision();
     node.meta()
-        .sync(Deadline.ofRequest())
+        .sync(node.environment().requestDeadline())
         .thenCompose(current -> next(id).map(Step::take).orElseGet(Reconciler::done))
         .whenCompleteAsync((result, failure) -> ended(id, revision, failure), node.control());
   }
@@ -289,7 +288,7 @@ final class Reconciler {
         "peers", orphan.group().map(group -> voters(group.status())).orElse(List.of(node.self())));
     orphan.group().ifPresent(group -> arguments.put("group", group.name()));
     return decisions
-        .ask(Decision.ADOPT, arguments, Deadline.ofRequest())
+        .ask(Decision.ADOPT, arguments, node.environment().requestDeadline())
         .thenRun(() -> LOG.info("JetStream stream {} is now a stream of the cluster", id));
   }
 
@@ -425,6 +424,6 @@ final class Reconciler {
     Map<String, Object> arguments = stream.id().fields();
     arguments.put("revision", stream.revision());
     arguments.put("peer", node.self());
-    return decisions.ask(decision, arguments, Deadline.ofRequest());
+    return decisions.ask(decision, arguments, node.environment().requestDeadline());
   }
 }

@@ -4,7 +4,7 @@ import io.natrium.jetstream.config.Feature;
 import io.natrium.jetstream.config.OrphanConfig;
 import io.natrium.jetstream.config.Storage;
 import io.natrium.jetstream.config.StreamConfig;
-import io.natrium.jetstream.host.StreamHost;
+import io.natrium.jetstream.host.ReplicaHost;
 import io.natrium.jetstream.meta.Assignment;
 import io.natrium.jetstream.meta.StreamId;
 import io.natrium.jetstream.peer.PeerCalls;
@@ -43,10 +43,10 @@ final class ReplicaSizes {
 
   private final Peers peers;
   private final Replicas replicas;
-  private final StreamHost host;
+  private final ReplicaHost host;
   private final PeerTable<StreamId, Size> table;
 
-  ReplicaSizes(Peers peers, PeerCalls calls, Replicas replicas, StreamHost host) {
+  ReplicaSizes(Peers peers, PeerCalls calls, Replicas replicas, ReplicaHost host) {
     this.peers = peers;
     this.replicas = replicas;
     this.host = host;

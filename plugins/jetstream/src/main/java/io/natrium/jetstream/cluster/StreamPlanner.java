@@ -16,13 +16,11 @@ import io.natrium.jetstream.meta.MetaState;
 import io.natrium.jetstream.meta.PeerSet;
 import io.natrium.jetstream.meta.StreamId;
 import io.natrium.jetstream.peer.Peer;
-import io.natrium.jetstream.time.WallClock;
 import io.natrium.spi.json.JsonObject;
 import io.natrium.spi.subject.AccountHash;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.UUID;
 
 /**
  * What the meta leader decides about the configurations of streams. Rejections are thrown. Owner:
@@ -91,7 +89,7 @@ final class StreamPlanner {
   }
 
   Assignment claim(Assignment stream, String peer) {
-    return stream.towards(members(List.of(peer)), false, WallClock.nanos()).settled();
+    return stream.towards(members(List.of(peer)), false, node.environment().epochNanos()).settled();
   }
 
   private PeerSet members(List<String> peers) {
@@ -109,16 +107,17 @@ final class StreamPlanner {
             .map(Peer::run)
             .toList();
     Assignment.Founding founding =
-        new Assignment.Founding(WallClock.nanos(), groupName(config), servers.peers(), runs);
+        new Assignment.Founding(
+            node.environment().epochNanos(), groupName(config), servers.peers(), runs);
     return new Assignment(id, founding, 0, AssignedConfig.of(config), servers, Optional.empty());
   }
 
-  private static String groupName(StreamConfig config) {
+  private String groupName(StreamConfig config) {
     return "S-R"
         + config.numReplicas()
         + config.storage().name().charAt(0)
         + '-'
-        + AccountHash.of(UUID.randomUUID().toString());
+        + AccountHash.of(node.environment().newId());
   }
 
   Assignment update(Assignment stream, JsonObject arguments) {
@@ -170,7 +169,9 @@ final class StreamPlanner {
     if (moves) {
       PeerPlanner.requireSettled(stream);
       return stream.towards(
-          placer.place(stream.id(), config, target.cluster()), true, WallClock.nanos());
+          placer.place(stream.id(), config, target.cluster()),
+          true,
+          node.environment().epochNanos());
     }
     (config.storage() == Storage.MEMORY
             ? ErrorCode.MEMORY_RESOURCES_EXCEEDED
@@ -186,7 +187,7 @@ final class StreamPlanner {
             ? placer.grow(stream, config)
             : shrink(target, config.numReplicas(), leader),
         false,
-        WallClock.nanos());
+        node.environment().epochNanos());
   }
 
   private PeerSet shrink(PeerSet servers, int size, String leader) {

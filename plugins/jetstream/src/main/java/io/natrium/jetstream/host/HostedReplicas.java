@@ -4,6 +4,7 @@ import io.natrium.jetstream.config.ErrorCode;
 import io.natrium.jetstream.config.OrphanConfig;
 import io.natrium.jetstream.config.StreamConfig;
 import io.natrium.jetstream.messages.StreamMessages;
+import io.natrium.jetstream.peer.Environment;
 import io.natrium.jetstream.replica.LocalReplicas;
 import io.natrium.jetstream.replica.Orphans;
 import io.natrium.jetstream.replica.Replicas;
@@ -11,7 +12,6 @@ import io.natrium.jetstream.shard.Shard;
 import io.natrium.jetstream.shard.ShardReplicas;
 import io.natrium.jetstream.stream.Stream;
 import io.natrium.jetstream.stream.StreamState;
-import io.natrium.jetstream.time.Monotonic;
 import io.natrium.shared.log.RecordLog;
 import io.natrium.shared.raft.ConsensusGroup;
 import io.natrium.shared.raft.GroupHost;
@@ -25,7 +25,6 @@ import io.natrium.spi.transport.Listener;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
@@ -34,23 +33,25 @@ import java.util.function.Function;
 /** Brings requests about replicas to their shards. Thread: any. */
 final class HostedReplicas implements Replicas {
 
-  private final StreamHost streams;
+  private final ReplicaHost streams;
   private final PeerExchange exchange;
   private final Listener listener;
   private final boolean isLeaving;
-  private final long started = Monotonic.nanos();
+  private final long started;
 
-  HostedReplicas(StreamHost streams, LocalPeer peer, Listener listener) {
+  HostedReplicas(ReplicaHost streams, LocalPeer peer, Listener listener) {
     this(streams, peer, listener, false);
   }
 
   /** Makes replicas for a server that has left its cluster. Their groups never run. */
-  static HostedReplicas leaving(StreamHost streams, LocalPeer peer) {
+  static HostedReplicas leaving(ReplicaHost streams, LocalPeer peer) {
     return new HostedReplicas(streams, peer, (account, stream, status) -> {}, true);
   }
 
-  private HostedReplicas(StreamHost streams, LocalPeer peer, Listener listener, boolean isLeaving) {
+  private HostedReplicas(
+      ReplicaHost streams, LocalPeer peer, Listener listener, boolean isLeaving) {
     this.streams = streams;
+    started = streams.environment().now();
     this.isLeaving = isLeaving;
     this.listener = listener;
     exchange = new PeerExchange(peer);
@@ -58,8 +59,10 @@ final class HostedReplicas implements Replicas {
 
   /** Makes the replicas of a shard that is being opened. */
   ShardReplicas of(Shard shard, RecordLog journal, GroupHost.Limits limits) {
+    Environment environment = streams.environment();
     GroupHost host =
-        new GroupHost(exchange, shard, () -> Monotonic.nanos() - started, new Random(), limits);
+        new GroupHost(
+            exchange, shard, () -> environment.now() - started, environment.random(), limits);
     host.uncleanElections(streams.uncleanElections());
     ShardReplicas replicas = new LocalReplicas(shard, journal, host, listener);
     if (isLeaving) {

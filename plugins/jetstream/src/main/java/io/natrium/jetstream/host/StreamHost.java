@@ -8,6 +8,7 @@ import io.natrium.jetstream.ingest.HeapBudget;
 import io.natrium.jetstream.ingest.OpenBatches;
 import io.natrium.jetstream.ingest.StorageUsage;
 import io.natrium.jetstream.options.JetStreamOptions;
+import io.natrium.jetstream.peer.Environment;
 import io.natrium.jetstream.replica.Replicas;
 import io.natrium.jetstream.shard.Shard;
 import io.natrium.jetstream.shard.ShardSources;
@@ -58,19 +59,7 @@ import java.util.function.Supplier;
  * The streams of the server, in file shards and memory shards. The file shards begin together with
  * the first file stream, and a memory shard with its own first stream. Thread: any.
  */
-public final class StreamHost implements HealthCheck {
-
-  /** The share of an account's limits that is left to this server. */
-  public interface Allowance {
-    /**
-     * The max bytes for streams with a number of replicas, -1 for none. With tiers it is compared
-     * with the bytes of that tier here; without, with the bytes of each stream here times its
-     * replicas.
-     */
-    long bytes(String account, Storage kind, int replicas);
-
-    boolean hasTiers(String account);
-  }
+public final class StreamHost extends ReplicaHost implements HealthCheck {
 
   /** What the blocks of a shard in memory are left as, with the version of their format. */
   private static final String LEFT = "jetstream/memory-v1/";
@@ -145,6 +134,7 @@ public final class StreamHost implements HealthCheck {
       Function<String, Optional<AccountLimits>> limits,
       Function<Shard, ShardConsumers> consumers,
       Function<Shard, ShardSources> sources) {
+    super(Environment.system());
     this.options = options;
     this.directory = directory;
     clients =
@@ -236,19 +226,19 @@ public final class StreamHost implements HealthCheck {
     return HostedReplicas.leaving(this, alone);
   }
 
-  /** Keeps all streams and consumers unsubscribed. */
+  @Override
   public void pauseClients() {
     isPaused = true;
     clients.accounts().forEach(clients::follow);
   }
 
-  /** Ends {@link #pauseClients}. */
+  @Override
   public void resumeClients() {
     isPaused = false;
     clients.accounts().forEach(clients::follow);
   }
 
-  /** Lets the streams have Raft groups. Call it before {@link #open}, and use the result after. */
+  @Override
   public synchronized Replicas replicate(LocalPeer peer, Replicas.Listener listener) {
     replicas = new HostedReplicas(this, peer, listener);
     return replicas;
@@ -264,16 +254,17 @@ public final class StreamHost implements HealthCheck {
     uncleanElections = policy;
   }
 
+  @Override
   synchronized UncleanElection.Policy uncleanElections() {
     return uncleanElections;
   }
 
-  /** The shard of the meta group, which a server in a cluster always has. */
+  @Override
   synchronized Shard metaShard() {
     return metaShard;
   }
 
-  /** The accounts that may have streams. */
+  @Override
   public Set<String> accounts() {
     return accounts.keySet();
   }
@@ -349,11 +340,12 @@ public final class StreamHost implements HealthCheck {
     }
   }
 
-  /** The streams of an account. */
+  @Override
   public AccountStreams streams(String account) {
     return local(account);
   }
 
+  @Override
   LocalStreams local(String account) {
     return accounts.computeIfAbsent(
         account,
@@ -380,7 +372,7 @@ public final class StreamHost implements HealthCheck {
                     : StorageUsage.Billing.EACH_REPLICA);
   }
 
-  /** Bytes that an account has on this server in streams with a number of replicas. */
+  @Override
   public long used(String account, Storage kind, int replicas) {
     return local(account).bytes().get(kind, replicas);
   }
@@ -403,7 +395,7 @@ public final class StreamHost implements HealthCheck {
     return usage.heap();
   }
 
-  /** Bytes that a stream takes on this server, 0 if it is not here. */
+  @Override
   public long usedBy(String account, String stream) {
     return local(account).find(stream).map(Stream::localBytes).orElse(0L);
   }
@@ -446,11 +438,12 @@ public final class StreamHost implements HealthCheck {
                         "check the disk; if it works, take a thread dump and restart the server"));
   }
 
-  /** Replaces the limits of accounts by this server's share of them, before {@link #open}. */
+  @Override
   public void allow(Allowance share) {
     allowance = share;
   }
 
+  @Override
   synchronized Shard shard(String account, StreamConfig config) {
     if (isClosed) {
       throw new IllegalStateException("JetStream is ending");

@@ -169,7 +169,7 @@ public final class MetaGroup {
    * @return what the decision returned
    */
   public <T> CompletionStage<T> change(Function<MetaChange, T> decision) {
-    Deadline deadline = Deadline.ofRequest();
+    Deadline deadline = peers.environment().requestDeadline();
     CompletionStage<T> next =
         lastChange
             .handle((result, failure) -> null)

@@ -4,9 +4,9 @@ import io.natrium.jetstream.options.ClusterSettings;
 import io.natrium.jetstream.peer.Census;
 import io.natrium.jetstream.peer.ControlThread;
 import io.natrium.jetstream.peer.Deadline;
+import io.natrium.jetstream.peer.Environment;
 import io.natrium.jetstream.peer.Peer;
 import io.natrium.jetstream.peer.Peers;
-import io.natrium.jetstream.time.WallClock;
 import io.natrium.shared.raft.ConsensusGroup;
 import io.natrium.shared.raft.GroupSpec;
 import io.natrium.shared.raft.GroupStatus;
@@ -17,7 +17,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -47,14 +46,15 @@ public final class MetaMembership {
   private final MetaGroup meta;
   private final MetaState state;
   private final Peers peers;
+  private final Environment environment;
   private final Census census;
   private final Supplier<ClusterSettings> settings;
   private final ControlThread control;
   private final RemovalNotices notices;
   private final RemovedLearners learners;
-  private final long started = WallClock.millis();
-  private Deadline patience = Deadline.in(PATIENCE);
-  private Deadline nextCensus = patience;
+  private final long started;
+  private Deadline patience;
+  private Deadline nextCensus;
   private int heard;
   private boolean isBusy;
   private boolean isRecovered;
@@ -69,11 +69,15 @@ public final class MetaMembership {
     this.meta = meta;
     this.state = meta.state();
     this.peers = peers;
+    environment = peers.environment();
     this.census = census;
     this.settings = settings;
     this.control = control;
     notices = new RemovalNotices(meta, peers);
-    learners = new RemovedLearners(state);
+    learners = new RemovedLearners(state, environment);
+    started = environment.epochMillis();
+    patience = environment.deadline(PATIENCE);
+    nextCensus = patience;
   }
 
   public RemovalNotices notices() {
@@ -152,12 +156,12 @@ public final class MetaMembership {
       return Optional.of(meta.open(new GroupSpec(existing.get(), List.of(), false, "")));
     }
     if (nextCensus.isOver()) {
-      nextCensus = Deadline.in(PATIENCE);
+      nextCensus = environment.deadline(PATIENCE);
       census.ask();
     }
     if (online.size() != heard) {
       heard = online.size();
-      patience = Deadline.in(PATIENCE);
+      patience = environment.deadline(PATIENCE);
       LOG.info(
           "JetStream hears {} of the {} servers that its meta group needs",
           heard,
@@ -173,7 +177,7 @@ public final class MetaMembership {
       return Optional.empty();
     }
     LOG.info("JetStream founds its meta group");
-    String name = NAME + AccountHash.of(UUID.randomUUID().toString());
+    String name = NAME + AccountHash.of(environment.newId());
     return Optional.of(meta.open(new GroupSpec(name, List.of(peers.self()), true, "")));
   }
 
@@ -283,7 +287,7 @@ public final class MetaMembership {
 
   private boolean isWelcome(Peer peer) {
     long removed = state.server(peer.id()).map(KnownServer::removed).orElse(0L);
-    return !peer.isLeaving() && WallClock.millis() - removed > BAN.toMillis();
+    return !peer.isLeaving() && environment.epochMillis() - removed > BAN.toMillis();
   }
 
   /** A removed server that runs stays a member until it has handed over its streams. */

@@ -1,6 +1,7 @@
 package io.natrium.jetstream.meta;
 
 import io.natrium.jetstream.peer.Deadline;
+import io.natrium.jetstream.peer.Environment;
 import io.natrium.jetstream.peer.Peer;
 import io.natrium.shared.raft.ConsensusGroup;
 import java.time.Duration;
@@ -25,16 +26,20 @@ final class RemovedLearners {
   private static final Duration MAX_TURN = Duration.ofSeconds(30);
 
   private final MetaState state;
+  private final Environment environment;
 
   /** It is the first one's turn. */
   private final List<String> queue = new ArrayList<>();
 
   private String current = "";
-  private Deadline turnEnd = Deadline.in(TURN);
-  private Deadline maxTurnEnd = Deadline.in(MAX_TURN);
+  private Deadline turnEnd;
+  private Deadline maxTurnEnd;
 
-  RemovedLearners(MetaState state) {
+  RemovedLearners(MetaState state, Environment environment) {
+    this.environment = environment;
     this.state = state;
+    turnEnd = environment.deadline(TURN);
+    maxTurnEnd = environment.deadline(MAX_TURN);
   }
 
   /**
@@ -59,8 +64,8 @@ final class RemovedLearners {
     String next = queue.isEmpty() ? "" : queue.get(0);
     if (!next.equals(current)) {
       current = next;
-      turnEnd = Deadline.in(TURN);
-      maxTurnEnd = Deadline.in(MAX_TURN);
+      turnEnd = environment.deadline(TURN);
+      maxTurnEnd = environment.deadline(MAX_TURN);
     }
     removed.stream()
         .map(Peer::id)

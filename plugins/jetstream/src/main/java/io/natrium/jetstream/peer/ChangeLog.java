@@ -5,7 +5,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.UUID;
+import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -31,8 +31,14 @@ final class ChangeLog<K, V> {
   record Page<K, V>(List<Change<K, V>> changes, Cursor next, boolean hasMore) {}
 
   private final Map<K, Change<K, V>> latest = new HashMap<>();
-  private String epoch = UUID.randomUUID().toString();
+  private final Supplier<String> epochs;
+  private String epoch;
   private long version;
+
+  ChangeLog(Supplier<String> epochs) {
+    this.epochs = epochs;
+    epoch = epochs.get();
+  }
 
   /** Notes how the current rows differ from the last ones. */
   void update(Map<K, V> rows) {
@@ -45,7 +51,7 @@ final class ChangeLog<K, V> {
         });
     if (latest.size() > 2L * rows.size() + PAGE) {
       latest.keySet().retainAll(rows.keySet());
-      epoch = UUID.randomUUID().toString(); // readers may not have seen these deletions
+      epoch = epochs.get(); // readers may not have seen these deletions
     }
     latest.replaceAll(
         (key, known) ->

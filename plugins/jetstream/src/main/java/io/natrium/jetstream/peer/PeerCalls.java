@@ -18,7 +18,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -58,12 +57,13 @@ public final class PeerCalls {
   private final Map<Long, Pending> pending = new HashMap<>();
 
   /** Random at first, so that a late result for the former run of this server matches no call. */
-  private long last = ThreadLocalRandom.current().nextLong(1L << 52);
+  private long last;
 
   public PeerCalls(InternalClient system, Peers peers, Executor control) {
     this.system = system;
     this.peers = peers;
     this.control = control;
+    last = peers.environment().random().nextLong(1L << 52);
   }
 
   /** Adds a service, before {@link #start}. Thread: any. */

@@ -35,7 +35,7 @@ public final class PeerTable<K, V> {
   private final Codec<K> keys;
   private final Codec<V> values;
   private final Supplier<Map<K, V>> source;
-  private final ChangeLog<K, V> log = new ChangeLog<>();
+  private final ChangeLog<K, V> log;
   private final Map<String, Copy<K, V>> copies = new ConcurrentHashMap<>();
 
   /**
@@ -57,6 +57,7 @@ public final class PeerTable<K, V> {
     this.values = values;
     this.source = source;
     calls.serve(service, cursor -> CompletableFuture.completedStage(report(cursor(cursor))));
+    log = new ChangeLog<>(peers.environment().ids());
   }
 
   /** The rows of a server at its last answer. */
@@ -72,7 +73,7 @@ public final class PeerTable<K, V> {
 
   /** Fetches the changes of the chosen servers. One that does not answer in time keeps its rows. */
   public CompletionStage<Void> refresh(Predicate<String> isChosen) {
-    Deadline deadline = Deadline.in(PATIENCE);
+    Deadline deadline = peers.environment().deadline(PATIENCE);
     return CompletableFuture.allOf(
             peers.online().stream()
                 .filter(peer -> peer.supports(Feature.USAGE_REPORTS))

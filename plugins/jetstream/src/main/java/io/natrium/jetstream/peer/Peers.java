@@ -2,7 +2,6 @@ package io.natrium.jetstream.peer;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.natrium.jetstream.time.Monotonic;
 import io.natrium.spi.json.JsonException;
 import io.natrium.spi.json.JsonObject;
 import io.natrium.spi.session.InternalClient;
@@ -33,11 +32,12 @@ public final class Peers {
   private final InternalClient system;
   private final String prefix;
   private final String self;
+  private final Environment environment;
   private final Map<String, Heard> heard = new ConcurrentHashMap<>();
   private final Set<String> online = ConcurrentHashMap.newKeySet();
   private Supplier<Peer> own;
-  private long lastCheck = Monotonic.nanos();
-  private long awakeSince = lastCheck;
+  private long lastCheck;
+  private long awakeSince;
 
   /**
    * Makes the directory.
@@ -46,10 +46,13 @@ public final class Peers {
    * @param prefix first tokens of the subjects that the servers of this domain use
    * @param name the {@code server_name} of this server
    */
-  public Peers(InternalClient system, String prefix, String name) {
+  public Peers(InternalClient system, String prefix, String name, Environment environment) {
+    this.environment = environment;
     this.system = system;
     this.prefix = prefix;
     this.self = Peer.idOf(name);
+    lastCheck = environment.now();
+    awakeSince = lastCheck;
   }
 
   /**
@@ -71,7 +74,7 @@ public final class Peers {
   }
 
   private boolean note(String id, Peer peer) {
-    heard.put(id, new Heard(peer, Monotonic.nanos()));
+    heard.put(id, new Heard(peer, environment.now()));
     return online.add(id);
   }
 
@@ -98,7 +101,7 @@ public final class Peers {
 
   /** Marks the servers offline that are silent, or whose route is closed. */
   public void expire() {
-    long now = Monotonic.nanos();
+    long now = environment.now();
     if (now - lastCheck > LONGEST_SILENCE / 2) {
       awakeSince = now; // this server has stood still, so the others need not have been silent
     }
@@ -114,6 +117,10 @@ public final class Peers {
   /** The subject on which a server takes calls and their results. */
   String subjectOf(String id) {
     return prefix + ".CALL." + id;
+  }
+
+  public Environment environment() {
+    return environment;
   }
 
   /** The id of this server. */

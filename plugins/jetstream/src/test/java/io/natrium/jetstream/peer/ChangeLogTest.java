@@ -11,7 +11,7 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 class ChangeLogTest {
-  private final ChangeLog<Integer, Integer> log = new ChangeLog<>();
+  private final ChangeLog<Integer, Integer> log = new ChangeLog<>(Environment.system().ids());
 
   @Test
   void shouldReportOnlyWhatHasChanged() {
