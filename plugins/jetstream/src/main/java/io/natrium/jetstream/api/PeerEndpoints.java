@@ -4,6 +4,7 @@ import io.natrium.jetstream.cluster.Decision;
 import io.natrium.jetstream.cluster.JetStreamCluster;
 import io.natrium.jetstream.cluster.Leadership;
 import io.natrium.jetstream.config.ErrorCode;
+import io.natrium.jetstream.config.JsonFields;
 import io.natrium.jetstream.config.Placement;
 import io.natrium.jetstream.config.StreamConfigJson;
 import io.natrium.jetstream.meta.StreamId;
@@ -12,7 +13,6 @@ import io.natrium.spi.json.JsonOut;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
-import java.util.function.BiFunction;
 import java.util.function.Consumer;
 
 /**
@@ -69,8 +69,8 @@ final class PeerEndpoints {
             "meta_server_evacuate",
             call -> success(ask(Decision.EVACUATE_SERVER, Map.of("peer", server(call))))),
         Endpoint.info("ORPHAN.LIST", 0, "orphan_list", this::listOrphans),
-        Endpoint.request("ORPHAN.DELETE", 0, "orphan_delete", ofOrphan(cluster.orphans()::delete)),
-        Endpoint.request("ORPHAN.ADOPT", 0, "orphan_adopt", ofOrphan(cluster.orphans()::adopt)),
+        Endpoint.request("ORPHAN.DELETE", 0, "orphan_delete", this::deleteOrphan),
+        Endpoint.request("ORPHAN.ADOPT", 0, "orphan_adopt", this::adoptOrphan),
         Endpoint.request("ACCOUNT.PURGE", 1, "account_purge", this::purge),
         Endpoint.request("ACCOUNT.STREAM.MOVE", 2, "stream_update", this::move),
         Endpoint.request(
@@ -89,19 +89,31 @@ final class PeerEndpoints {
             list -> out -> list.members().forEach((name, value) -> out.name(name).tree(value)));
   }
 
-  private static Endpoint.Handler ofOrphan(
-      BiFunction<String, StreamId, CompletionStage<?>> action) {
-    record Named(String server, StreamId orphan) {}
-    return call -> {
-      call.requireBody();
-      Named named =
-          call.read(
-              fields ->
-                  new Named(
-                      fields.text("server"),
-                      new StreamId(fields.text("account"), fields.text("stream"))));
-      return success(action.apply(named.server(), named.orphan()));
-    };
+  private record Orphan(String server, StreamId id) {
+    static Orphan read(JsonFields fields) {
+      return new Orphan(
+          fields.text("server"), new StreamId(fields.text("account"), fields.text("stream")));
+    }
+  }
+
+  private CompletionStage<Consumer<JsonOut>> deleteOrphan(ApiCall call) {
+    call.requireBody();
+    Orphan orphan = call.read(Orphan::read);
+    return success(cluster.orphans().delete(orphan.server(), orphan.id()));
+  }
+
+  private CompletionStage<Consumer<JsonOut>> adoptOrphan(ApiCall call) {
+    record Adoption(Orphan orphan, String name, List<String> subjects) {}
+    call.requireBody();
+    Adoption wanted =
+        call.read(
+            fields ->
+                new Adoption(Orphan.read(fields), fields.text("name"), fields.texts("subjects")));
+    return success(
+        cluster
+            .orphans()
+            .adopt(
+                wanted.orphan().server(), wanted.orphan().id(), wanted.name(), wanted.subjects()));
   }
 
   private Endpoint.Handler ofConsumer(Endpoint.Handler ofStream) {

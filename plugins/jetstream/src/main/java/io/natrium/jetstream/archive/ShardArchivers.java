@@ -4,6 +4,7 @@ import io.natrium.jetstream.cold.Buckets;
 import io.natrium.jetstream.cold.ColdReads;
 import io.natrium.jetstream.cold.Lineage;
 import io.natrium.jetstream.config.ArchivePolicy;
+import io.natrium.jetstream.config.OrphanConfig;
 import io.natrium.jetstream.shard.Shard;
 import io.natrium.jetstream.stream.Stream;
 import io.natrium.jetstream.stream.StreamState;
@@ -71,10 +72,12 @@ final class ShardArchivers implements StreamTable.Listener {
                         && !status.leader().isEmpty()
                         && !status.isLeader()
                         && !status.isCatchingUp());
-    if (before.isPresent()
-        && now.isPresent()
-        && now.get().term() == before.get().term()
-        && now.get().applied() >= before.get().last()) {
+    // A diverged replica has left the marker to a fresh one, which is from no backup.
+    if (server.isRecovered() && OrphanConfig.divergence(stream.config()).isPresent()
+        || before.isPresent()
+            && now.isPresent()
+            && now.get().term() == before.get().term()
+            && now.get().applied() >= before.get().last()) {
       server
           .backup()
           .release(lineage)

@@ -3,7 +3,6 @@ package io.natrium.jetstream.cluster;
 import io.natrium.jetstream.config.DurableConsumer;
 import io.natrium.jetstream.config.ErrorCode;
 import io.natrium.jetstream.config.Feature;
-import io.natrium.jetstream.config.OrphanConfig;
 import io.natrium.jetstream.config.Storage;
 import io.natrium.jetstream.config.StreamConfig;
 import io.natrium.jetstream.consumer.ConsumerInfo;
@@ -26,6 +25,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -141,12 +141,15 @@ final class Reconciler {
     return true;
   }
 
-  /** Makes an orphan a stream of the cluster again, under its former name. */
-  CompletionStage<?> adopt(String account, String orphan) {
-    StreamId id = new StreamId(account, OrphanConfig.formerName(orphan));
+  /**
+   * Makes an orphan a stream of the cluster.
+   *
+   * @param reinstatement gives the orphan that name on this server
+   */
+  CompletionStage<?> adopt(StreamId id, Supplier<CompletionStage<?>> reinstatement) {
     ErrorCode.STREAM_NAME_IN_USE.when(node.state().stream(id).isPresent() || !busy.add(id));
     return node.control()
-        .begin(() -> node.replicas().reinstate(account, orphan).thenRun(() -> {}))
+        .begin(() -> reinstatement.get().thenRun(() -> {}))
         .thenCompose(served -> offer(id, node.replica(id).orElseThrow()))
         .whenCompleteAsync(
             (adopted, failure) -> {
@@ -157,7 +160,7 @@ final class Reconciler {
                 review(id);
               } else {
                 node.replicas()
-                    .setAside(account, id.name())
+                    .setAside(id.account(), id.name())
                     .whenCompleteAsync((kept, problem) -> ended(id, 0, problem), node.control());
               }
             },

@@ -34,7 +34,7 @@ final class StreamPlanner {
     this.node = node;
   }
 
-  private StreamRules rules(StreamId id) {
+  StreamRules rules(StreamId id) {
     return new StreamRules(
         node.options().get().limits(),
         node.local().limits(id.account()).orElseThrow(ErrorCode.NOT_ENABLED_FOR_ACCOUNT::exception),

@@ -75,7 +75,7 @@ final class StreamCheck {
     return config;
   }
 
-  private void texts() {
+  void texts() {
     refuse(
         !isName(config.name()),
         "stream name is required and can not contain '.', '*', '>', '\\', '/'");

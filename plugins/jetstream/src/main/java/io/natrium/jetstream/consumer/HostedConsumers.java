@@ -333,6 +333,11 @@ public final class HostedConsumers implements ShardConsumers {
   }
 
   @Override
+  public void deletePushConsumers(long stream, long now) {
+    offline.get(stream).pushConsumers(stream).forEach(name -> log.writeDeleted(stream, name, now));
+  }
+
+  @Override
   public void checkpoint() {
     offline.values().forEach(each -> each.write(shard.log()::add));
     replicas.values().forEach(each -> each.write(shard.log()::add));

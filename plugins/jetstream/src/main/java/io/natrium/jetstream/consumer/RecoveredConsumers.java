@@ -6,6 +6,7 @@ import io.natrium.shared.log.RecordType;
 import io.natrium.spi.session.Message;
 import io.natrium.spi.wire.Quoted;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -99,6 +100,14 @@ final class RecoveredConsumers {
       }
     }
     return "";
+  }
+
+  List<String> pushConsumers(long stream) {
+    return streams.getOrDefault(stream, Map.of()).values().stream()
+        .map(each -> each.consumer)
+        .filter(consumer -> !consumer.config().deliverSubject().isEmpty())
+        .map(ConsumerRecord::name)
+        .toList();
   }
 
   /** Takes the consumers of one stream out. */

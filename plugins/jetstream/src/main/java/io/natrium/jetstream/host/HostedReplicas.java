@@ -94,8 +94,7 @@ final class HostedReplicas implements Replicas {
   @Override
   public CompletionStage<Void> create(String account, StreamConfig config, long created) {
     StreamState state = StreamState.of(account, created, config);
-    return on(streams.shard(account, config), replicas -> stream(replicas, state, null))
-        .thenRun(() -> {});
+    return on(shard(account, config), replicas -> stream(replicas, state, null)).thenRun(() -> {});
   }
 
   @Override
@@ -103,9 +102,17 @@ final class HostedReplicas implements Replicas {
       String account, StreamConfig config, long created, GroupSpec spec) {
     StreamState state = StreamState.of(account, created, config);
     return on(
-        streams.shard(account, config),
+        shard(account, config),
         replicas ->
             stream(replicas, state, spec).thenCompose(stream -> replicas.group(stream, spec)));
+  }
+
+  /** An orphan that was adopted under another name is not on the shard that its name chooses. */
+  private Shard shard(String account, StreamConfig config) {
+    return streams
+        .local(account)
+        .shardOf(config.name())
+        .orElseGet(() -> streams.shard(account, config));
   }
 
   private CompletionStage<Stream> stream(
@@ -194,6 +201,15 @@ final class HostedReplicas implements Replicas {
     ErrorCode.STREAM_NAME_IN_USE.when(find(account, OrphanConfig.formerName(orphan)).isPresent());
     return with(
         account, orphan, (shard, stream) -> new Orphans(shard).reinstate(stream).thenRun(() -> {}));
+  }
+
+  @Override
+  public CompletionStage<?> reinstate(String account, String orphan, StreamConfig renamed) {
+    ErrorCode.STREAM_NAME_IN_USE.when(find(account, renamed.name()).isPresent());
+    return with(
+        account,
+        orphan,
+        (shard, stream) -> new Orphans(shard).reinstate(stream, renamed).thenRun(() -> {}));
   }
 
   private <T> CompletionStage<T> with(

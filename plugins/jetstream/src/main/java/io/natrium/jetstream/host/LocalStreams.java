@@ -171,6 +171,10 @@ final class LocalStreams implements AccountStreams {
     return Optional.ofNullable(place(name)).map(StreamPlace::stream);
   }
 
+  Optional<Shard> shardOf(String name) {
+    return Optional.ofNullable(place(name)).map(StreamPlace::shard);
+  }
+
   @Override
   public List<String> names() {
     return configs().stream().map(StreamConfig::name).toList();

@@ -24,6 +24,7 @@ public final class LocalReplicas implements ShardReplicas {
   private final Shard shard;
   private final GroupHost host;
   private final ReplicatedLog log;
+  private final RecordLog journal;
   private final Replicas.Listener listener;
 
   /** Streams whose first record is in flight. */
@@ -35,6 +36,7 @@ public final class LocalReplicas implements ShardReplicas {
   public LocalReplicas(Shard shard, RecordLog journal, GroupHost host, Replicas.Listener listener) {
     this.shard = shard;
     this.host = host;
+    this.journal = journal;
     this.listener = listener;
     log = new ReplicatedLog(journal, host, this::replica);
   }
@@ -42,6 +44,11 @@ public final class LocalReplicas implements ShardReplicas {
   @Override
   public ReplicatedLog log() {
     return log;
+  }
+
+  @Override
+  public RecordLog journal() {
+    return journal;
   }
 
   private StreamReplica replica(Group group) {

@@ -1,5 +1,6 @@
 package io.natrium.jetstream.replica;
 
+import io.natrium.jetstream.config.OrphanConfig;
 import io.natrium.jetstream.config.StreamConfig;
 import io.natrium.shared.raft.ConsensusGroup;
 import io.natrium.shared.raft.GroupSpec;
@@ -86,6 +87,9 @@ public interface Replicas {
 
   /** Serves an orphan under its former name again, with one replica. */
   CompletionStage<?> reinstate(String account, String orphan);
+
+  /** Serves an orphan as a stream of another name; see {@link OrphanConfig#renamed}. */
+  CompletionStage<?> reinstate(String account, String orphan, StreamConfig renamed);
 
   /**
    * Lets the groups of an account replicate in that account (ACC-23).

@@ -2,6 +2,7 @@ package io.natrium.jetstream.shard;
 
 import io.natrium.jetstream.stream.Stream;
 import io.natrium.jetstream.stream.StreamState;
+import io.natrium.shared.log.RecordLog;
 import io.natrium.shared.raft.ConsensusGroup;
 import io.natrium.shared.raft.GroupSpec;
 import io.natrium.shared.raft.ReplicatedLog;
@@ -11,6 +12,9 @@ import java.util.concurrent.CompletionStage;
 public interface ShardReplicas {
 
   ReplicatedLog log();
+
+  /** The log behind the groups, for records that follow the end of a group in the same batch. */
+  RecordLog journal();
 
   /** A stream was made from its first record and is not subscribed yet. */
   void added(Stream stream);

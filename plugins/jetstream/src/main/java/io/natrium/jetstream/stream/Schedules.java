@@ -403,6 +403,9 @@ final class Schedules {
   }
 
   void configure(StreamConfig changed) {
+    if (config.allowMsgSchedules() && !changed.allowMsgSchedules()) {
+      clear(); // an orphan that is adopted under another name
+    }
     config = changed;
   }
 

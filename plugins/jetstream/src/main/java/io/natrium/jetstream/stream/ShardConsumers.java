@@ -92,6 +92,9 @@ public interface ShardConsumers {
   /** Passes a record with the state of each consumer of a stream, borrowed for the call. */
   void describe(long stream, Consumer<Record> states);
 
+  /** Adds records that delete the push consumers of an offline stream. */
+  default void deletePushConsumers(long stream, long now) {}
+
   /** The wall clock has stepped. */
   default void onClockStep() {}
 }

@@ -19,6 +19,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -66,13 +67,16 @@ class ReturningStoreTest {
   @Test
   void shouldSetAsideWhatAnOldDiskHasOfStreamsThatHaveChanged() throws IOException {
     try (ClusterApi api = ClusterApi.start(3, this::config)) {
-      ok(api.create(0, "AGAIN", "'num_replicas':3"));
+      ok(api.create(0, "AGAIN", "'num_replicas':3,'retention':'interest','max_age':3600000000000"));
+      ok(api.durable("AGAIN", "PULL", ""));
+      ok(api.durable("AGAIN", "PUSH", "'deliver_subject':'out'"));
       ok(api.create(0, "DELETED", "'retention':'interest'," + on(1)));
       ok(api.durable("DELETED", "C", ""));
       ok(api.create(0, "MOVED", on(1)));
       List.of("AGAIN", "DELETED", "MOVED").forEach(stream -> api.publish(0, stream));
       ok(api.create(0, "STAYS", "'retention':'interest'," + on(1)));
       List.of("DELETED", "EDITED", "KEPT").forEach(name -> ok(api.durable("STAYS", name, "")));
+      Await.until("it has applied all", () -> api.document(1, "JSZ").number("messages") == 3);
       api.cluster().server(1).stop();
       copy("s1", "old");
       api.cluster().server(1).start();
@@ -134,6 +138,37 @@ class ReturningStoreTest {
     assertEquals(2, api.ask(0, "CONSUMER.INFO.DELETED.C", "").number("num_pending"));
     ok(orphan(api, "DELETE", orphans.get(2)));
     assertEquals(orphans.subList(0, 1), orphans(api));
+    assertOrphanCanBeAdoptedBesideItsStream(api, orphans.get(0));
+  }
+
+  private static void assertOrphanCanBeAdoptedBesideItsStream(ClusterApi api, String orphan) {
+    Function<String, JsonObject> adopt =
+        fields ->
+            api.system(
+                0,
+                "ORPHAN.ADOPT",
+                "{'server':'test-1','account':'$G','stream':'" + orphan + "'," + fields + "}");
+    assertEquals(10052, code(adopt.apply("'name':'A/1'")));
+    assertEquals(10052, code(adopt.apply("'name':'OLD','subjects':['a..b']")));
+    assertEquals(10052, code(adopt.apply("'subjects':['old']")));
+    assertEquals(10058, code(adopt.apply("'name':'MOVED'")));
+    assertEquals(10065, code(adopt.apply("'name':'OLD','subjects':['AGAIN']")));
+    assertEquals(List.of(orphan), orphans(api));
+
+    ok(adopt.apply("'name':'OLD'"));
+    api.cluster().server(1).stop();
+    api.cluster().server(1).start();
+    api.cluster().awaitHealthy();
+
+    JsonObject config = ok(api.info(1, "OLD")).object("config");
+    assertEquals("limits", config.text("retention"));
+    assertEquals(0, config.number("max_age"));
+    assertEquals(List.of("PULL"), api.ask(1, "CONSUMER.NAMES.OLD", "").texts("consumers"));
+    assertEquals(
+        "AGAIN", api.ask(1, "STREAM.MSG.GET.OLD", "{'seq':1}").object("message").text("subject"));
+    assertEquals(2, api.publish(0, "AGAIN"));
+    assertEquals(2, api.publish(0, "OLD"));
+    assertEquals(List.of(), orphans(api));
   }
 
   @Test
