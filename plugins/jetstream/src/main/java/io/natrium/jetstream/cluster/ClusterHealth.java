@@ -52,6 +52,10 @@ record ClusterHealth(
           "of server " + membership.conflict() + " has another meta group",
           "give one side empty stores, or another domain if a gateway or leaf node joins them");
     }
+    Optional<String> trouble = meta.group().flatMap(group -> group.status().trouble());
+    if (trouble.isPresent()) {
+      return problem("is not current with the meta leader: " + trouble.get(), "");
+    }
     if (!node.peers().isOnline(meta.leader()) || !meta.isEstablished()) {
       return problem(
           "has not established contact with a meta leader",
@@ -113,6 +117,10 @@ record ClusterHealth(
       return Optional.empty(); // it waits for the removal of this server's former name
     }
 
+    Optional<String> trouble = replica.get().group().flatMap(group -> group.status().trouble());
+    if (trouble.isPresent()) {
+      return trouble;
+    }
     if (node.isBlank(assigned.get())) {
       return Optional.of(reconciler.failure(id).orElse("stream catching up"));
     }

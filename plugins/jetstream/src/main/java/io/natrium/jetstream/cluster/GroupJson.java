@@ -351,6 +351,7 @@ public final class GroupJson implements MonitorEndpoint {
         .value(node.self())
         .name("state")
         .value(status.isLeader() ? "LEADER" : "FOLLOWER");
+    out.name("member_state").value(status.state().name()).optional("reason", status.reason());
     out.name("size").value(size).name("quorum_needed").value(size / 2 + 1);
     out.name("committed").value(status.committed()).name("applied").value(status.applied());
     out.optional("catching_up", status.isCatchingUp()).optional("leader", status.leader());

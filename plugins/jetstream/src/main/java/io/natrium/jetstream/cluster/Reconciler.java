@@ -318,9 +318,14 @@ final class Reconciler {
           .map(
               member ->
                   () -> {
-                    LOG.warn(
-                        "JetStream stream {} goes on with the replica of this server alone", id);
-                    return member.forceMembers(List.of(node.self()));
+                    return (stream.change().isEmpty()
+                            ? member.goOnAlone()
+                            : member.forceMembers(List.of(node.self())))
+                        .thenRun(
+                            () ->
+                                LOG.warn(
+                                    "JetStream stream {} goes on with the replica of this server alone",
+                                    id));
                   });
     }
     if (!node.isConfigured(stream)) {

@@ -2,17 +2,21 @@ package io.natrium.jetstream.cluster;
 
 import io.natrium.jetstream.advisory.Advisories;
 import io.natrium.jetstream.options.JetStreamOptions;
+import io.natrium.shared.raft.Divergence;
 import io.natrium.shared.raft.UncleanElection;
 import io.natrium.spi.json.JsonOut;
 import io.natrium.spi.plugin.PluginContext;
 import io.natrium.spi.session.InternalClient;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Allows unclean elections as the configuration says, and publishes an advisory for each, in the
- * system account and in the account of the stream. Thread: any.
+ * Allows unclean elections as the configuration says, and publishes an advisory for each and for
+ * each diverged replica, in the system account and in the account of the stream. Thread: any.
  *
  * @param options in force
  */
@@ -28,23 +32,35 @@ public record UncleanElections(PluginContext context, Supplier<JetStreamOptions>
 
   @Override
   public void held(UncleanElection election) {
-    tell(context.accounts().system(), election);
-    if (!election.account().isEmpty()) {
-      tell(election.account(), election);
+    tell("UNCLEAN_ELECTION", election.account(), election.stream(), out -> write(election, out));
+  }
+
+  @Override
+  public void diverged(Divergence divergence) {
+    tell(
+        "REPLICA_DIVERGED",
+        divergence.account(),
+        divergence.stream(),
+        out -> write(divergence, out));
+  }
+
+  private void tell(String event, String account, String stream, Consumer<JsonOut> fields) {
+    String subject = stream.isEmpty() ? "DOMAIN." + event : "STREAM." + event + "." + stream;
+    String type = (stream.isEmpty() ? "domain_" : "stream_") + event.toLowerCase(Locale.ROOT);
+    String system = context.accounts().system();
+    for (String receiver : account.isEmpty() ? List.of(system) : List.of(system, account)) {
+      try (InternalClient client = context.sessions().internal(receiver, "JetStream")) {
+        new Advisories(client, options.get().domain()).tell(subject, type, fields);
+      } catch (IllegalArgumentException | IllegalStateException e) {
+        LOG.warn("The advisory {} has not reached {}: {}", subject, receiver, e.toString());
+      }
     }
   }
 
-  private void tell(String account, UncleanElection election) {
-    boolean isMeta = election.stream().isEmpty();
-    try (InternalClient client = context.sessions().internal(account, "JetStream")) {
-      new Advisories(client, options.get().domain())
-          .tell(
-              isMeta ? "DOMAIN.UNCLEAN_ELECTION" : "STREAM.UNCLEAN_ELECTION." + election.stream(),
-              isMeta ? "domain_unclean_election" : "stream_unclean_election",
-              out -> write(election, out));
-    } catch (IllegalArgumentException | IllegalStateException e) {
-      LOG.warn("The advisory of an unclean election has not reached {}: {}", account, e.toString());
-    }
+  private void write(Divergence divergence, JsonOut out) {
+    out.optional("account", divergence.account()).optional("stream", divergence.stream());
+    out.name("group").value(divergence.group()).name("server").value(context.server().name());
+    out.name("reason").value(divergence.reason());
   }
 
   private void write(UncleanElection election, JsonOut out) {

@@ -10,6 +10,7 @@ import io.natrium.shared.log.files.DiskBudget;
 import io.natrium.shared.log.files.StoreShards;
 import io.natrium.shared.log.journal.StoreGuard;
 import io.natrium.shared.log.tool.PinnedFiles;
+import io.natrium.shared.log.tool.StoreBackup;
 import io.natrium.spi.memory.HeapCap;
 import io.natrium.spi.plugin.PluginExecutors;
 import io.natrium.spi.store.JournalProvider;
@@ -50,6 +51,7 @@ final class FileShards {
   private static final int META = -1;
 
   private static final long MIN_SEGMENT = 2 << 20;
+  private static final long MAX_CHECKPOINT_MINUTES = 2;
 
   /** Reads that may wait for the disk at the same time. A thread begins when it is first needed. */
   private static final int READERS = 8;
@@ -109,6 +111,11 @@ final class FileShards {
    * finds it. After a failure all are closed. Blocks.
    */
   void open(JournalProvider journals, Groups groups) throws IOException {
+    HostedReplicas cluster = groups.cluster();
+    boolean isRestored = cluster != null && StoreBackup.isUnused(store);
+    if (cluster != null) {
+      cluster.restoredFromBackup(isRestored);
+    }
     try {
       recoverAll(journals, groups);
       guard.watch(store); // the journals know only where its symbolic links have led
@@ -120,6 +127,9 @@ final class FileShards {
     }
     all().forEach(Shard::start);
     all().forEach(shard -> guard.onLoss(loss -> stop(shard, loss)));
+    if (isRestored) {
+      checkpointRestored();
+    }
     if (!leaving.isEmpty()) {
       LOG.warn(
           "The store belonged to a member of a cluster. Its streams go on without the cluster");
@@ -129,6 +139,25 @@ final class FileShards {
     } catch (CompletionException e) {
       IOException failure =
           new IOException("could not take the streams out of their groups", e.getCause());
+      awaitClosed(close(), failure);
+      throw failure;
+    }
+  }
+
+  /** Stores that the members are restored, because the backup's marker is about to go. */
+  private void checkpointRestored() throws IOException {
+    try {
+      for (Shard shard : all()) {
+        CompletableFuture<Void> written = new CompletableFuture<>();
+        shard.execute(() -> shard.log().whenCheckpointed(() -> written.complete(null)));
+        shard
+            .whenEnded()
+            .thenRun(() -> written.completeExceptionally(new IOException(shard.failure())));
+        written.orTimeout(MAX_CHECKPOINT_MINUTES, TimeUnit.MINUTES).join();
+      }
+    } catch (CompletionException e) {
+      IOException failure =
+          new IOException("could not write to the restored store; is its disk full?", e.getCause());
       awaitClosed(close(), failure);
       throw failure;
     }

@@ -37,6 +37,7 @@ final class HostedReplicas implements Replicas {
   private final PeerExchange exchange;
   private final Listener listener;
   private final boolean isLeaving;
+  private volatile boolean isRestored;
   private final long started;
 
   HostedReplicas(ReplicaHost streams, LocalPeer peer, Listener listener) {
@@ -57,6 +58,13 @@ final class HostedReplicas implements Replicas {
     exchange = new PeerExchange(peer);
   }
 
+  /**
+   * Says whether the shards that are opened next belong to a backup that starts for the first time.
+   */
+  void restoredFromBackup(boolean isBackup) {
+    isRestored = isBackup;
+  }
+
   /** Makes the replicas of a shard that is being opened. */
   ShardReplicas of(Shard shard, RecordLog journal, GroupHost.Limits limits) {
     Environment environment = streams.environment();
@@ -64,6 +72,9 @@ final class HostedReplicas implements Replicas {
         new GroupHost(
             exchange, shard, () -> environment.now() - started, environment.random(), limits);
     host.uncleanElections(streams.uncleanElections());
+    if (isRestored) {
+      host.restoredFromBackup();
+    }
     ShardReplicas replicas = new LocalReplicas(shard, journal, host, listener);
     if (isLeaving) {
       replicas.log().leaveCluster();

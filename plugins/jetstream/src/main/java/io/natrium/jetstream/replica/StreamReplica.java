@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.natrium.jetstream.config.Compression;
 import io.natrium.jetstream.config.ErrorCode;
+import io.natrium.jetstream.config.Storage;
 import io.natrium.jetstream.ingest.Answer;
 import io.natrium.jetstream.ingest.Answers;
 import io.natrium.jetstream.messages.Removal;
@@ -20,7 +21,6 @@ import io.natrium.shared.raft.Group;
 import io.natrium.shared.raft.GroupStatus;
 import io.natrium.shared.raft.PieceSource;
 import io.natrium.shared.raft.ReplicatedState;
-import io.natrium.shared.raft.UncleanElection;
 import io.natrium.spi.session.Message;
 import java.util.ArrayDeque;
 import java.util.HashMap;
@@ -248,9 +248,11 @@ final class StreamReplica implements ReplicatedState, Replica {
       if (waiting != null) {
         waiting.complete(result);
       }
-    } else if (stream.hasApplied(record.sequence())) { // the replica has diverged
+    } else if (stream.hasApplied(record.sequence())) {
       shard.log().release(position);
-      group.damaged();
+      if (!group.isDamaged()) {
+        group.diverged("the leader has given out sequence " + record.sequence() + " a second time");
+      }
     } else {
       shard.table().put(stream, record, position);
     }
@@ -389,8 +391,18 @@ final class StreamReplica implements ReplicatedState, Replica {
   }
 
   @Override
-  public UncleanElection describe(UncleanElection election) {
-    return election.of(stream.account(), stream.name(), stream.messages().losses().listed());
+  public String streamName() {
+    return stream == null ? "" : stream.name();
+  }
+
+  @Override
+  public boolean isInMemory() {
+    return stream != null && stream.config().storage() == Storage.MEMORY;
+  }
+
+  @Override
+  public List<Long> lostSequences() {
+    return stream.messages().losses().listed();
   }
 
   @Override

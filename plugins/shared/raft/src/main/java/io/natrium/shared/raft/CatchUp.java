@@ -51,24 +51,24 @@ final class CatchUp {
     }
   }
 
-  /** Asks for the next piece; returns false when it has ended. */
-  boolean run() {
+  /** Asks for the next piece, or ends the catch-up. */
+  void run() {
     if (!group.journal().isSettled()) {
-      return true;
+      return;
     }
     if (isWriting) {
       isWriting = false;
       host.endFetch(group);
       if (!log.isPartial()) {
         group.caughtUp(leader, term);
-        return false;
+        return;
       }
       id++;
       askAt = 0;
     }
     if (log.term() != term || !group.engine().leader().equals(leader)) {
-      host.endFetch(group);
-      return false;
+      group.enter(group.engine().leader().isEmpty() ? MemberState.ELECTING : MemberState.FOLLOWER);
+      return;
     }
     if (host.now() >= askAt && host.beginFetch(group)) {
       // On a slow link, repeated requests would make the way of the piece longer still.
@@ -76,6 +76,5 @@ final class CatchUp {
       askAt = host.now() + patience;
       group.send(leader, new Fetch(term, id, log.committed(), group.state().wish()));
     }
-    return true;
   }
 }

@@ -71,9 +71,24 @@ public interface ConsensusGroup {
 
   /**
    * Replaces the members on this server without consensus, to rescue a group that has lost its
-   * majority for good. Entries that only the lost members had are lost.
+   * majority for good. Entries that only the lost members had are lost. The operator has accepted
+   * that, so it is reported as an unclean election but never refused.
    *
    * @param voters the surviving peers; each of them needs the same call
    */
   CompletionStage<Void> forceMembers(List<String> voters);
+
+  /**
+   * Makes this server the only member, because its store names others that the stream no longer
+   * has.
+   *
+   * @return fails with an IllegalStateException if that is an unclean election and those are off
+   */
+  CompletionStage<Void> goOnAlone();
+
+  /**
+   * Whether the leader lets this {@linkplain MemberState#DIVERGED diverged} member be replaced now.
+   * Ask at least once in a few heartbeats, for as long as the server is ready for that.
+   */
+  CompletionStage<Boolean> askForTurn();
 }

@@ -19,6 +19,10 @@ final class Dissolutions {
         group,
         any -> {
           group.end();
+          if (group.log().history().isDiverged()) {
+            // Its last entries may have been acknowledged, and no other member has them.
+            group.log().commit(group.log().last().index());
+          }
           group.journal().writeEnd();
           return new CompletableFuture<>();
         });

@@ -1,29 +1,14 @@
 package io.natrium.shared.raft;
 
 import io.natrium.shared.raft.PeerMessage.Ballot;
-import io.natrium.shared.raft.PeerMessage.Condition;
 import io.natrium.shared.raft.PeerMessage.Probe;
-import java.util.Collections;
-import java.util.Comparator;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
- * Decides in which elections a member takes part. Raft assumes that no disk forgets, so a member
- * that has lost something neither stands nor votes for a log that may lack it.
- *
- * <p>If too few voters are left for that, they wait until every voter has said what it has. Then
- * they follow the one that has the most. Owner: the shard.
+ * Decides which ballots pass between the library and the other members. It protects the leader's
+ * lease, and keeps a member that has lost something from standing, and from voting for a log that
+ * may lack it. {@link Recovery} makes the exceptions. Owner: the shard.
  */
 final class Election {
-
-  private static final Logger LOG = LoggerFactory.getLogger(Election.class);
-  private static final Comparator<Probe> BY_LOG =
-      Comparator.comparing(Probe::last).thenComparingInt(each -> each.condition().rank);
 
   /**
    * Heartbeats after which a member hands over again because of failed reads. Where all disks fail,
@@ -35,14 +20,7 @@ final class Election {
   private final GroupHost host;
   private final GroupLog log;
 
-  /** What the other voters have answered since this member last heard a leader. */
-  private final Map<String, Probe> census = new HashMap<>();
-
-  /** The probe with the longest log since then, null for none. */
-  private Probe furthest;
-
-  /** Null unless this member is damaged and is to lead. */
-  private Salvage salvage;
+  private final Census census;
 
   private String lastLeader = "";
   private long heardAt;
@@ -53,14 +31,12 @@ final class Election {
   private long standsFrom;
   private long leavesUnreadableFrom;
 
-  /** Whether the log says that the group waits for an operator. */
-  private boolean isRefusalLogged;
-
   /** The last request for votes, for members that were not there yet. */
   private Ballot request;
 
-  Election(Group group) {
+  Election(Group group, Census census) {
     this.group = group;
+    this.census = census;
     host = group.host();
     log = group.log();
     heardAt = host.now();
@@ -97,9 +73,7 @@ final class Election {
     heardAt = host.now();
     loyalUntil = leader.equals(host.self()) ? 0 : heardAt + host.timeout();
     request = null;
-    furthest = null;
-    salvage = null;
-    isRefusalLogged = false;
+
     census.clear();
   }
 
@@ -113,21 +87,12 @@ final class Election {
         && log.promise().equals(LogPosition.UNKNOWN);
   }
 
-  /** The members of the group. A member that has lost its log learns them from the others. */
-  private Members members() {
-    if (log.canLead() || furthest == null) {
-      return group.members();
-    }
-    // Damage may have taken a change of the members from the middle of the log.
-    LogPosition known = group.members().equals(log.members()) ? log.applied() : log.last();
-    boolean knowsBetter = furthest.hasWholeLog() && furthest.last().reaches(known);
-    return knowsBetter || !log.last().reaches(furthest.last())
-        ? furthest.members()
-        : group.members();
-  }
-
   private boolean mayStand() {
-    return log.canLead() && !group.isFetching() && group.members().voters().contains(host.self());
+    return log.canLead()
+        && log.last().reaches(log.required())
+        && !group.is(MemberState.CATCHING_UP)
+        && !group.is(MemberState.BLOCKED)
+        && group.members().voters().contains(host.self());
   }
 
   /**
@@ -141,150 +106,67 @@ final class Election {
         return;
       }
     }
-    group.sendWhenStored(peer, ballot);
+    group.sendWhenStored(peer, ballot, ballot.isRequest() ? census.ownAnnex() : null);
   }
 
-  void take(String sender, Ballot ballot) {
+  /** Takes a ballot, whose annex may be null. */
+  void take(String sender, Ballot ballot, Annex.OfVoter annex) {
     if (ballot.isRequest()) {
-      consider(sender, ballot);
+      consider(sender, ballot, annex);
     } else if (mayStand()) {
       group.engine().vote(sender, ballot);
     }
   }
 
-  private void consider(String candidate, Ballot ballot) {
+  private void consider(String candidate, Ballot ballot, Annex.OfVoter annex) {
     if (ballot.flag() && host.now() < loyalUntil && !candidate.equals(lastLeader)) {
       return;
     }
-    if (!log.canLead() && isStuck() && best().equals(candidate) && isNewTerm(candidate, ballot)) {
-      // The library must not compare the candidate's log with this damaged one.
+    if (census
+        .ownAnnex()
+        .accepts(ballot.last(), annex == null ? Lineage.UNKNOWN : annex.lineage())) {
+      group.engine().vote(candidate, ballot);
+    } else if (group.recovery().backs(candidate, ballot.term(), annex)) {
+      // The library must not compare the candidate's log with this one.
       Ballot best = new Ballot(ballot.term(), ballot.step(), LogPosition.UNKNOWN, ballot.flag());
       group.engine().vote(candidate, best);
-    } else if (ballot.last().reaches(log.promise().max(log.last()))) {
-      group.engine().vote(candidate, ballot);
     }
-  }
-
-  private boolean isNewTerm(String candidate, Ballot ballot) {
-    return census.entrySet().stream()
-        .allMatch(
-            each -> each.getKey().equals(candidate) || each.getValue().term() < ballot.term());
   }
 
   /** Asks the other voters what they have. A leader answers with a heartbeat. */
   void probe() {
-    Probe own = own(host.now(), 0);
-    for (String peer : members().voters()) {
+    Probe own = census.ownProbe(host.now(), 0);
+    Annex annex = census.ownAnnex();
+    for (String peer : census.members().voters()) {
       if (!peer.equals(host.self())) {
-        group.sendWhenStored(peer, own);
+        group.sendWhenStored(peer, own, annex);
       }
     }
-    rescueIfBest();
-  }
-
-  private Probe own(long stamp, long echo) {
-    return new Probe(
-        log.term(), condition(), log.committed(), log.last(), group.members(), stamp, echo);
-  }
-
-  private Condition condition() {
-    if (log.canLead()) {
-      return Condition.INTACT;
-    }
-    if (log.isUnfinished()) {
-      return Condition.UNFINISHED;
-    }
-    return log.last().reaches(log.promise()) ? Condition.REPAIRABLE : Condition.FORGETFUL;
+    group.recovery().review();
   }
 
   /** Takes a probe while this member knows no leader. */
-  void take(String sender, Probe probe) {
-    if (furthest == null || BY_LOG.compare(probe, furthest) >= 0) {
-      furthest = probe;
-    }
+  void take(String sender, Probe probe, Annex.OfVoter annex) {
+    census.take(sender, probe, annex, heardAt);
     if (probe.term() > log.term()) {
       // The library learns no term from a refused pre-vote, so the longest log could never win.
       group.engine().advance(sender, probe.term());
     }
     if (probe.stamp() != 0) {
-      group.sendWhenStored(sender, own(probe.echo() == 0 ? host.now() : 0, probe.stamp()));
+      group.sendWhenStored(
+          sender,
+          census.ownProbe(probe.echo() == 0 ? host.now() : 0, probe.stamp()),
+          census.ownAnnex());
     }
-    if (probe.echo() >= heardAt && probe.echo() <= host.now()) {
-      census.put(sender, probe);
-    }
-    boolean isComplete = isComplete();
+    boolean isComplete = census.isComplete();
     if (isComplete) {
       loyalUntil = 0;
     }
-    if (request != null && (log.term() == 0 || isComplete && best().equals(host.self()))) {
+    group.recovery().review();
+    if (request != null
+        && group.memberState().hasEngine()
+        && (log.term() == 0 || isComplete && census.best().equals(host.self()))) {
       send(sender, request);
     }
-    rescueIfBest();
-  }
-
-  /** Takes a piece of a salvage. */
-  void take(PeerMessage.Piece piece) {
-    if (salvage != null) {
-      salvage.take(piece);
-    }
-  }
-
-  private void rescueIfBest() {
-    if (log.canLead() || !isStuck() || !best().equals(host.self())) {
-      return;
-    }
-    // A group without any entry, such as one in memory after a restart, has nothing to lose.
-    boolean isUnclean = log.last().term() > 0;
-    if (isUnclean && !host.uncleanElections().isAllowed()) {
-      if (!isRefusalLogged) {
-        isRefusalLogged = true;
-        LOG.error(
-            "Too few members of group {} are intact, so it has no leader. Bring back an intact store, or set unclean_leader_election to true on this server and reload",
-            group.name());
-      }
-      return;
-    }
-    salvage = salvage == null ? new Salvage(group, census.keySet()) : salvage;
-    if (salvage.run()) {
-      salvage = null;
-      if (isUnclean) {
-        LOG.error(
-            "No member of group {} is intact. This server has the most and goes on with it",
-            group.name());
-        host.uncleanElections()
-            .held(group.state().describe(new UncleanElection(group.name(), "", "", List.of())));
-      }
-      group.rescue(null);
-    }
-  }
-
-  /** Whether every voter has just said that it has no leader. */
-  private boolean isComplete() {
-    List<String> voters = members().voters();
-    long oldest = host.now() - 2 * host.heartbeat();
-    census
-        .entrySet()
-        .removeIf(each -> each.getValue().echo() < oldest || !voters.contains(each.getKey()));
-    return voters.contains(host.self()) && census.size() == voters.size() - 1;
-  }
-
-  /** Whether all voters are there, and too few of them are intact to elect a leader. */
-  private boolean isStuck() {
-    return isComplete()
-        && census.values().stream().filter(Probe::canLead).count() < members().majority();
-  }
-
-  /**
-   * The voter with the longest whole log. An intact voter with a shorter log will not do: only the
-   * lost leader may have known that the last entries were committed.
-   */
-  private String best() {
-    Map<String, Probe> all = new TreeMap<>(census);
-    all.put(host.self(), own(0, 0));
-    long committed = all.values().stream().mapToLong(Probe::committed).max().orElseThrow();
-    Comparator<Probe> order =
-        Comparator.comparing((Probe each) -> each.hasWholeLog() && each.last().index() >= committed)
-            .thenComparing(BY_LOG);
-    return Collections.max(all.entrySet(), Map.Entry.comparingByValue(order)).getKey();
   }
 }

@@ -24,6 +24,7 @@ final class Feed {
   private final RecentEntries entries;
   private final String peer;
   private final Throttle throttle;
+  private final Annex.OfLeader onlyEpoch;
 
   private boolean isMatched;
   private boolean isLowOnSpace;
@@ -40,6 +41,13 @@ final class Feed {
   /** When the leader sent the last message that the follower has answered; 0 for none. */
   private long confirmedAt;
 
+  private Annex.OfFollower follower = new Annex.OfFollower(History.NO_STORE, Annex.Need.NOTHING);
+  private Marks toldMarks;
+  private boolean hasTurn;
+
+  /** The first entry that the follower stores in its present run, until the marks have it. */
+  private long unmarked;
+
   Feed(Group group, String peer) {
     this.group = group;
     this.peer = peer;
@@ -48,6 +56,8 @@ final class Feed {
     entries = group.log().recent();
     sent = entries.last().index() - 1;
     attempt = host.now();
+    unmarked = entries.last().index();
+    onlyEpoch = new Annex.OfLeader(group.log().history().lineage().latest(), null, null, false);
   }
 
   /** The index up to which the follower has stored the log. */
@@ -85,13 +95,44 @@ final class Feed {
     isDue |= isMatched && told < committed;
   }
 
-  void take(Appended answer) {
+  Annex.Need need() {
+    return follower.need();
+  }
+
+  /** Whether the follower may replace its diverged replica. */
+  boolean hasTurn() {
+    return hasTurn;
+  }
+
+  void turn(boolean isGranted) {
+    hasTurn = isGranted;
+  }
+
+  /** Whether the marks could now tell the follower's store from a copy made before its start. */
+  boolean isMarkDue() {
+    return Math.min(stored, group.log().committed()) >= unmarked;
+  }
+
+  /** Raises the follower's mark to what it has confirmed. */
+  void mark() {
+    unmarked = isMarkDue() ? Long.MAX_VALUE : unmarked;
+    group.log().mark(peer, follower.store(), stored);
+  }
+
+  /** Takes an answer, whose annex may be null. */
+  void take(Appended answer, Annex annex) {
     if (answer.stamp() > sentAt) {
       return;
     }
     confirmedAt = Math.max(confirmedAt, answer.stamp());
     if (answer.stamp() < attempt) {
       return;
+    }
+    if (annex instanceof Annex.OfFollower given) {
+      if (given.need() == Annex.Need.LINEAGE) {
+        restarted();
+      }
+      follower = given;
     }
     long index = Math.min(answer.index(), entries.last().index());
     switch (answer.outcome()) {
@@ -108,6 +149,14 @@ final class Feed {
       }
       case CATCHING_UP -> retryFrom(0);
       case BUSY -> {}
+    }
+  }
+
+  private void restarted() {
+    mark();
+    unmarked = stored + 1;
+    if (unmarked > entries.last().index()) {
+      group.leadership().addEmptyEntry();
     }
   }
 
@@ -158,8 +207,19 @@ final class Feed {
               committed,
               everywhere,
               sentAt,
-              batch));
+              batch),
+          annex());
     }
+  }
+
+  private Annex annex() {
+    History history = group.log().history();
+    if (isMatched && toldMarks == history.marks()) {
+      return onlyEpoch;
+    }
+    toldMarks = history.marks();
+    return new Annex.OfLeader(
+        onlyEpoch.epoch(), isMatched ? null : history.lineage(), toldMarks, hasTurn);
   }
 
   private boolean hasMore() {

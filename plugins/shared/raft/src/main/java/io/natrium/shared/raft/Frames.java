@@ -36,13 +36,16 @@ final class Frames {
       subject = address.getBytes(UTF_8);
     }
 
-    void add(String group, PeerMessage next) {
+    void add(String group, PeerMessage next, Annex annex) {
       if (packed.position() == 0) {
         packed.put(subject);
         payload = packed.position();
         packed.put(WireFormat.VERSION);
         packed.putText(exchange.local().id());
         begun.add(this);
+      }
+      if (annex != null) {
+        WireFormat.write(annex, scratch, packed);
       }
       packed.putText(group);
       WireFormat.write(next, packed);
@@ -66,16 +69,17 @@ final class Frames {
   private final Map<Destination, Frame> byDestination = new HashMap<>();
   private final ArrayDeque<Frame> begun = new ArrayDeque<>();
   private final Message message = new Message();
+  private final Packed scratch = new Packed();
 
   Frames(PeerExchange exchange, long keptBytes) {
     this.keptBytes = keptBytes;
     this.exchange = exchange;
   }
 
-  void add(String account, String peer, String group, PeerMessage next) {
+  void add(String account, String peer, String group, PeerMessage next, Annex annex) {
     byDestination
         .computeIfAbsent(new Destination(exchange.carrier(account), peer), Frame::new)
-        .add(group, next);
+        .add(group, next, annex);
   }
 
   void flush() {

@@ -3,9 +3,7 @@ package io.natrium.shared.raft;
 import io.natrium.shared.log.Record;
 import io.natrium.shared.log.RecordLog;
 import io.natrium.shared.raft.PeerMessage.Append;
-import io.natrium.shared.raft.PeerMessage.Appended;
 import io.natrium.shared.raft.PeerMessage.Ballot;
-import io.natrium.shared.raft.PeerMessage.Outcome;
 import io.natrium.shared.raft.PeerMessage.Piece;
 import io.natrium.shared.raft.PeerMessage.Probe;
 import java.io.IOException;
@@ -30,18 +28,19 @@ public final class Group {
   /** Most messages that wait for the disk; later ones are dropped. */
   private static final int MOST_GATED = 4096;
 
-  private record Gated(long ticket, String peer, PeerMessage message) {}
+  private record Gated(long ticket, String peer, PeerMessage message, Annex annex) {}
 
   private final GroupHost host;
   private final long number;
   private final String name;
   private final GroupLog log;
   private final GroupJournal journal;
-  private final FollowerCommit followerCommit;
+  private final Following following;
+  private final Recovery recovery;
   private final Election election;
   private final GroupHandle handle;
   private final Succession succession = new Succession(this);
-  private final Recency recency = new Recency();
+
   private final Fetches fetches = new Fetches();
   private final ArrayDeque<Gated> gate = new ArrayDeque<>();
   private ReplicatedState state;
@@ -49,21 +48,20 @@ public final class Group {
   /** The account of the stream, empty for the meta group. */
   private volatile String account = "";
 
-  /** Null until the journal has stored all that the former engine wrote. */
+  /** Only {@link #enter} changes it, and the two fields below with it. */
+  private MemberState memberState = MemberState.NEW;
+
+  /** There in each state that {@linkplain MemberState#hasEngine has one}. */
   private RaftEngine engine;
 
-  /** Null unless the member leads. */
+  /** There in the state {@link MemberState#LEADER}. */
   private Leadership leadership;
 
-  /** Null unless the member fetches a snapshot. */
-  private CatchUp catchUp;
+  /** What the member becomes if the journal rejects its end. */
+  private MemberState unlessEnded;
 
-  private boolean isStarted;
-  private boolean isEnding;
-  private boolean isClosed;
-
-  /** Whether the journal has rejected records, so that the member waits for the next heartbeat. */
-  private boolean isRejected;
+  /** Why the member has {@link MemberState#FAILED}. */
+  private String violation = "";
 
   private long everywhere;
   private long watchedTicket;
@@ -78,8 +76,10 @@ public final class Group {
     this.name = name;
     log = new GroupLog(this, records);
     journal = new GroupJournal(this, log, records);
-    followerCommit = new FollowerCommit(this, log);
-    election = new Election(this);
+    following = new Following(this);
+    Census census = new Census(this);
+    recovery = new Recovery(this, census);
+    election = new Election(this, census);
     handle = new GroupHandle(this);
   }
 
@@ -114,17 +114,17 @@ public final class Group {
 
   /** Whether this member has its whole state and knows a leader. */
   public boolean isInTouch() {
-    return !log.isPartial() && catchUp == null && !leader().isEmpty();
+    return !log.isPartial() && (is(MemberState.FOLLOWER) || is(MemberState.LEADER));
   }
 
   /** Whether an entry that this follower applies now was committed within the last heartbeats. */
   public boolean isCurrent() {
-    return recency.isCurrentSince(host.now() - 3 * host.heartbeat(), log.applied().index());
+    return following.isCurrent();
   }
 
   /** The records that were added need not be in one entry with the next ones. */
   public void boundary() {
-    if (leadership != null) {
+    if (is(MemberState.LEADER)) {
       leadership.proposals().boundary();
     }
   }
@@ -138,6 +138,17 @@ public final class Group {
   public void damaged() {
     log.damaged();
     wake();
+  }
+
+  /**
+   * The state differs from that of the other members. The member stops, and waits to be replaced.
+   */
+  public void diverged(String reason) {
+    if (memberState.takesPart()) {
+      recovery.diverged(reason);
+    } else {
+      damaged(); // a recovery has yet to find out what the disk has lost
+    }
   }
 
   /** Whether the state lacks something that the member has yet to fetch. */
@@ -170,6 +181,14 @@ public final class Group {
     return election;
   }
 
+  Recovery recovery() {
+    return recovery;
+  }
+
+  Following following() {
+    return following;
+  }
+
   Succession succession() {
     return succession;
   }
@@ -191,29 +210,83 @@ public final class Group {
   }
 
   Members members() {
-    return engine == null ? log.members() : engine.members();
+    return memberState.hasEngine() ? engine.members() : log.members();
   }
 
+  /** The leader whose history this member knows, empty for none. */
   String leader() {
-    return engine == null ? "" : engine.leader();
+    return !memberState.hasEngine() || is(MemberState.JOINING) ? "" : engine.leader();
+  }
+
+  /** Names the group in the log. */
+  String title() {
+    return "group " + name + (state.streamName().isEmpty() ? "" : " of stream " + state.title());
   }
 
   boolean isServing() {
-    return leadership != null && leadership.isServing() && !log.isPartial();
+    return is(MemberState.LEADER) && leadership.isServing() && !log.isPartial();
   }
 
-  boolean isFetching() {
-    return catchUp != null;
+  MemberState memberState() {
+    return memberState;
   }
 
-  boolean isEnding() {
-    return isEnding;
+  boolean is(MemberState expected) {
+    return memberState == expected;
+  }
+
+  /** See {@link GroupStatus#reason}. */
+  String reason() {
+    return switch (memberState) {
+      case FAILED -> violation;
+      case BLOCKED -> Recovery.REFUSAL;
+      default -> log.history().isDiverged() ? log.history().divergence() : log.doubt().text;
+    };
+  }
+
+  /** Changes the state, and makes or ends what belongs to it. */
+  void enter(MemberState next) {
+    MemberState former = memberState;
+    if (next == former) {
+      return;
+    }
+    if (!former.mayBecome(next)) {
+      throw new InvariantException("the state " + next + " cannot follow " + former);
+    }
+    if (next.hasEngine() && !former.hasEngine()) {
+      engine = new RaftEngine(this);
+    } else if (former.hasEngine() && !next.hasEngine()) {
+      engine.close();
+      engine = null;
+      following.reset();
+      wake();
+    }
+    Leadership ended = leadership;
+    leadership = next == MemberState.LEADER ? new Leadership(this) : null;
+    memberState = next;
+    if (former == MemberState.CATCHING_UP) {
+      host.endFetch(this);
+    } else if (former == MemberState.LEADER) {
+      election.heard(host.self());
+      ended.end();
+    }
+  }
+
+  /** Gives up the steps towards an unclean election, if it has taken any. */
+  void rest() {
+    if (memberState.isBestOfStuckGroup()) {
+      enter(withoutLeader());
+    }
+  }
+
+  private MemberState withoutLeader() {
+    return log.history().isDiverged() ? MemberState.DIVERGED : MemberState.ELECTING;
   }
 
   /** Begins to take part in the group. */
   void start() {
-    if (!isStarted) {
-      isStarted = true;
+    if (is(MemberState.NEW)) {
+      enter(MemberState.STARTING);
       host.exchange().add(this);
       host.schedule(this, host.heartbeat(), this::tick);
       handle.refresh();
@@ -230,138 +303,122 @@ public final class Group {
   }
 
   void applied(long index, Object result) {
-    if (leadership != null) {
+    if (is(MemberState.LEADER)) {
       leadership.applied(index, result);
     }
   }
 
   void send(String peer, PeerMessage message) {
-    host.frames().add(account, peer, name, message);
+    send(peer, message, null);
   }
 
-  void sendWhenStored(String peer, PeerMessage message) {
+  /** Sends a message with an annex, which may be null. */
+  void send(String peer, PeerMessage message, Annex annex) {
+    host.frames().add(account, peer, name, message, annex);
+  }
+
+  void sendWhenStored(String peer, PeerMessage message, Annex annex) {
     if (gate.size() < MOST_GATED) {
-      gate.add(new Gated(journal.ticket(), peer, message));
+      gate.add(new Gated(journal.ticket(), peer, message, annex));
     }
   }
 
-  void receive(String sender, PeerMessage message) {
+  void receive(String sender, PeerMessage message, Annex annex) {
     followRole();
-    if (engine == null) {
+    if (!memberState.hasEngine()) {
       return;
     }
+    Annex.OfVoter voter = annex instanceof Annex.OfVoter given ? given : null;
+    if (voter != null) {
+      recovery.checkAge(voter.lineage(), voter.marks());
+    }
     if (message instanceof Append append) {
-      follow(sender, append);
+      following.take(
+          sender,
+          append,
+          annex instanceof Annex.OfLeader given ? given : Annex.OfLeader.OLDER_RELEASE);
     } else if (message instanceof Ballot ballot) {
-      election.take(sender, ballot);
+      election.take(sender, ballot, voter);
     } else if (message instanceof PeerMessage.Fetch fetch && fetch.term() == Salvage.TERM) {
       Salvage.supply(this, sender, fetch);
     } else if (message instanceof Piece piece && piece.term() == Salvage.TERM) {
-      election.take(piece);
-    } else if (leadership != null) {
-      leadership.take(sender, message);
-    } else if (message instanceof Piece piece && catchUp != null) {
-      catchUp.take(piece);
-    } else if (message instanceof Probe probe && leader().isEmpty()) {
-      election.take(sender, probe);
+      recovery.take(piece);
+    } else if (is(MemberState.LEADER)) {
+      leadership.take(sender, message, annex);
+    } else if (message instanceof Piece piece) {
+      following.take(piece);
+    } else if (message instanceof Probe probe && engine.leader().isEmpty()) {
+      election.take(sender, probe, voter == null ? Annex.OfVoter.ofOlderRelease(probe) : voter);
     }
     followRole();
   }
 
-  private void follow(String leader, Append append) {
-    if (append.term() < log.term()) {
-      sendWhenStored(leader, new Appended(log.term(), Outcome.BUSY, 0, 0));
-      return;
+  /** Another member leads, and all members have stored its log up to an index. */
+  void heard(String leader, long storedEverywhere) {
+    if (is(MemberState.LEADER)) {
+      enter(MemberState.ELECTING);
     }
-    if (election.distrustsLeaders()) {
-      return;
-    }
-    endLeadership();
+    rest();
     election.heard(leader);
-    everywhere = append.everywhere();
-    recency.heard(append.committed(), log.applied().index(), host.now());
-    if (append.entries().isEmpty() && !journal.isSettled()) {
-      send(leader, new Appended(append.term(), Outcome.BUSY, 0, append.stamp()));
-    }
-    sendWhenStored(leader, append(leader, append));
+    everywhere = storedEverywhere;
   }
 
-  private Appended append(String leader, Append append) {
-    if (catchUp != null || log.isPartial()) {
-      engine.heartbeat(leader, append.term());
-    } else if (!journal.hasRoomFor(append.entries())
-        || followerCommit.isFull() && !append.entries().isEmpty()) {
-      engine.heartbeat(leader, append.term());
-      return new Appended(append.term(), Outcome.BUSY, 0, append.stamp());
-    } else {
-      long matched = engine.append(leader, append);
-      followerCommit.learn(engine.committed());
-      if (matched >= 0) {
-        Outcome stored = host.isLowOnSpace() ? Outcome.STORED_LOW_ON_SPACE : Outcome.STORED;
-        return new Appended(append.term(), stored, matched, append.stamp());
-      }
-      if (!append.isOldest()) {
-        long last = log.last().index();
-        long next = append.previous().index() > last ? last : log.committed();
-        return new Appended(append.term(), Outcome.MISMATCH, next, append.stamp());
-      }
-    }
-    catchUp = catchUp == null ? new CatchUp(this, leader) : catchUp;
-    return new Appended(append.term(), Outcome.CATCHING_UP, 0, append.stamp());
-  }
-
-  /** Begins or ends the leadership as the library has decided, and steps down where it must. */
+  /** Takes the role that the library has decided on, and gives it up where it must. */
   private void followRole() {
-    boolean leads = leader().equals(host.self());
-    if (leadership != null && (!leads || leadership.term() != log.term())) {
-      endLeadership();
+    if (!memberState.hasEngine()) {
+      return;
     }
-    if (leads && leadership == null) {
-      leadership = new Leadership(this);
+    recovery.checkAge();
+    boolean leads = engine.leader().equals(host.self());
+    boolean isOver =
+        switch (memberState) {
+          case LEADER -> !leads || leadership.term() != log.term();
+          case JOINING, FOLLOWER -> leads || engine.leader().isEmpty();
+          default -> false;
+        };
+    if (isOver) {
+      enter(MemberState.ELECTING);
     }
-    if (leads && (!log.canLead() || host.now() >= leadership.deadline())) {
+    if (leads && log.canLead() && memberState.mayBecome(MemberState.LEADER)) {
+      enter(MemberState.LEADER);
+    }
+    if (leads
+        && (!is(MemberState.LEADER) || !log.canLead() || host.now() >= leadership.deadline())) {
       LOG.info(
           "The leader of group {} steps down: {}",
           name,
           log.canLead() ? "its followers have not answered in time" : "its replica is damaged");
       restart();
-    }
-  }
-
-  private void endLeadership() {
-    Leadership ended = leadership;
-    if (ended != null) {
-      leadership = null;
-      election.heard(host.self());
-      ended.end();
+    } else if (log.history().isDiverged()
+        && !is(MemberState.DIVERGED)
+        && !memberState.isBestOfStuckGroup()) {
+      restart();
     }
   }
 
   /** Does all that can be done now. */
   void run() {
-    if (!isStarted || isEnding) {
+    if (is(MemberState.NEW) || memberState.takesPart() && !is(MemberState.PAUSED)) {
+      journal.writeFindings();
+    }
+    if (!memberState.takesPart()) {
       return;
     }
+    log.checkInvariants();
     followRole();
-    if (leadership != null || catchUp != null || log.isPartial()) {
-      followerCommit.reset();
-    }
-    followerCommit.advance();
-    if (catchUp != null && !catchUp.run()) {
-      catchUp = null;
-    }
-    if (engine != null && !state.canFollow()) {
+    following.run();
+    if (!state.canFollow()) {
       restart();
-    } else if (engine == null && !isRejected && journal.isSettled() && state.canFollow()) {
+    } else if ((is(MemberState.STARTING) || is(MemberState.RESCUING)) && journal.isSettled()) {
       startEngine();
     }
-    if (leadership != null) {
+    if (is(MemberState.LEADER)) {
       leadership.run();
       everywhere = leadership.everywhere();
     }
     while (!gate.isEmpty() && journal.isStored(gate.peek().ticket())) {
       Gated next = gate.poll();
-      send(next.peer(), next.message());
+      send(next.peer(), next.message(), next.annex());
     }
     log.recent().trim(log.applied().index(), everywhere);
     succession.run();
@@ -369,9 +426,11 @@ public final class Group {
   }
 
   private void startEngine() {
-    engine = new RaftEngine(this);
+    recovery.checkAge();
+    enter(is(MemberState.RESCUING) ? MemberState.CHOSEN : withoutLeader());
     election.probe();
-    if (engine != null) { // else this member is alone and damaged, and rescues itself first
+    if (memberState
+        .hasEngine()) { // else this member is alone and damaged, and rescues itself first
       engine.start();
       followRole();
     }
@@ -381,32 +440,37 @@ public final class Group {
   void caughtUp(String leader, int term) {
     restart();
     startEngine();
-    if (engine != null) {
+    if (is(MemberState.ELECTING)) {
       engine.heartbeat(leader, term);
+      enter(MemberState.FOLLOWER);
     }
   }
 
   private void tick() {
-    if (isClosed) {
+    if (is(MemberState.CLOSED)) {
       return;
     }
     long delay = host.heartbeat();
-    if (leadership != null) {
+    if (is(MemberState.LEADER)) {
       delay = Math.max(1, Math.min(delay, leadership.deadline() - host.now()));
     }
     host.schedule(this, delay, this::tick);
-    if (isEnding) {
+    if (!memberState.takesPart()) {
       return;
     }
-    if (isRejected) {
+    followRole();
+    if (is(MemberState.PAUSED)) {
       retry();
-    } else if (engine != null && engine.isTerminated()) {
+    } else if (memberState.hasEngine() && engine.isTerminated()) {
       restart();
-    } else if (leadership != null) {
+    } else if (is(MemberState.LEADER)) {
       leadership.heartbeat();
       watchDisk();
-    } else if (engine != null && leader().isEmpty()) {
+    } else if (memberState.hasEngine() && engine.leader().isEmpty()) {
       election.probe();
+    }
+    if (memberState.hasEngine()) {
+      journal.writeMarks();
     }
     if (journal.isSettled()) {
       journal.writeCommitted();
@@ -414,7 +478,7 @@ public final class Group {
   }
 
   private void retry() {
-    isRejected = false;
+    enter(MemberState.STARTING);
     if (!journal.isFounded()) {
       journal.writeState();
     }
@@ -438,34 +502,38 @@ public final class Group {
 
   /** Drops the engine. The member goes on as a follower with what is in its log. */
   void restart() {
-    if (engine != null) {
-      engine.close();
-      engine = null;
+    if (memberState.hasEngine()) {
+      enter(MemberState.STARTING);
     }
-    followerCommit.reset();
-    catchUp = null;
-    host.endFetch(this);
-    endLeadership();
-    wake();
   }
 
-  /** See {@link GroupLog#rescue}. */
-  void rescue(Members forced) {
-    restart();
-    journal.writeRescue(forced);
+  /** Stops until the next start, so that nothing wrong is stored, served or spread. */
+  void fail(InvariantException cause) {
+    LOG.error("The replica of {} stops, because it has violated an invariant", title(), cause);
+    if (memberState.takesPart()) {
+      violation = "an invariant is violated: " + cause.getMessage();
+      gate.clear();
+      enter(MemberState.FAILED);
+      succession.end();
+      handle.publish();
+      handle.fail(cause);
+    }
   }
 
   /** Stops until the next heartbeat, after a fault. */
   void pause() {
-    isRejected = true;
     election.standBack(2 * host.timeout());
-    restart();
+    if (memberState.takesPart()) {
+      enter(MemberState.PAUSED);
+    }
   }
 
   /** The journal has stored nothing of what was in flight. */
   void rejected(IOException cause) {
-    if (isEnding || !journal.isSettled()) {
-      isEnding = false;
+    if (is(MemberState.ENDING) || !journal.isSettled()) {
+      if (is(MemberState.ENDING)) {
+        enter(unlessEnded);
+      }
       gate.clear();
       pause();
       journal.rejected();
@@ -475,15 +543,17 @@ public final class Group {
 
   /** Writes nothing more, because the member is being deleted or the server stops. */
   void end() {
-    isEnding = true;
-    restart();
-    succession.end();
+    if (!is(MemberState.ENDING) && !is(MemberState.CLOSED)) {
+      unlessEnded = memberState.takesPart() ? MemberState.PAUSED : memberState;
+      enter(MemberState.ENDING);
+      succession.end();
+    }
   }
 
   /** The member is gone. */
   void close() {
     end();
-    isClosed = true;
+    enter(MemberState.CLOSED);
     fetches.cancel();
     host.exchange().remove(this);
     log.recent().reset(log.applied());

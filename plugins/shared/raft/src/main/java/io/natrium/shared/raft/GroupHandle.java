@@ -20,7 +20,8 @@ final class GroupHandle implements ConsensusGroup {
 
   private final Group group;
   private final GroupHost host;
-  private volatile GroupStatus status = new GroupStatus("", false, 0, 0, 0, 0, false, List.of());
+  private volatile GroupStatus status =
+      new GroupStatus("", false, 0, 0, 0, 0, false, List.of(), MemberState.NEW, "");
 
   /** The members at the last status that the state was told of, null before the first one. */
   private Members toldMembers;
@@ -112,9 +113,23 @@ final class GroupHandle implements ConsensusGroup {
   public CompletionStage<Void> forceMembers(List<String> voters) {
     return onShard(
         () -> {
-          group.rescue(Members.of(voters));
+          group.recovery().force(voters);
           return whenRunning();
         });
+  }
+
+  @Override
+  public CompletionStage<Void> goOnAlone() {
+    return onShard(
+        () -> {
+          group.recovery().goOnAlone();
+          return whenRunning();
+        });
+  }
+
+  @Override
+  public CompletionStage<Boolean> askForTurn() {
+    return onShard(() -> CompletableFuture.completedStage(group.following().askForTurn()));
   }
 
   private <T> CompletionStage<T> asLeader(Function<Leadership, CompletionStage<T>> call) {
@@ -130,7 +145,7 @@ final class GroupHandle implements ConsensusGroup {
   private <T> CompletionStage<T> onShard(Supplier<CompletionStage<T>> call) {
     return CompletableFuture.supplyAsync(
             () -> {
-              if (group.isEnding()) {
+              if (!group.memberState().takesPart()) {
                 throw new NotLeaderException(name());
               }
               group.wake();
@@ -141,6 +156,9 @@ final class GroupHandle implements ConsensusGroup {
   }
 
   CompletionStage<Void> whenRunning() {
+    if (group.is(MemberState.FAILED)) {
+      return CompletableFuture.failedStage(new IllegalStateException(group.reason()));
+    }
     running = running == null ? new CompletableFuture<>() : running;
     group.wake();
     return running;
@@ -149,7 +167,7 @@ final class GroupHandle implements ConsensusGroup {
   /** Tells those who wait what the last run of the group has changed. */
   void run() {
     publish();
-    if (running != null && group.engine() != null) {
+    if (running != null && group.memberState().hasEngine()) {
       CompletableFuture<Void> done = running;
       running = null;
       done.complete(null);
@@ -180,7 +198,8 @@ final class GroupHandle implements ConsensusGroup {
         || !told.leader().equals(status.leader())
         || told.term() != status.term()
         || told.isLeader() != status.isLeader()
-        || told.isCatchingUp() != status.isCatchingUp()) {
+        || told.isCatchingUp() != status.isCatchingUp()
+        || told.state() != status.state() && !told.trouble().equals(status.trouble())) {
       toldMembers = group.log().members();
       told = status;
       group.state().changed(status);
@@ -203,8 +222,10 @@ final class GroupHandle implements ConsensusGroup {
             log.last().index(),
             log.committed(),
             log.applied().index(),
-            !log.canLead() || group.isFetching(),
-            Collections.unmodifiableList(members));
+            !log.canLead() || group.is(MemberState.CATCHING_UP) || group.is(MemberState.FAILED),
+            Collections.unmodifiableList(members),
+            group.memberState(),
+            group.reason());
   }
 
   private GroupStatus.Member member(String peer, long now) {

@@ -105,6 +105,7 @@ public final class GroupHost {
   private long proposed;
   private long spaceDue;
   private boolean isLowOnSpace;
+  private boolean isRestored;
 
   /**
    * Makes the host of a shard.
@@ -137,6 +138,15 @@ public final class GroupHost {
 
   UncleanElection.Policy uncleanElections() {
     return uncleanElections;
+  }
+
+  /** The store is a backup that starts for the first time. Call it before the recovery. */
+  public void restoredFromBackup() {
+    isRestored = true;
+  }
+
+  boolean isRestored() {
+    return isRestored;
   }
 
   String self() {
@@ -233,17 +243,20 @@ public final class GroupHost {
     return isLowOnSpace;
   }
 
-  /** Passes a message to a group, or drops it if too much waits. Thread: any. */
-  void deliver(Group group, String sender, PeerMessage message, int bytes) {
-    if (waiting.get() < (bytes <= SMALL ? 2 : 1) * limits.backlog()) {
-      waiting.addAndGet(bytes + OVERHEAD);
-      owner.execute(
-          () -> {
-            waiting.addAndGet(-bytes - OVERHEAD);
-            guard(group, () -> group.receive(sender, message));
-            wake(group);
-          });
-    }
+  /** Whether a message of so many bytes may wait for the shard. Thread: any. */
+  boolean hasRoomFor(int bytes) {
+    return waiting.get() < (bytes <= SMALL ? 2 : 1) * limits.backlog();
+  }
+
+  /** Passes a message to a group. Thread: any. */
+  void deliver(Group group, String sender, PeerMessage message, Annex annex, int bytes) {
+    waiting.addAndGet(bytes + OVERHEAD);
+    owner.execute(
+        () -> {
+          waiting.addAndGet(-bytes - OVERHEAD);
+          guard(group, () -> group.receive(sender, message, annex));
+          wake(group);
+        });
   }
 
   /** Runs a task, and then its group, at the point of the grid that is nearest to a delay. */
@@ -296,6 +309,8 @@ public final class GroupHost {
   private static void guard(Group group, Runnable task) {
     try {
       task.run();
+    } catch (InvariantException e) {
+      group.fail(e);
     } catch (RuntimeException e) {
       LOG.error("Group {} failed and starts again", group.name(), e);
       group.pause();

@@ -36,7 +36,7 @@ final class GroupJournal {
     ENTRY,
     /** The head of a piece of a snapshot. */
     PIECE,
-    /** Only the committed index. */
+    /** The committed index, and a {@link Note}. */
     COMMIT,
     /** See {@link GroupLog#rescue}. */
     RESCUE,
@@ -62,6 +62,21 @@ final class GroupJournal {
     }
   }
 
+  /**
+   * What follows in a {@link Kind#COMMIT}, where 0.4.0 and earlier skip it. The order is part of
+   * the file format.
+   */
+  private enum Note {
+    NONE,
+    /** The whole {@link History}, and the member's {@link Doubt}. */
+    HISTORY,
+    MARKS,
+    /** The log ends before an index. */
+    CUT;
+
+    private static final Note[] ALL = values();
+  }
+
   private final Group group;
   private final GroupLog log;
   private final RecordLog journal;
@@ -74,6 +89,7 @@ final class GroupJournal {
   private long written;
   private long landed;
   private long voteTicket;
+  private long marksTicket;
   private long noted;
   private boolean isFounded;
 
@@ -136,7 +152,7 @@ final class GroupJournal {
   /** The recovery lacks records of an entry or of a checkpoint. */
   void missed() {
     hasMissed = true;
-    log.forgot();
+    log.forgot(Doubt.DAMAGED);
   }
 
   /** Whether the journal has the member. */
@@ -160,6 +176,11 @@ final class GroupJournal {
     packed.clear();
     packed.put(VERSION);
     packed.put(kind.ordinal());
+    return packed;
+  }
+
+  private Packed begin(Note note) {
+    begin(Kind.COMMIT).put(note.ordinal());
     return packed;
   }
 
@@ -188,6 +209,7 @@ final class GroupJournal {
   }
 
   void writeVote(int term, String peer) {
+    log.checkVote(term, peer);
     log.vote(term, peer);
     begin(Kind.VOTE).put(term);
     packed.putText(peer);
@@ -196,6 +218,8 @@ final class GroupJournal {
   }
 
   void writeEntry(Entry entry) {
+    log.checkNext(entry.position);
+    writeHistory();
     log.recent().add(entry);
     flying.add(entry);
     entry.write(begin(Kind.ENTRY), Records.NONE);
@@ -203,6 +227,7 @@ final class GroupJournal {
   }
 
   void writePiece(Entry piece, LogPosition promise) {
+    writeHistory();
     writeVote(log.term(), log.vote()); // damage may have taken the former record
     piece.write(begin(Kind.PIECE), Records.NONE);
     promise.write(packed);
@@ -242,7 +267,44 @@ final class GroupJournal {
     }
   }
 
+  /** Writes a doubt or a divergence that has just been found. */
+  void writeFindings() {
+    if (log.history().unwritten() == History.Unwritten.ALL_URGENTLY) {
+      writeHistory();
+    }
+  }
+
+  /** Writes the marks if they have changed, unless the disk is slow or full. */
+  void writeMarks() {
+    if (isStored(marksTicket) && !journal.isFull()) {
+      writeHistory();
+      marksTicket = written;
+    }
+  }
+
+  /** Writes what the journal lacks of the history. */
+  void writeHistory() {
+    History history = log.history();
+    if (history.unwritten() == History.Unwritten.NOTHING) {
+      return;
+    }
+    if (history.unwritten() == History.Unwritten.MARKS) {
+      history.marks().write(begin(Note.MARKS));
+    } else {
+      log.writeHistory(begin(Note.HISTORY));
+    }
+    add();
+    history.written();
+  }
+
+  /** Drops the entries from an index on. The member must have no engine until that is stored. */
+  void writeCut(long index) {
+    begin(Note.CUT).put(index);
+    add();
+  }
+
   void writeRescue(Members forced) {
+    writeHistory();
     begin(Kind.RESCUE).putFlag(forced != null);
     if (forced != null) {
       forced.write(packed);
@@ -275,17 +337,34 @@ final class GroupJournal {
         log.beginPiece(Entry.read(from), LogPosition.read(from));
         expect(from);
       }
+      case COMMIT -> takeNote(from);
       case SALVAGE -> expect(from);
       case RESCUE -> {
         log.rescue(from.getFlag() ? Members.read(from) : null);
         if (hasMissed) { // the damage may be younger than the rescue
-          log.forgot();
+          log.forgot(Doubt.DAMAGED);
         }
       }
       default -> {}
     }
     if (arrival != null && arrival.expected == 0) {
       endArrival();
+    }
+  }
+
+  private void takeNote(Packed from) {
+    Note note = Note.ALL[from.getCount(Note.ALL.length - 1)];
+    // A running member may have changed its history again.
+    boolean isRecovering = group.is(MemberState.NEW);
+    if (note == Note.CUT) {
+      log.stored().truncate(from.get());
+      if (!isRecovering) {
+        log.reload();
+      }
+    } else if (note == Note.HISTORY && isRecovering) {
+      log.readHistory(from);
+    } else if (note == Note.MARKS && isRecovering) {
+      log.history().readMarks(from);
     }
   }
 
@@ -374,8 +453,7 @@ final class GroupJournal {
     }
     written = landed;
     hasMissed = false;
-    log.commit(0);
-    log.reload();
+    log.recovered();
   }
 
   /** Damage has taken records of unknown streams at this point of the recovery. */
@@ -390,6 +468,7 @@ final class GroupJournal {
   void rejected() {
     flying.clear();
     written = landed;
+    log.history().changed(History.Unwritten.ALL);
     log.reload();
   }
 }

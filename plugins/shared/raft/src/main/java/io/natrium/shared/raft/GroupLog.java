@@ -15,6 +15,7 @@ final class GroupLog {
   private final Group group;
   private final StoredEntries stored;
   private final RecentEntries recent;
+  private final History history = new History();
 
   private int term;
   private String vote = "";
@@ -36,6 +37,9 @@ final class GroupLog {
    */
   private LogPosition promise = LogPosition.NONE;
 
+  /** Why the promise is unknown. */
+  private Doubt doubt = Doubt.NONE;
+
   GroupLog(Group group, RecordLog journal) {
     this.group = group;
     stored = new StoredEntries(journal, group.number());
@@ -52,7 +56,7 @@ final class GroupLog {
     applied = new LogPosition(0, hasState ? 2 : 1);
     members = Members.of(spec.peers());
     if (!spec.isFounder()) {
-      lost();
+      forgot(Doubt.EMPTY);
     }
     reload();
   }
@@ -66,6 +70,12 @@ final class GroupLog {
     promise.write(to);
     stored.write(to);
     to.putFlag(isUnfinished);
+    writeHistory(to);
+  }
+
+  void writeHistory(Packed to) {
+    history.write(to);
+    to.put(doubt.ordinal());
   }
 
   void read(Packed from) {
@@ -77,6 +87,24 @@ final class GroupLog {
     stored.read(from);
     isUnfinished = from.getFlag();
     committed = applied.index();
+    doubt = promise.equals(LogPosition.UNKNOWN) ? Doubt.DAMAGED : Doubt.NONE;
+    readHistory(from);
+  }
+
+  void readHistory(Packed from) {
+    history.read(from);
+    Doubt noted = Doubt.read(from);
+    if (noted != Doubt.NONE) {
+      forgot(noted);
+    }
+  }
+
+  History history() {
+    return history;
+  }
+
+  Doubt doubt() {
+    return doubt;
   }
 
   int term() {
@@ -97,6 +125,10 @@ final class GroupLog {
 
   long committed() {
     return committed;
+  }
+
+  LogPosition lastCommitted() {
+    return recent.position(committed);
   }
 
   LogPosition applied() {
@@ -132,11 +164,69 @@ final class GroupLog {
   }
 
   LogPosition promise() {
-    return promise;
+    return history.isDiverged() ? LogPosition.UNKNOWN : promise;
+  }
+
+  /** What a log must reach to have all that this member knows or suspects to be committed. */
+  LogPosition required() {
+    return promise().max(last()).max(history.marks().highest());
+  }
+
+  /**
+   * The first index, from the committed one on, that another history lacks; else the one behind the
+   * log.
+   */
+  long firstNotIn(Lineage other) {
+    long index = committed;
+    while (index <= last().index() && other.includes(recent.position(index), history.lineage())) {
+      index++;
+    }
+    return index;
+  }
+
+  /** Notes on the leader that a member has stored the log up to an index. */
+  void mark(String peer, int store, long index) {
+    long marked = Math.min(index, committed);
+    // A member in memory returns empty, never old.
+    if (marked > history.marks().of(peer).position().index() && !group.state().isInMemory()) {
+      history.marks(history.marks().raise(peer, store, history.lineage().position(marked)));
+    }
+  }
+
+  void checkInvariants() {
+    if (applied.index() > committed
+        || committed > last().index()
+        || !last().reaches(applied)
+        || last().term() > term) {
+      throw new InvariantException(
+          "in term %d the log ends at %s, has committed entry %d and has applied %s"
+              .formatted(term, last(), committed, applied));
+    }
+  }
+
+  /** Checks an entry that is about to replace those from its index on. */
+  void checkNext(LogPosition entry) {
+    if (entry.index() <= committed
+        || entry.index() > last().index() + 1
+        || entry.term() > term
+        || entry.term() < recent.position(entry.index() - 1).term()
+        || !history.lineage().includes(entry, Lineage.UNKNOWN)) {
+      throw new InvariantException(
+          "%s does not fit a log in term %d that ends at %s and has committed entry %d"
+              .formatted(entry, term, last(), committed));
+    }
+  }
+
+  /** Checks a term and a vote that are about to be stored. */
+  void checkVote(int newTerm, String peer) {
+    if (newTerm < term
+        || newTerm == term && !vote.isEmpty() && !peer.isEmpty() && !peer.equals(vote)) {
+      throw new InvariantException("a vote in term " + newTerm + " follows one in term " + term);
+    }
   }
 
   boolean isPartial() {
-    return isPartial;
+    return isPartial || history.isDiverged();
   }
 
   /** The state lacks something of the applied entries. */
@@ -150,18 +240,19 @@ final class GroupLog {
 
   /** Whether the member has its whole state and all that it has ever confirmed. */
   boolean canLead() {
-    return !isPartial && last().reaches(promise);
+    return !isPartial() && last().reaches(promise);
   }
 
   /** Entries or votes of the member are missing. */
-  void forgot() {
+  void forgot(Doubt why) {
+    doubt = why;
     isPartial = true;
     promise = LogPosition.UNKNOWN;
   }
 
   /** Damage has taken records behind the last one, and any of them may have been the member's. */
   void lost() {
-    forgot();
+    forgot(Doubt.DAMAGED);
     stored.queue().forEach(entry -> entry.isDoubtful = true);
   }
 
@@ -201,7 +292,9 @@ final class GroupLog {
     stored.truncate(0);
     applied = piece.position;
     members = piece.members;
+    vote(applied.term(), "");
     promise = newPromise;
+    doubt = Doubt.NONE;
     isPartial = true;
     isUnfinished = true;
     reload();
@@ -223,12 +316,25 @@ final class GroupLog {
     isPartial = false;
     isUnfinished = false;
     promise = LogPosition.NONE;
+    doubt = Doubt.NONE;
+    history.rescued();
     if (forced != null) {
       members = forced;
       stored.queue().forEach(entry -> entry.members = null);
     }
     group.state().acceptLoss();
     reload();
+  }
+
+  /** Ends a recovery. Damage or an older release may have left the lineage behind the log. */
+  void recovered() {
+    commit(0);
+    reload();
+    vote(last().term(), "");
+    if (firstNotIn(history.lineage()) <= last().index()) {
+      history.lineage(Lineage.UNKNOWN);
+      history.marks(Marks.NONE);
+    }
   }
 
   /** Goes on with the entries that are in the journal. */

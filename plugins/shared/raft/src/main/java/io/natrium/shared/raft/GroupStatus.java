@@ -16,6 +16,8 @@ import java.util.Optional;
  * @param isCatchingUp whether this member is new, damaged or far behind, and needs the leader's
  *     state
  * @param members all members, this one included
+ * @param state what this member is doing
+ * @param reason why it has failed, has diverged, is blocked or may not vote; else empty
  */
 public record GroupStatus(
     String leader,
@@ -25,7 +27,42 @@ public record GroupStatus(
     long committed,
     long applied,
     boolean isCatchingUp,
-    List<Member> members) {
+    List<Member> members,
+    MemberState state,
+    String reason) {
+
+  /** The status of a leader or follower that has nothing to report. */
+  public GroupStatus(
+      String leader,
+      boolean isLeader,
+      long term,
+      long last,
+      long committed,
+      long applied,
+      boolean isCatchingUp,
+      List<Member> members) {
+    this(
+        leader,
+        isLeader,
+        term,
+        last,
+        committed,
+        applied,
+        isCatchingUp,
+        members,
+        isLeader ? MemberState.LEADER : MemberState.FOLLOWER,
+        "");
+  }
+
+  /** What keeps this member out of its group, unless that is only an election or a catch-up. */
+  public Optional<String> trouble() {
+    return switch (state) {
+      case DIVERGED -> Optional.of("the replica has diverged: " + reason);
+      case BLOCKED -> Optional.of("group has no leader: " + reason);
+      case FAILED -> Optional.of("the replica has stopped: " + reason);
+      default -> Optional.empty();
+    };
+  }
 
   /**
    * One member. Only the leader knows how far the others are.

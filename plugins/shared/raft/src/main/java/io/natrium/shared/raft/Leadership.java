@@ -53,6 +53,7 @@ final class Leadership {
   private final GroupLog log;
   private final Proposals proposals;
   private final MemberChanges changes;
+  private final Replacements replacements;
   private final Map<String, Feed> feeds = new LinkedHashMap<>();
   private final long electedAt;
 
@@ -91,6 +92,7 @@ final class Leadership {
     log = group.log();
     proposals = new Proposals(group);
     changes = new MemberChanges(group);
+    replacements = new Replacements(host, feeds.values());
     first = log.last();
     electedAt = host.now();
     followMembers();
@@ -153,6 +155,7 @@ final class Leadership {
     if (group.members() != members) {
       members = group.members();
       feeds.keySet().retainAll(members.all());
+      log.history().marks(log.history().marks().retain(members.all()));
       for (String peer : members.all()) {
         if (!peer.equals(host.self())) {
           feeds.computeIfAbsent(peer, any -> new Feed(group, peer));
@@ -194,7 +197,7 @@ final class Leadership {
     return Math.min(durable, ofMajority(Feed::stored, durable));
   }
 
-  void take(String sender, PeerMessage message) {
+  void take(String sender, PeerMessage message, Annex annex) {
     Feed feed = feeds.get(sender);
     if (feed == null) {
       return;
@@ -204,7 +207,7 @@ final class Leadership {
     } else if (message.term() > term()) {
       group.engine().advance(sender, message.term());
     } else if (message.term() == term() && message instanceof Appended answer) {
-      feed.take(answer);
+      feed.take(answer, annex);
       feed.count(commitLimit(), true);
       if (areFollowersLowOnSpace || feed.isLowOnSpace()) {
         reviewSpace();
@@ -233,8 +236,25 @@ final class Leadership {
     }
   }
 
+  /** Gives an idle group something to confirm. */
+  void addEmptyEntry() {
+    if (phase == Phase.SERVING && proposals.isEmpty()) {
+      proposals.add(Records.NONE, null);
+    }
+  }
+
+  /** Renews the marks, and sends a heartbeat to each follower. */
+  private void spreadMarks() {
+    log.mark(host.self(), log.history().store(), log.applied().index());
+    for (Feed feed : feeds.values()) {
+      feed.mark();
+      feed.heartbeat();
+    }
+  }
+
   void heartbeat() {
-    feeds.values().forEach(Feed::heartbeat);
+    replacements.review();
+    spreadMarks();
     proposals.trim();
     if (proposals.isEmpty()) {
       progressAt = host.now();
@@ -344,6 +364,9 @@ final class Leadership {
     everywhere = committed;
     for (Feed feed : feeds.values()) {
       everywhere = Math.min(everywhere, feed.stored());
+      if (feed.isMarkDue()) {
+        spreadMarks();
+      }
     }
     for (Feed feed : feeds.values()) {
       feed.send(committed, everywhere);

@@ -33,4 +33,9 @@ record LogPosition(int term, long index) implements Comparable<LogPosition> {
         ? Integer.compare(term, other.term)
         : Long.compare(index, other.index);
   }
+
+  @Override
+  public String toString() {
+    return "entry " + index + " of term " + term;
+  }
 }

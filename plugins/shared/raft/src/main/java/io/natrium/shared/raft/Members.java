@@ -11,7 +11,7 @@ import java.util.List;
  */
 record Members(List<String> all, List<String> voters) {
 
-  private static final int MOST = 1024;
+  static final int MOST = 1024;
 
   static Members of(List<String> voters) {
     return new Members(List.copyOf(voters), List.copyOf(voters));

@@ -26,6 +26,7 @@ public final class PeerExchange {
   private final Map<String, Group> groups = new ConcurrentHashMap<>();
   private final Map<String, InternalClient> owners = new ConcurrentHashMap<>();
   private volatile long warned = System.nanoTime() - WARNING_INTERVAL;
+  private volatile boolean isStoreOld;
 
   /** Subscribes. The subscription ends with the peer's client. */
   public PeerExchange(LocalPeer local) {
@@ -59,6 +60,17 @@ public final class PeerExchange {
     (owner != null && owner.hasLiteralInterest(subject) ? owner : local.system()).publish(frame);
   }
 
+  /**
+   * A peer has proof that this server has started on an old store, which concerns all its groups.
+   */
+  void storeIsOld() {
+    isStoreOld = true;
+  }
+
+  boolean isStoreOld() {
+    return isStoreOld;
+  }
+
   LocalPeer local() {
     return local;
   }
@@ -89,11 +101,20 @@ public final class PeerExchange {
         return;
       }
       while (from.hasMore()) {
-        Group group = groups.get(from.getText());
+        int annexStart = from.position();
+        String name = from.getText();
+        Annex annex = null;
+        if (name.equals(WireFormat.ANNEX)) {
+          annex = WireFormat.readAnnex(from);
+          name = from.getText();
+        }
+        Group group = groups.get(name);
         int start = from.position();
         PeerMessage message = WireFormat.read(from);
         if (group != null && (owner.isEmpty() || owner.get().equals(group.account()))) {
-          group.host().deliver(group, sender, message, from.position() - start);
+          if (group.host().hasRoomFor(from.position() - start)) {
+            group.host().deliver(group, sender, message, annex, from.position() - annexStart);
+          }
         }
       }
     } catch (RuntimeException e) {

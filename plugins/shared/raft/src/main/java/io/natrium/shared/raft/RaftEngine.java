@@ -73,6 +73,15 @@ final class RaftEngine {
   private boolean isHandingOver;
   private boolean isClosed;
 
+  /** Whether the entries that the library writes now are those of another leader. */
+  private boolean isFollowing;
+
+  /** The last term in which this node has led. */
+  private int ledTerm;
+
+  /** Kept for the caller, because the library only logs what its store throws. */
+  private InvariantException violation;
+
   /** Makes a node from the log, all of which is in the journal. */
   RaftEngine(Group group) {
     this.group = group;
@@ -95,8 +104,12 @@ final class RaftEngine {
 
   void start() {
     // The only voter becomes the leader at the library's first heartbeat.
-    isHurried = members().voters().equals(List.of(host.self()));
+    isHurried = isOnlyVoter() && group.log().canLead();
     run(node.start());
+  }
+
+  private boolean isOnlyVoter() {
+    return members().voters().equals(List.of(host.self()));
   }
 
   /** Drops the node, as a crash would. */
@@ -163,7 +176,9 @@ final class RaftEngine {
   /** Takes entries from a leader; returns the index up to which the logs match, or -1. */
   long append(String leader, Append append) {
     answer = null;
+    isFollowing = true;
     handle(models.request(leader, append));
+    isFollowing = false;
     return answer instanceof AppendEntriesSuccessResponse success ? success.getLastLogIndex() : -1;
   }
 
@@ -200,6 +215,10 @@ final class RaftEngine {
   private void drain() {
     while (!tasks.isEmpty() && !isClosed) {
       tasks.poll().run();
+      if (violation != null) {
+        close();
+        throw violation;
+      }
     }
   }
 
@@ -228,8 +247,12 @@ final class RaftEngine {
             group,
             half + host.random().nextLong(half),
             () -> {
-              tasks.add(task);
-              drain();
+              if (!isClosed && !group.log().canLead() && leader().isEmpty() && isOnlyVoter()) {
+                schedule(task, delay, unit); // it would elect itself without a ballot
+              } else {
+                tasks.add(task);
+                drain();
+              }
             });
       }
     }
@@ -283,14 +306,32 @@ final class RaftEngine {
 
     @Override
     public void persistAndFlushTerm(RaftTermPersistentState state) {
-      group.journal().writeVote(state.getTerm(), RaftModels.id(state.getVotedFor()));
+      try {
+        group.journal().writeVote(state.getTerm(), RaftModels.id(state.getVotedFor()));
+      } catch (InvariantException e) {
+        violation = e;
+        throw e;
+      }
     }
 
     @Override
     public void persistLogEntries(List<LogEntry> entries) {
-      for (LogEntry entry : entries) {
-        group.journal().writeEntry(RaftModels.entry(entry, proposed));
+      try {
+        for (LogEntry entry : entries) {
+          write(RaftModels.entry(entry, proposed));
+        }
+      } catch (InvariantException e) {
+        violation = e;
+        throw e;
       }
+    }
+
+    private void write(Entry entry) {
+      if (!isFollowing && entry.position.term() != ledTerm) {
+        ledTerm = entry.position.term();
+        group.recovery().lead(entry.position);
+      }
+      group.journal().writeEntry(entry);
     }
   }
 }

@@ -102,6 +102,7 @@ public final class ReplicatedLog implements RecordLog {
   public Group open(long stream, GroupSpec spec, boolean hasState) {
     Group group = make(stream, spec.name());
     group.log().begin(spec, hasState);
+    group.recovery().created();
     if (spec.isFounder()) {
       String preferred = spec.preferred().isEmpty() ? spec.peers().get(0) : spec.preferred();
       group.election().founding(preferred.equals(host.self()));
@@ -200,9 +201,15 @@ public final class ReplicatedLog implements RecordLog {
       if (!group.state().isWhole()) {
         log.damaged();
       }
-      if (log.isPartial()) {
+      if (log.history().isDiverged()) {
+        LOG.error(
+            "The replica of {} on this server has diverged: {}", group.title(), group.reason());
+      } else if (log.isPartial()) {
         LOG.warn(
             "Group {} is incomplete on this server and will fetch what it lacks", group.name());
+      }
+      if (host.isRestored() && !isAlone) {
+        group.recovery().doubt(Doubt.RESTORED);
       }
       if (group.number() != META && !isAlone) {
         group.start();
@@ -328,7 +335,8 @@ public final class ReplicatedLog implements RecordLog {
     try (journal) {
       host.run();
       for (Group group : all()) {
-        if (group.engine() != null) {
+        if (group.memberState().hasEngine()) {
+          group.journal().writeHistory();
           group.journal().writeCommitted();
         }
         group.close();

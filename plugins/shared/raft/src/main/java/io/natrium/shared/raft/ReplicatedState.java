@@ -1,6 +1,7 @@
 package io.natrium.shared.raft;
 
 import io.natrium.shared.log.Record;
+import java.util.List;
 
 /**
  * What a group replicates, as records. The state writes its own checkpoints; the group notes beside
@@ -121,9 +122,19 @@ public interface ReplicatedState {
     return (parts, whenLoaded) -> PieceSource.Outcome.FILLED;
   }
 
-  /** Adds what the state is, and what it is known to lack, to the report of an election. */
-  default UncleanElection describe(UncleanElection election) {
-    return election;
+  /** The name of the stream, empty for the meta group. */
+  default String streamName() {
+    return "";
+  }
+
+  /** Whether the state is meant to be gone after a restart. */
+  default boolean isInMemory() {
+    return false;
+  }
+
+  /** The first sequences of the messages that the state is known to lack. */
+  default List<Long> lostSequences() {
+    return List.of();
   }
 
   /** Goes on without the parts that are missing, because no member can supply them. */

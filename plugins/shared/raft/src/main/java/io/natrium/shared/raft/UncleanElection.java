@@ -3,7 +3,7 @@ package io.natrium.shared.raft;
 import java.util.List;
 
 /**
- * A group goes on from a damaged member, because too few of its members are intact.
+ * A group goes on although no majority of intact members vouches for its log.
  *
  * @param group name of the group
  * @param account of the stream, empty for the meta group
@@ -12,23 +12,24 @@ import java.util.List;
  */
 public record UncleanElection(String group, String account, String stream, List<Long> lost) {
 
-  /** Decides on unclean elections and learns of them. Thread: a shard; must not block. */
+  /**
+   * Decides on unclean elections, and learns of them and of divergence. Thread: a shard; must not
+   * block.
+   */
   public interface Policy {
 
     /** Allows them, and tells nobody. */
     Policy SILENT = election -> {};
 
-    /** Whether a damaged member may become the leader. If not, the group stays without one. */
+    /** Whether this server may become a leader that way. If not, the group stays without one. */
     default boolean isAllowed() {
       return true;
     }
 
-    /** This server is the damaged member that goes on. */
+    /** This server is the member that goes on. */
     void held(UncleanElection election);
-  }
 
-  /** The same election in the group of a stream. */
-  public UncleanElection of(String streamAccount, String name, List<Long> sequences) {
-    return new UncleanElection(group, streamAccount, name, sequences);
+    /** A member on this server has been found to differ from the others. */
+    default void diverged(Divergence divergence) {}
   }
 }

@@ -26,6 +26,9 @@ final class WireFormat {
   /** Most entries in one message. */
   static final int MOST_ENTRIES = 256;
 
+  /** In place of the name of a group: the {@link Annex} of the next message. */
+  static final String ANNEX = "";
+
   private static final int APPEND = 1;
   private static final int APPENDED = 2;
   private static final int BALLOT = 3;
@@ -36,6 +39,9 @@ final class WireFormat {
   private static final Outcome[] OUTCOMES = Outcome.values();
   private static final Step[] STEPS = Step.values();
   private static final Condition[] CONDITIONS = Condition.values();
+
+  /** The empty name, and a fetch up to its wish. */
+  private static final byte[] ANNEX_HEAD = {0, FETCH, 0, 0, 0};
 
   private WireFormat() {}
 
@@ -78,6 +84,25 @@ final class WireFormat {
       piece.last().write(to);
       piece.content().write(to, piece.content().body);
     }
+  }
+
+  /**
+   * Writes the annex of the next message, as the wish of a fetch for {@link #ANNEX}. Older releases
+   * skip that like any message for a group that they do not have.
+   */
+  static void write(Annex annex, Packed scratch, Packed to) {
+    scratch.clear();
+    annex.write(scratch);
+    to.putRaw(ANNEX_HEAD, 0, ANNEX_HEAD.length);
+    to.put(scratch.position());
+    to.putRaw(scratch.bytes(), 0, scratch.position());
+  }
+
+  /** Reads an annex behind the name {@link #ANNEX}; null if it is of an unknown kind. */
+  static Annex readAnnex(Packed from) {
+    return read(from) instanceof Fetch fetch
+        ? Annex.read(new Packed(fetch.wish(), 0, fetch.wish().length))
+        : null;
   }
 
   private static void begin(int kind, PeerMessage message, Packed to) {

@@ -131,4 +131,10 @@ public final class StoreBackup {
       }
     }
   }
+
+  /** Whether a store is a backup on which no server has run yet. */
+  public static boolean isUnused(Path store) throws IOException {
+    Path marker = store.resolve(MARKER);
+    return Files.isRegularFile(marker) && Files.size(marker) == 0;
+  }
 }

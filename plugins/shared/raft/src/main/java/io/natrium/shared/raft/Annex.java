@@ -1,0 +1,136 @@
+package io.natrium.shared.raft;
+
+import io.natrium.shared.log.Packed;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Fields of a {@link PeerMessage} that 0.4.0 and earlier neither send nor read. A later release may
+ * add kinds, and fields at the end.
+ */
+@NullMarked
+sealed interface Annex {
+  void write(Packed to);
+
+  /** Returns null for a kind of a later release. */
+  static @Nullable Annex read(Packed from) {
+    return switch (from.getCount(Integer.MAX_VALUE)) {
+      case OfLeader.KIND ->
+          new OfLeader(
+              from.getCount(Integer.MAX_VALUE),
+              from.getFlag() ? Lineage.read(from) : null,
+              from.getFlag() ? Marks.read(from) : null,
+              from.getFlag());
+      case OfFollower.KIND ->
+          new OfFollower(
+              from.getCount(Integer.MAX_VALUE), Need.ALL[from.getCount(Need.ALL.length - 1)]);
+      case OfVoter.KIND ->
+          new OfVoter(
+              LogPosition.read(from),
+              LogPosition.read(from),
+              Lineage.read(from),
+              Marks.read(from),
+              from.getFlag());
+      default -> null;
+    };
+  }
+
+  /**
+   * Comes with each request to append.
+   *
+   * @param lineage null once the logs match
+   * @param marks null if the follower has been sent them
+   * @param grantsTurn whether the follower may replace its diverged replica now
+   */
+  record OfLeader(int epoch, @Nullable Lineage lineage, @Nullable Marks marks, boolean grantsTurn)
+      implements Annex {
+    /** Stands for a leader that sends no annex. */
+    static final OfLeader OLDER_RELEASE =
+        new OfLeader(Lineage.NO_EPOCH, Lineage.UNKNOWN, Marks.NONE, false);
+
+    private static final int KIND = 1;
+
+    @Override
+    public void write(Packed to) {
+      to.put(KIND);
+      to.put(epoch);
+      to.putFlag(lineage != null);
+      if (lineage != null) {
+        lineage.write(to);
+      }
+      to.putFlag(marks != null);
+      if (marks != null) {
+        marks.write(to);
+      }
+      to.putFlag(grantsTurn);
+    }
+  }
+
+  /** Comes with a follower's answers until the logs match. */
+  record OfFollower(int store, Need need) implements Annex {
+    private static final int KIND = 2;
+
+    @Override
+    public void write(Packed to) {
+      to.put(KIND);
+      to.put(store);
+      to.put(need.ordinal());
+    }
+  }
+
+  /** What a follower waits for. The order is part of the wire format. */
+  enum Need {
+    NOTHING,
+    /** It has restarted, and compares its history with the leader's first. */
+    LINEAGE,
+    /** It has diverged, and its server is not ready to replace it. */
+    REPLACEMENT,
+    /** It has diverged, and its server asks to replace it. */
+    TURN;
+
+    private static final Need[] ALL = values();
+  }
+
+  /**
+   * Comes with probes and requests for votes.
+   *
+   * @param required a log must reach this to get the sender's vote in a clean election
+   * @param committed the last committed entry that the sender has
+   * @param isChosen whether the sender is {@link MemberState#CHOSEN}
+   */
+  record OfVoter(
+      LogPosition required, LogPosition committed, Lineage lineage, Marks marks, boolean isChosen)
+      implements Annex {
+    private static final int KIND = 3;
+
+    /** What can be said of a voter whose probe has no annex. */
+    static OfVoter ofOlderRelease(PeerMessage.Probe probe) {
+      return new OfVoter(
+          probe.hasWholeLog() ? probe.last() : LogPosition.UNKNOWN,
+          LogPosition.NONE,
+          Lineage.UNKNOWN,
+          Marks.NONE,
+          false);
+    }
+
+    /** Whether this voter's committed entries are part of another history. */
+    boolean isPartOf(Lineage other) {
+      return other.includes(committed, lineage);
+    }
+
+    /** Whether this voter can vouch for a candidate's log. */
+    boolean accepts(LogPosition last, Lineage ofCandidate) {
+      return last.reaches(required) && isPartOf(ofCandidate);
+    }
+
+    @Override
+    public void write(Packed to) {
+      to.put(KIND);
+      required.write(to);
+      committed.write(to);
+      lineage.write(to);
+      marks.write(to);
+      to.putFlag(isChosen);
+    }
+  }
+}

@@ -1,0 +1,177 @@
+package io.natrium.shared.raft;
+
+import io.natrium.shared.raft.Annex.OfVoter;
+import io.natrium.shared.raft.PeerMessage.Condition;
+import io.natrium.shared.raft.PeerMessage.Probe;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** What the voters have reported since this member last heard a leader. Owner: the shard. */
+@NullMarked
+final class Census {
+  private static final Comparator<Probe> BY_LOG =
+      Comparator.comparing(Probe::last).thenComparingInt(each -> each.condition().rank);
+
+  /**
+   * What a diverged member reports as its last entry, so that only members without any rank lower.
+   */
+  private static final LogPosition DIVERGED = new LogPosition(0, 3);
+
+  private record Report(Probe probe, OfVoter voter) {}
+
+  private final Group group;
+  private final GroupHost host;
+  private final GroupLog log;
+  private final Map<String, Report> others = new HashMap<>();
+
+  /** The probe with the longest log. */
+  private @Nullable Probe furthest;
+
+  Census(Group group) {
+    this.group = group;
+    host = group.host();
+    log = group.log();
+  }
+
+  void clear() {
+    furthest = null;
+    others.clear();
+  }
+
+  /** Takes a probe. It counts as a report if it answers one that left after {@code since}. */
+  void take(String sender, Probe probe, OfVoter voter, long since) {
+    if (furthest == null || BY_LOG.compare(probe, furthest) >= 0) {
+      furthest = probe;
+    }
+    if (probe.echo() >= since && probe.echo() <= host.now()) {
+      others.put(sender, new Report(probe, voter));
+    }
+  }
+
+  Probe ownProbe(long stamp, long echo) {
+    long committed = log.history().isDiverged() ? 0 : log.committed();
+    return new Probe(log.term(), condition(), committed, ownLast(), group.members(), stamp, echo);
+  }
+
+  OfVoter ownAnnex() {
+    History history = log.history();
+    return new OfVoter(
+        log.required(),
+        log.lastCommitted(),
+        history.lineage(),
+        history.isDiverged() ? Marks.NONE : history.marks(),
+        group.is(MemberState.CHOSEN));
+  }
+
+  private LogPosition ownLast() {
+    return log.history().isDiverged() ? DIVERGED : log.last();
+  }
+
+  private Condition condition() {
+    if (log.canLead()) {
+      return Condition.INTACT;
+    }
+    if (log.isUnfinished()) {
+      return Condition.UNFINISHED;
+    }
+    return log.last().reaches(log.promise()) ? Condition.REPAIRABLE : Condition.FORGETFUL;
+  }
+
+  /** The members of the group. A member that has lost its log learns them from the others. */
+  Members members() {
+    if (log.canLead() || furthest == null) {
+      return group.members();
+    }
+    // Damage may have taken a change of the members from the middle of the log.
+    LogPosition known = group.members().equals(log.members()) ? log.applied() : log.last();
+    boolean knowsBetter = furthest.hasWholeLog() && furthest.last().reaches(known);
+    return knowsBetter || !ownLast().reaches(furthest.last())
+        ? furthest.members()
+        : group.members();
+  }
+
+  /** Whether every voter has just said that it has no leader. The methods below require that. */
+  boolean isComplete() {
+    List<String> voters = members().voters();
+    long oldest = host.now() - 2 * host.heartbeat();
+    others
+        .entrySet()
+        .removeIf(
+            each -> each.getValue().probe().echo() < oldest || !voters.contains(each.getKey()));
+    return voters.contains(host.self()) && others.size() == voters.size() - 1;
+  }
+
+  private Map<String, Report> all() {
+    Map<String, Report> all = new TreeMap<>(others);
+    all.put(host.self(), new Report(ownProbe(0, 0), ownAnnex()));
+    return all;
+  }
+
+  /** Whether no intact voter has a majority that can vouch for its log. */
+  boolean isStuck() {
+    Map<String, Report> all = all();
+    return all.entrySet().stream().noneMatch(each -> canWin(each.getKey(), each.getValue(), all));
+  }
+
+  private static boolean canWin(String peer, Report candidate, Map<String, Report> all) {
+    Probe probe = candidate.probe();
+    List<String> votes =
+        all.entrySet().stream()
+            .filter(
+                each -> each.getValue().voter().accepts(probe.last(), candidate.voter().lineage()))
+            .map(Map.Entry::getKey)
+            .filter(probe.members().voters()::contains)
+            .toList();
+    return probe.canLead() && votes.contains(peer) && votes.size() >= probe.members().majority();
+  }
+
+  /**
+   * The voter with the longest whole log. An intact voter with a shorter log will not do: only the
+   * lost leader may have known that the last entries were committed. All releases must agree on it.
+   */
+  String best() {
+    Map<String, Report> all = all();
+    long committed =
+        all.values().stream().mapToLong(each -> each.probe().committed()).max().orElseThrow();
+    Comparator<Probe> order =
+        Comparator.comparing((Probe each) -> each.hasWholeLog() && each.last().index() >= committed)
+            .thenComparing(BY_LOG);
+    return Collections.max(
+            all.entrySet(), Map.Entry.comparingByValue(Comparator.comparing(Report::probe, order)))
+        .getKey();
+  }
+
+  /** Whether the empty voters of a stuck group have lost nothing that they were meant to keep. */
+  boolean isHarmless() {
+    List<Probe> all = all().values().stream().map(Report::probe).toList();
+    long intact = all.stream().filter(Probe::canLead).count();
+    if (!group.state().isInMemory()) {
+      // A new group, of which some founders were not there at its creation.
+      return intact > 0 && all.stream().allMatch(each -> each.term() == 0);
+    }
+    // All servers have restarted, or so few that each majority has kept a member.
+    return all.stream().allMatch(each -> !each.last().reaches(DIVERGED))
+        || intact > all.size() - members().majority();
+  }
+
+  /** Whether no other voter has seen the term of a candidate. */
+  boolean isNewTerm(String candidate, int term) {
+    return others.entrySet().stream()
+        .allMatch(each -> each.getKey().equals(candidate) || each.getValue().probe().term() < term);
+  }
+
+  /** The other voters whose messages belong to this member's history. */
+  List<String> ofSameHistory() {
+    return others.entrySet().stream()
+        .filter(each -> !each.getValue().probe().last().equals(DIVERGED))
+        .filter(each -> each.getValue().voter().isPartOf(log.history().lineage()))
+        .map(Map.Entry::getKey)
+        .toList();
+  }
+}

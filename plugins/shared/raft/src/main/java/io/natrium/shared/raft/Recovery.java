@@ -1,0 +1,265 @@
+package io.natrium.shared.raft;
+
+import io.natrium.shared.raft.Annex.OfVoter;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The protocol for disks that forget, which Raft assumes they never do.
+ *
+ * <ol>
+ *   <li>A member whose store is empty, damaged, restored or old has a {@link Doubt}. It vouches for
+ *       no candidate until a leader has told it where the log ends.
+ *   <li>If nobody can win without such votes, the voters wait for a complete {@link Census}. The
+ *       one that has the most holds an unclean election, if the configuration allows it.
+ *   <li>A member compares its {@link Lineage} with that of each new leader. If it has applied an
+ *       entry that the leader lacks, it has diverged and changes no more.
+ * </ol>
+ *
+ * <p>Owner: the shard.
+ */
+@NullMarked
+final class Recovery {
+  static final String REFUSAL = "too few replicas are intact, and unclean_leader_election is false";
+
+  private static final Logger LOG = LoggerFactory.getLogger(Recovery.class);
+
+  /** The {@link #epoch} of a member that has only what its disk says. */
+  private static final int FROM_DISK = -2;
+
+  /** The {@link #epoch} of a member that was created or chosen, and has had no leader since. */
+  private static final int NO_LEADER = -1;
+
+  private final Group group;
+  private final GroupHost host;
+  private final GroupLog log;
+  private final History history;
+  private final Census census;
+
+  /** The leadership whose lineage this member has taken in this run. */
+  private int epoch = FROM_DISK;
+
+  /** The latest one; it runs while the member is {@link MemberState#SALVAGING}. */
+  private @Nullable Salvage salvage;
+
+  private long censusCompleteAt;
+
+  Recovery(Group group, Census census) {
+    this.group = group;
+    this.census = census;
+    host = group.host();
+    log = group.log();
+    history = log.history();
+  }
+
+  /** The member is new, so it cannot be an old copy of itself. */
+  void created() {
+    epoch = NO_LEADER;
+  }
+
+  /** Takes what another member remembers of this one. */
+  void checkAge(Lineage lineage, Marks marks) {
+    Marks.Mark mark = marks.of(host.self());
+    if (epoch == FROM_DISK
+        && !log.promise().max(log.last()).reaches(mark.position())
+        && lineage.includes(log.lastCommitted(), history.lineage())) {
+      // If another store has stood in for this one, the other groups may have missed nothing.
+      if (mark.store() == history.store() && mark.store() != History.NO_STORE) {
+        host.exchange().storeIsOld();
+      }
+      LOG.warn(
+          "The store is older than what this server has confirmed: {} ends at {}, and had {}. It catches up before it votes",
+          group.title(),
+          log.last(),
+          mark.position());
+      doubt(Doubt.OLD);
+    }
+  }
+
+  /** Takes what other groups have found out about the store. */
+  void checkAge() {
+    if (epoch == FROM_DISK && host.exchange().isStoreOld() && log.doubt() == Doubt.NONE) {
+      doubt(Doubt.OLD);
+    }
+  }
+
+  void doubt(Doubt doubt) {
+    log.forgot(doubt);
+    history.changed(History.Unwritten.ALL_URGENTLY);
+    group.wake();
+  }
+
+  /** Whether the log is known to belong to the history of a leader. */
+  boolean isIn(int leadersEpoch) {
+    return epoch == leadersEpoch;
+  }
+
+  /**
+   * Compares the log with a new leader's lineage, and takes that. If they conflict, it restarts the
+   * member and returns false.
+   */
+  boolean join(Lineage ofLeader) {
+    LogPosition committed = log.lastCommitted();
+    long conflict = log.firstNotIn(ofLeader);
+    if (conflict > log.last().index()) {
+      enter(ofLeader);
+      return true;
+    }
+    group.restart();
+    if (conflict == committed.index()) {
+      diverged("it has applied " + committed + ", which is not in the leader's history");
+    } else {
+      // The library would keep an entry of another leader of the same term.
+      group.journal().writeCut(conflict);
+    }
+    return false;
+  }
+
+  /** This member has been elected, and is about to write its first entry. */
+  void lead(LogPosition first) {
+    enter(history.lineage().then(new Lineage.Epoch(first, newId())));
+  }
+
+  private void enter(Lineage lineage) {
+    epoch = lineage.latest();
+    history.lineage(lineage);
+    if (history.store() == History.NO_STORE || log.doubt() != Doubt.NONE) {
+      history.store(newId());
+    }
+  }
+
+  private int newId() {
+    return host.random().nextInt(1, Integer.MAX_VALUE);
+  }
+
+  void diverged(String reason) {
+    if (!history.isDiverged()) {
+      LOG.error(
+          "The replica of {} on this server has diverged and stops: {}", group.title(), reason);
+      history.diverged(reason);
+      group.wake();
+      host.uncleanElections()
+          .diverged(
+              new Divergence(group.name(), group.account(), group.state().streamName(), reason));
+    }
+  }
+
+  /**
+   * Whether a candidate gets this member's vote although the member cannot vouch for its log.
+   *
+   * @param annex null if the candidate runs 0.4.0 or earlier, which may not have asked its
+   *     configuration
+   */
+  boolean backs(String candidate, int term, @Nullable OfVoter annex) {
+    if (annex != null && !annex.isChosen() || !census.isComplete()) {
+      return false;
+    }
+    return census.best().equals(candidate)
+        && census.isNewTerm(candidate, term)
+        && (annex != null || census.isStuck() && mayGoOn());
+  }
+
+  private boolean mayGoOn() {
+    return host.uncleanElections().isAllowed() || census.isHarmless();
+  }
+
+  /** Takes the next step of a member without a leader. */
+  void review() {
+    if (group.is(MemberState.CATCHING_UP)) {
+      return; // a piece may be on its way to the disk
+    }
+    boolean isComplete = census.isComplete();
+    censusCompleteAt = isComplete ? host.now() : censusCompleteAt;
+    if (!isComplete) {
+      if (host.now() - censusCompleteAt > host.timeout()) {
+        group.rest();
+      }
+    } else if (!census.best().equals(host.self())) {
+      group.rest();
+    } else if (group.is(MemberState.CHOSEN)) {
+      if (!log.canLead()) {
+        group.rest();
+      }
+    } else if (!census.isStuck()) {
+      group.rest();
+    } else if (mayGoOn()) {
+      goOn();
+    } else if (!group.is(MemberState.BLOCKED)) {
+      group.enter(MemberState.BLOCKED);
+      LOG.error(
+          "Too few members of {} are intact, so it has no leader. Bring back an intact store, or set unclean_leader_election to true on this server and reload",
+          group.title());
+    }
+  }
+
+  private void goOn() {
+    if (log.canLead()) {
+      takeOver(!census.isHarmless());
+      group.enter(MemberState.CHOSEN);
+      return;
+    }
+    if (salvage == null || !group.is(MemberState.SALVAGING)) {
+      group.enter(MemberState.SALVAGING);
+      salvage = new Salvage(group, census.ofSameHistory());
+    }
+    if (salvage.run()) {
+      takeOver(!census.isHarmless());
+      group.enter(MemberState.RESCUING);
+      group.journal().writeRescue(null);
+    }
+  }
+
+  /** Takes a piece of a salvage. */
+  void take(PeerMessage.Piece piece) {
+    if (salvage != null && group.is(MemberState.SALVAGING)) {
+      salvage.take(piece);
+    }
+  }
+
+  /** See {@link ConsensusGroup#forceMembers}. */
+  void force(List<String> survivors) {
+    Members members = group.members();
+    long lost = members.voters().stream().filter(peer -> !survivors.contains(peer)).count();
+    force(survivors, !log.canLead() || lost >= members.majority());
+  }
+
+  /** See {@link ConsensusGroup#goOnAlone}. */
+  void goOnAlone() {
+    boolean isUnclean = !log.canLead() || group.members().voters().size() > 1;
+    if (isUnclean && !host.uncleanElections().isAllowed()) {
+      throw new IllegalStateException(REFUSAL);
+    }
+    force(List.of(host.self()), isUnclean);
+  }
+
+  private void force(List<String> voters, boolean isUnclean) {
+    takeOver(isUnclean);
+    group.restart();
+    group.journal().writeRescue(Members.of(voters));
+  }
+
+  /**
+   * The one way to go on without a majority that vouches for the log. It reports first, so a crash
+   * hides nothing.
+   */
+  private void takeOver(boolean isUnclean) {
+    if (isUnclean) {
+      LOG.error(
+          "Unclean election: no majority of {} is intact. This server has the most and goes on with it, so acknowledged changes may be lost",
+          group.title());
+      host.uncleanElections()
+          .held(
+              new UncleanElection(
+                  group.name(),
+                  group.account(),
+                  group.state().streamName(),
+                  group.state().lostSequences()));
+    }
+    epoch = NO_LEADER;
+    history.marks(Marks.NONE);
+    history.store(newId());
+  }
+}
