@@ -20,6 +20,11 @@ public class StoreError extends Error {
     super("cannot " + action + ": " + FailureText.of(cause), cause);
   }
 
+  /** An invariant of the log does not hold. Writing on could destroy stored messages. */
+  public static StoreError violation(String what) {
+    return new StoreError("trust the state of the log", new IllegalStateException(what));
+  }
+
   /** The cause itself if it is a store error, which knows better what has failed. */
   public static StoreError of(String action, Throwable cause) {
     return cause instanceof StoreError known ? known : new StoreError(action, cause);

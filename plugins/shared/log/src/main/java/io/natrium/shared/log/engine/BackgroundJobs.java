@@ -240,7 +240,9 @@ final class BackgroundJobs {
   }
 
   private Job wipeJob(ChunkFile file) {
-    assert file.erasing() == ChunkFile.Erasing.WIPE : file + " is wiped before it is rewritten";
+    if (file.erasing() != ChunkFile.Erasing.WIPE) {
+      throw StoreError.violation(file + " is wiped before it is rewritten");
+    }
     return new Job(
         () -> files.wipe(file),
         () -> {
@@ -260,7 +262,9 @@ final class BackgroundJobs {
   private boolean startSegmentDeletion() {
     for (Segment segment : unused) {
       if (mayTry(Kind.DELETE) && erasures.stream().noneMatch(each -> each.segment() == segment)) {
-        assert segment.state() == Segment.State.DROPPED : segment + " is " + segment.state();
+        if (segment.state() != Segment.State.DROPPED) {
+          throw StoreError.violation(segment + " is deleted while it is " + segment.state());
+        }
         start(Kind.DELETE, new Job(() -> files.delete(segment), () -> deleted(segment)));
         return true;
       }

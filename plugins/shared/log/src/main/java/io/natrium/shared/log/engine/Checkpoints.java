@@ -2,6 +2,7 @@ package io.natrium.shared.log.engine;
 
 import io.natrium.shared.log.Record;
 import io.natrium.shared.log.RecordLog;
+import io.natrium.shared.log.StoreError;
 import io.natrium.shared.log.engine.CheckpointPolicy.Decision;
 import io.natrium.shared.log.engine.CheckpointPolicy.Facts;
 import io.natrium.shared.log.engine.CheckpointPolicy.Obstacle;
@@ -341,7 +342,9 @@ final class Checkpoints implements GroupCommit.Checkpointer {
     Effects effects = pending;
     pending = Effects.NONE;
     effects.segments().forEach(segments::drop);
-    assert segments.order().contains(segment) : "the segment of the checkpoint is dropped";
+    if (!segments.order().contains(segment)) {
+      throw StoreError.violation("the segment of the checkpoint is dropped");
+    }
     for (Segment one : segments.order()) {
       if (one == segment) {
         break;

@@ -400,10 +400,14 @@ public final class JournalLog implements RecordLog {
 
   @Override
   public void release(long position) {
-    if (Position.isInChunk(position)) {
-      chunks.release(position);
-    } else if (segments.release(position)) {
-      checkpoints.filesChanged();
+    try {
+      if (Position.isInChunk(position)) {
+        chunks.release(position);
+      } else if (segments.release(position)) {
+        checkpoints.filesChanged();
+      }
+    } catch (RuntimeException | Error e) {
+      throw timers.owner().stop("release a message", e);
     }
   }
 
@@ -419,13 +423,18 @@ public final class JournalLog implements RecordLog {
   @Override
   public void erase(long position) {
     release(position);
-    if (Position.isInChunk(position)) {
-      chunks.erase(position);
-      scheduler.reviewSoon();
-    } else {
-      shredding.erase(new Erasure(segments.at(Position.slot(position)), Position.offset(position)));
+    try {
+      if (Position.isInChunk(position)) {
+        chunks.erase(position);
+        scheduler.reviewSoon();
+      } else {
+        shredding.erase(
+            new Erasure(segments.at(Position.slot(position)), Position.offset(position)));
+      }
+      sealer.erased(position);
+    } catch (RuntimeException | Error e) {
+      throw timers.owner().stop("erase a message", e);
     }
-    sealer.erased(position);
   }
 
   @Override

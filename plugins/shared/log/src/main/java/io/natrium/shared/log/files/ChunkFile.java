@@ -1,5 +1,6 @@
 package io.natrium.shared.log.files;
 
+import io.natrium.shared.log.StoreError;
 import io.natrium.shared.log.task.Backoff;
 import io.natrium.shared.log.task.Lifecycle;
 import java.util.ArrayList;
@@ -97,7 +98,9 @@ public final class ChunkFile {
   }
 
   void become(Erasing next) {
-    assert state != State.DROPPED && state != State.DELETED : this + " is " + state;
+    if (state == State.DROPPED || state == State.DELETED) {
+      throw StoreError.violation(this + " is erased while it is " + state);
+    }
     erasing = erasing.to(next);
   }
 

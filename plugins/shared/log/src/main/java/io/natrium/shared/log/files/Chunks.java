@@ -1,5 +1,6 @@
 package io.natrium.shared.log.files;
 
+import io.natrium.shared.log.StoreError;
 import io.natrium.shared.log.chunk.Bytes;
 import io.natrium.shared.log.chunk.ChunkDescriptor;
 import io.natrium.shared.log.encryption.DataKey;
@@ -128,7 +129,9 @@ public final class Chunks {
   }
 
   private ChunkFile addFile(int number, long size, State state, Erasing erasing) {
-    assert !files.containsKey(number) : "two chunk files have the number " + number;
+    if (files.containsKey(number)) {
+      throw StoreError.violation("two chunk files have the number " + number);
+    }
     ChunkFile file = new ChunkFile(number, size, state, erasing);
     files.put(number, file);
     bytes += size;
@@ -374,6 +377,8 @@ public final class Chunks {
   public void deleted(ChunkFile file) {
     file.become(State.DELETED);
     bytes -= file.size;
-    assert 0 <= deadBytes && deadBytes <= bytes : deadBytes + " of " + bytes + " bytes are dead";
+    if (deadBytes < 0 || deadBytes > bytes) {
+      throw StoreError.violation(deadBytes + " of " + bytes + " bytes are dead");
+    }
   }
 }

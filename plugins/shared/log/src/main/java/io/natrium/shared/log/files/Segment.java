@@ -1,5 +1,6 @@
 package io.natrium.shared.log.files;
 
+import io.natrium.shared.log.StoreError;
 import io.natrium.shared.log.format.OffsetSet;
 import io.natrium.shared.log.format.Position;
 import io.natrium.shared.log.task.Backoff;
@@ -98,7 +99,9 @@ public final class Segment {
 
   /** Sets where it ends, and with which batch. */
   public void endAt(long newSize, long lastBatch) {
-    assert state == State.RECENT || newSize <= size : this + " grows behind a checkpoint";
+    if (state != State.RECENT && newSize > size) {
+      throw StoreError.violation(this + " grows behind a checkpoint");
+    }
     size = newSize;
     last = lastBatch;
   }
@@ -110,7 +113,9 @@ public final class Segment {
 
   /** Counts a message that is applied or restored. */
   public void addMessage(long position) {
-    assert state == State.RECENT || state == State.CHECKPOINTED : this + " is " + state;
+    if (state != State.RECENT && state != State.CHECKPOINTED) {
+      throw StoreError.violation(this + " gets a message while it is " + state);
+    }
     live += Position.size(position);
   }
 
@@ -118,7 +123,9 @@ public final class Segment {
     if (dead.add(Position.offset(position))) {
       live -= Position.size(position);
     }
-    assert live >= 0 : this + " has released more than it had";
+    if (live < 0) {
+      throw StoreError.violation(this + " has released more than it had");
+    }
   }
 
   /** The offsets of the released messages. */

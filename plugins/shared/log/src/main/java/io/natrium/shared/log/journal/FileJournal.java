@@ -1,5 +1,6 @@
 package io.natrium.shared.log.journal;
 
+import io.natrium.shared.log.StoreError;
 import io.natrium.spi.store.Journal;
 import io.natrium.spi.store.SegmentFiles;
 import java.io.IOException;
@@ -106,7 +107,9 @@ final class FileJournal implements Journal {
 
   /** Goes on in the {@link #nextFile}, behind the bytes that it has. */
   void begin(Path file, FileChannel channel, long size) {
-    assert current == null : "the former segment has not ended";
+    if (current != null) {
+      throw StoreError.violation("the former segment has not ended");
+    }
     current = channel;
     number++;
     end = size;

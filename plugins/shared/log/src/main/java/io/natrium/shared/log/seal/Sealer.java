@@ -2,6 +2,7 @@ package io.natrium.shared.log.seal;
 
 import io.natrium.shared.log.ApplyError;
 import io.natrium.shared.log.RecordLog;
+import io.natrium.shared.log.StoreError;
 import io.natrium.shared.log.chunk.Bytes;
 import io.natrium.shared.log.chunk.Codec;
 import io.natrium.shared.log.files.Chunk;
@@ -306,7 +307,9 @@ public final class Sealer {
   }
 
   private void end() {
-    assert targets.isEmpty() : "a sealing ends before its moves";
+    if (!targets.isEmpty()) {
+      throw StoreError.violation("a sealing ends before its moves");
+    }
     state = state.to(State.IDLE);
     SealPlan plan = current().plan();
     plan.segments().forEach(segment -> segment.become(Segment.State.CHECKPOINTED));

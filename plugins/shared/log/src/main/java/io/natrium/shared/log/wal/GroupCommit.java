@@ -3,6 +3,7 @@ package io.natrium.shared.log.wal;
 import io.natrium.shared.log.DeferredFsync;
 import io.natrium.shared.log.Record;
 import io.natrium.shared.log.RecordType;
+import io.natrium.shared.log.StoreError;
 import io.natrium.shared.log.files.Segment;
 import io.natrium.shared.log.files.StoreFiles;
 import io.natrium.shared.log.task.Alarm;
@@ -194,7 +195,9 @@ public final class GroupCommit {
 
   /** Writes the open commit, and begins its fsync if it needs one. Returns a failure, or null. */
   private @Nullable IOException write() {
-    assert inFlight == null && applying == null : "commits overlap";
+    if (inFlight != null || applying != null) {
+      throw StoreError.violation("commits overlap");
+    }
     Commit commit = open;
     try {
       append(commit.records);
@@ -283,7 +286,9 @@ public final class GroupCommit {
   }
 
   private void apply(Commit commit) {
-    assert commit.is(State.STORED) && applying == null : "a commit is applied too early";
+    if (!commit.is(State.STORED) || applying != null) {
+      throw StoreError.violation("a commit is applied too early");
+    }
     applying = commit;
     stored.apply(commit.records);
     applying = null;
@@ -295,7 +300,9 @@ public final class GroupCommit {
   /** Drops all that was added and not applied, since later records may rely on the failed ones. */
   private void reject(IOException cause) {
     if (inFlight != null) {
-      assert writer.hasFailed() : "a written commit is rejected, but the log goes on";
+      if (!writer.hasFailed()) {
+        throw StoreError.violation("a written commit is rejected, but the log goes on");
+      }
       inFlight.become(State.REJECTED);
       inFlight = null;
     }

@@ -1,5 +1,6 @@
 package io.natrium.shared.log.wal;
 
+import io.natrium.shared.log.StoreError;
 import io.natrium.shared.log.files.Reserve;
 import io.natrium.shared.log.files.Segment;
 import io.natrium.shared.log.files.Segments;
@@ -72,7 +73,9 @@ public final class JournalWriter {
   }
 
   void durable(long newDurable) {
-    assert durable <= newDurable && newDurable <= last : "batch " + newDurable + " is out of order";
+    if (newDurable < durable || newDurable > last) {
+      throw StoreError.violation("batch " + newDurable + " is out of order");
+    }
     durable = newDurable;
   }
 

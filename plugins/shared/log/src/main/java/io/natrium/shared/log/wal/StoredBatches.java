@@ -4,6 +4,7 @@ import io.natrium.shared.log.ApplyError;
 import io.natrium.shared.log.Record;
 import io.natrium.shared.log.RecordLog;
 import io.natrium.shared.log.RecordType;
+import io.natrium.shared.log.StoreError;
 import io.natrium.shared.log.files.Segment;
 import io.natrium.shared.log.files.SegmentObserver;
 import io.natrium.shared.log.format.BatchHeader;
@@ -55,7 +56,9 @@ public final class StoredBatches {
       for (Batch batch : group.batches()) {
         apply(group, batch);
       }
-      assert waiting >= 0 : "more was applied than added";
+      if (waiting < 0) {
+        throw StoreError.violation("more was applied than added");
+      }
       applier.applied();
     } catch (RuntimeException e) {
       throw new ApplyError("a batch of the journal", e);

@@ -9,6 +9,7 @@ import io.natrium.shared.log.ModelStreams;
 import io.natrium.shared.log.SealedStore;
 import io.natrium.shared.log.StoreError;
 import io.natrium.shared.log.TestLogs;
+import io.natrium.shared.log.format.Position;
 import io.natrium.shared.log.journal.ChunkJournals;
 import io.natrium.shared.log.journal.ForwardingJournal;
 import io.natrium.spi.store.Journal;
@@ -74,6 +75,19 @@ class FailStopTest {
       store.resources = sound;
       store.open().verify();
       assertEquals(0, store.streams.losses);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 9})
+  void shouldStopAndKeepItsMessagesWhenAnUnknownPositionIsReleased(int slot) throws Exception {
+    try (SealedStore store = new SealedStore(directory)) {
+      ModelStreams streams = store.fill(1, 3);
+      assertStops(
+          store,
+          slot == 0 ? "cannot trust the state of the log" : "cannot release a message",
+          () -> streams.log.release(Position.of(slot, 4, 1 << 20)));
+      store.assertOpensAs(streams.state());
     }
   }
 

@@ -3,6 +3,7 @@ package io.natrium.shared.log.files;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.natrium.shared.log.StoreError;
 import io.natrium.shared.log.format.Position;
 import org.junit.jupiter.api.Test;
 
@@ -26,6 +27,14 @@ class FileStatesTest {
     segments.drop(segment);
     segments.deleted(segment);
     assertEquals(Segment.State.DELETED, segment.state());
+  }
+
+  @Test
+  void shouldAddNothingToASegmentThatARecoveryWouldNotRead() {
+    Segment segment = new Segments().create(false, 1, 0);
+    segment.become(Segment.State.DROPPED);
+    assertThrows(StoreError.class, () -> segment.endAt(100, 1));
+    assertThrows(StoreError.class, () -> segment.addMessage(Position.of(segment.slot, 64, 100)));
   }
 
   @Test
