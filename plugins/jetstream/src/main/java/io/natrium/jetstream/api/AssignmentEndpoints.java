@@ -221,7 +221,9 @@ final class AssignmentEndpoints {
     reasons.put(id.name(), "");
     Instant created = Instant.ofEpochSecond(0, stream.created());
     return description(
-        id, new StreamInfo(stream.config(), created, false, UNKNOWN, List.of(), Optional.empty()));
+        id,
+        new StreamInfo(
+            stream.config(), created, false, UNKNOWN, List.of(), Optional.empty(), false));
   }
 
   private CompletionStage<Consumer<JsonOut>> account(ApiCall call) {

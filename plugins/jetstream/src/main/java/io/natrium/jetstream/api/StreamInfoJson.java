@@ -68,7 +68,7 @@ final class StreamInfoJson {
     config(info, true, out);
     state(info.state(), Details.NONE, out);
     if (groups.isPresent()) {
-      cluster(info, out.optional("domain", domain));
+      clusterOfState(info, out.optional("domain", domain));
     }
     copied(info, out);
     end(out);
@@ -79,12 +79,19 @@ final class StreamInfoJson {
     config(info, true, out);
     state(info.state(), details, out);
     out.optional("domain", domain);
-    cluster(info, out);
+    clusterOfState(info, out);
     copied(info, out);
     end(out);
   }
 
-  /** Writes who leads a stream, and who else has it. */
+  /** Clients take an info that names a leader for current, so only the leader's own state does. */
+  private void clusterOfState(StreamInfo info, JsonOut out) {
+    groups.ifPresentOrElse(
+        json -> json.cluster(new StreamId(account, info.config().name()), info, out),
+        () -> cluster(info, out));
+  }
+
+  /** Writes who leads a stream as far as this server knows, and who else has it. */
   void cluster(StreamInfo info, JsonOut out) {
     groups.ifPresentOrElse(
         json -> json.cluster(new StreamId(account, info.config().name()), out),

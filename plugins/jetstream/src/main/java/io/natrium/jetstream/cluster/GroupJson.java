@@ -7,6 +7,7 @@ import io.natrium.jetstream.config.Storage;
 import io.natrium.jetstream.config.StreamConfig;
 import io.natrium.jetstream.config.StreamConfigJson;
 import io.natrium.jetstream.consumer.ConsumerInfo;
+import io.natrium.jetstream.messages.StreamInfo;
 import io.natrium.jetstream.meta.Assignment;
 import io.natrium.jetstream.meta.MetaMembership;
 import io.natrium.jetstream.meta.Reconfiguration;
@@ -149,12 +150,17 @@ public final class GroupJson implements MonitorEndpoint {
 
   /** Writes the field {@code cluster} of a stream. */
   public void cluster(StreamId id, JsonOut out) {
-    cluster(id, groupOf(id), Integer.MAX_VALUE, out);
+    cluster(id, groupOf(id), leader(id), Integer.MAX_VALUE, out);
+  }
+
+  /** Likewise, but names a leader only if this server had the lease when it took the info. */
+  public void cluster(StreamId id, StreamInfo info, JsonOut out) {
+    cluster(id, groupOf(id), info.isLatest() ? node.self() : "", Integer.MAX_VALUE, out);
   }
 
   /** Writes the field {@code cluster} of a consumer, with as many servers as it has asked for. */
   public void cluster(StreamId id, ConsumerInfo consumer, JsonOut out) {
-    cluster(id, groupOf(id, consumer), maxServers(id, consumer.config()), out);
+    cluster(id, groupOf(id, consumer), leader(id), maxServers(id, consumer.config()), out);
   }
 
   private int maxServers(StreamId id, ConsumerConfig consumer) {
@@ -165,10 +171,9 @@ public final class GroupJson implements MonitorEndpoint {
         .orElse(Integer.MAX_VALUE);
   }
 
-  private void cluster(StreamId id, String group, int maxServers, JsonOut out) {
+  private void cluster(StreamId id, String group, String leader, int maxServers, JsonOut out) {
     Optional<Assignment> assigned = node.state().stream(id);
     Optional<GroupStatus> status = node.group(id).map(ConsensusGroup::status);
-    String leader = leader(id);
     List<String> peers = assigned.map(Assignment::peers).orElse(List.of());
     out.name("cluster").beginObject();
     out.name("name")
@@ -179,7 +184,10 @@ public final class GroupJson implements MonitorEndpoint {
     out.optional("leader", leader.isEmpty() ? "" : node.nameOf(leader));
     if (Math.min(peers.size(), maxServers) > 1) {
       out.name("raft_group").value(group);
-      leaderSince.apply(id).ifPresent(time -> out.name("leader_since").value(time.toString()));
+      leaderSince
+          .apply(id)
+          .filter(time -> !leader.isEmpty())
+          .ifPresent(time -> out.name("leader_since").value(time.toString()));
       traffic(id.account(), out);
     }
     replicas(listed(servers(id, leader, maxServers), leader), status, out);

@@ -15,6 +15,7 @@ import java.util.Optional;
  * @param state its messages
  * @param copied the stream that it mirrors, or its sources
  * @param versions empty unless it is a bucket with object versions
+ * @param isLatest whether no other replica could have a later state at that moment
  */
 public record StreamInfo(
     StreamConfig config,
@@ -22,7 +23,8 @@ public record StreamInfo(
     boolean isNew,
     State state,
     List<SourceInfo> copied,
-    Optional<VersionCounts> versions) {
+    Optional<VersionCounts> versions,
+    boolean isLatest) {
 
   /**
    * The messages of a stream.

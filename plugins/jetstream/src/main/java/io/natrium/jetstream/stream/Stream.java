@@ -465,6 +465,6 @@ public final class Stream implements PublishTarget {
   public StreamInfo info(boolean isNew, int consumers, List<SourceInfo> copied) {
     Instant since = Instant.ofEpochSecond(0, created);
     StreamInfo.State state = messages.info(consumers);
-    return new StreamInfo(config, since, isNew, state, copied, versions.counts());
+    return new StreamInfo(config, since, isNew, state, copied, versions.counts(), isLatest());
   }
 }
