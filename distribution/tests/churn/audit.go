@@ -18,7 +18,7 @@ const clockSlack = 100 * time.Millisecond
 
 // audit reads the stream, and applies the checks that always hold and then the given ones.
 func (s *stream) audit(more ...check) {
-	if isCluster() { // a deposed leader can answer a read, so only what lasts is a fault
+	if isCluster() { // a follower can answer the info, so only what lasts is a fault
 		s.eventually("has the right contents", more...)
 		return
 	}

@@ -173,7 +173,7 @@ func (r *round) churn() {
 	publishers := []task{every(pace, r.readDelays)}
 	for _, s := range r.streams {
 		if s.isPublishedTo() {
-			publishers = append(publishers, every(pace, func() { s.publish(anyBurst) }))
+			publishers = append(publishers, every(pace, func() { s.publish(anyBurst) }), every(pace, s.checkRead))
 		}
 	}
 	if r.session != nil {

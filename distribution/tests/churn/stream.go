@@ -85,6 +85,7 @@ func (s *stream) changeUnderLoad(subject string, body object) error {
 	s.stragglers.Go(func() {
 		for range 3 {
 			s.query()
+			s.checkRead()
 		}
 	})
 	return s.change(subject, body)
