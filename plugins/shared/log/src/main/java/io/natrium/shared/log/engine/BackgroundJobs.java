@@ -15,6 +15,7 @@ import io.natrium.shared.log.task.Worker;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.EnumMap;
 import java.util.EnumSet;
@@ -227,15 +228,21 @@ final class BackgroundJobs {
     return true;
   }
 
-  /** The erasure waits at the end of the queue, so that a failing one blocks no other. */
+  /** The erasures wait at the end of the queue, so that a failing one blocks no other. */
   private Job erasureJob() {
-    Erasure erasure = erasures.remove();
-    erasures.add(erasure);
+    Erasure first = erasures.remove();
+    List<Erasure> near = new ArrayList<>(List.of(first));
+    while (!erasures.isEmpty() && first.isShortlyBefore(erasures.element())) {
+      near.add(erasures.remove());
+    }
+    erasures.addAll(near);
     return new Job(
-        () -> erasure.run(files, secret),
+        () -> Erasure.run(near, files, secret),
         () -> {
-          erasures.removeLastOccurrence(erasure);
-          reads.forget(erasure.segment());
+          for (int i = near.size() - 1; i >= 0; i--) {
+            erasures.removeLastOccurrence(near.get(i));
+          }
+          reads.forget(first.segment());
         });
   }
 

@@ -217,7 +217,7 @@ public final class StoreRewrite {
       Checkpoint.add(checkpoint, kept.get(place), place);
     }
     for (Erasure erasure : recovery.erasures()) {
-      erasure.run(files, recovery.secret());
+      Erasure.run(List.of(erasure), files, recovery.secret());
     }
   }
 

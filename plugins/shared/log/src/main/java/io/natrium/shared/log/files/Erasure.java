@@ -3,8 +3,10 @@ package io.natrium.shared.log.files;
 import io.natrium.shared.log.format.RecordFormat;
 import io.natrium.shared.log.format.SegmentInput;
 import io.natrium.spi.store.Journal;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.zip.CRC32C;
 
 /**
@@ -13,21 +15,59 @@ import java.util.zip.CRC32C;
  */
 public record Erasure(Segment segment, long offset) {
 
-  /** Overwrites the message, and the index that has its subject and headers. Blocks. */
-  public void run(StoreFiles files, long secret) throws IOException {
+  /** Neighbours are overwritten together within so many bytes. */
+  private static final int MAX_SPAN = 256 << 10;
+
+  /** Whether a later erasure is so near that one job should do both. */
+  public boolean isShortlyBefore(Erasure other) {
+    return segment == other.segment && offset < other.offset && other.offset - offset < MAX_SPAN;
+  }
+
+  /**
+   * Overwrites messages of one segment, and the index that has their subjects and headers. Adjacent
+   * ones share their fsyncs. Blocks.
+   */
+  public static void run(List<Erasure> all, StoreFiles files, long secret) throws IOException {
+    Segment segment = all.get(0).segment;
     SegmentIndex.erase(files.index(segment));
     Journal journal = files.of(segment);
-    long position = Journal.position(segment.number, offset);
     int key = RecordFormat.key(secret);
     SegmentInput input = new SegmentInput(journal, segment.number, segment.size());
-    int length = input.recordLength(offset, segment.size(), key);
-    if (length < 0) {
-      return; // damaged: its length may reach into other records
+    for (int next = 0; next < all.size(); ) {
+      long start = all.get(next).offset;
+      ByteArrayOutputStream run = new ByteArrayOutputStream();
+      while (next < all.size() && all.get(next).offset == start + RecordFormat.padded(run.size())) {
+        long offset = all.get(next++).offset;
+        int length = input.recordLength(offset, segment.size(), key);
+        if (length < 0) {
+          break; // damaged: its length may reach into other records
+        }
+        int at = input.at(offset, length);
+        run.writeBytes(new byte[RecordFormat.padded(run.size()) - run.size()]);
+        run.write(input.bytes(), at, length);
+      }
+      if (run.size() > 0) {
+        overwrite(journal, Journal.position(segment.number, start), run.toByteArray(), key);
+      }
     }
-    int at = input.at(offset, length);
-    RecordFormat.erase(input.bytes(), at, key, new CRC32C());
-    journal.overwrite(position, ByteBuffer.wrap(input.bytes(), at, RecordFormat.HEADER));
+  }
+
+  /** The headers go first, so that a crash leaves no record that looks damaged. */
+  private static void overwrite(Journal journal, long position, byte[] records, int key)
+      throws IOException {
+    byte[] blank = new byte[records.length];
+    CRC32C crc = new CRC32C();
+    int headersEnd = 0;
+    for (int at = 0;
+        at < records.length;
+        at += RecordFormat.padded(RecordFormat.getInt(records, at))) {
+      RecordFormat.erase(records, at, key, crc);
+      System.arraycopy(records, at, blank, at, RecordFormat.HEADER);
+      headersEnd = at + RecordFormat.HEADER;
+    }
+    journal.overwrite(position, ByteBuffer.wrap(records, 0, headersEnd));
     journal.overwrite(
-        position + RecordFormat.HEADER, ByteBuffer.allocate(length - RecordFormat.HEADER));
+        position + RecordFormat.HEADER,
+        ByteBuffer.wrap(blank, RecordFormat.HEADER, blank.length - RecordFormat.HEADER));
   }
 }
