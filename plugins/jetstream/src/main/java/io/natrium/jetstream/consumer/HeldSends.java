@@ -80,13 +80,19 @@ final class HeldSends {
   /** Consumers that have found no room. */
   private final List<DeliveryGate> stalled = new ArrayList<>();
 
+  private long heldBytes;
+
   HeldSends(Pool pool) {
     this.pool = pool;
   }
 
-  /** A stream that holds nothing always has room, so one without a majority stalls no other. */
+  /**
+   * Streams without a majority can fill the pool, so each stream gets a sixteenth of what is left
+   * of a reserve beyond it, and one that holds nothing always has room.
+   */
   boolean isFull() {
-    return pool.heldBytes >= pool.limit && !(recorded.isEmpty() && unrecorded.isEmpty());
+    long reserve = pool.limit + pool.limit / 4 - pool.heldBytes;
+    return pool.heldBytes >= pool.limit && heldBytes > Math.max(0, reserve / 16);
   }
 
   /** Resumes a consumer when something has been sent. */
@@ -104,6 +110,7 @@ final class HeldSends {
     int headers = given.headerLength();
     int payload = given.payloadLength();
     Send send = pool.take(replyLength + subject + headers + payload);
+    heldBytes += Pool.OVERHEAD + send.bytes.length;
     send.from = from;
     send.to = to;
     send.reply = replyLength;
@@ -138,12 +145,17 @@ final class HeldSends {
       message.wrap(send.bytes).subject(send.reply, send.subject).headers(headers, send.headers);
       message.payload(headers + send.headers, send.payload);
       send.from.release(send.to, message, send.bytes, send.reply);
-      pool.give(send);
+      free(send);
     }
     for (int i = 0; i < stalled.size(); i++) {
       stalled.get(i).resume();
     }
     stalled.clear();
+  }
+
+  private void free(Send send) {
+    heldBytes -= Pool.OVERHEAD + send.bytes.length;
+    pool.give(send);
   }
 
   /** Sends nothing of what is held, and ends each pull request among it with a status. */
@@ -152,7 +164,7 @@ final class HeldSends {
     onWritten(0);
     for (Send send = recorded.poll(); send != null; send = recorded.poll()) {
       send.from.discard(send.to, told.add(send.to) ? status : "");
-      pool.give(send);
+      free(send);
     }
     stalled.clear();
   }

@@ -23,6 +23,12 @@ final class Inbox {
 
   /** The messages of one stream that the shard has not taken yet. Guarded by the lock. */
   static final class Mailbox {
+    /**
+     * Whether its stream waits in vain for a quorum. Its publishers do not pause then, because
+     * their connections and routes also carry other streams. Set by the shard without the lock.
+     */
+    volatile boolean isStalled;
+
     private @Nullable Parcel first;
     private @Nullable Parcel last;
     private @Nullable List<Runnable> pausedPublishers;
@@ -95,6 +101,9 @@ final class Inbox {
   /** Bytes that may wait however little the memory budget has left. */
   private static final long MIN_ROOM = 1 << 20;
 
+  /** A queue is short up to this fraction of the free room. */
+  private static final int SHORT_PART = 4;
+
   /** Smaller changes are not told to the meter, which all shards share. */
   private static final long STEP = 64 << 10;
 
@@ -155,7 +164,7 @@ final class Inbox {
       countHeap(box, length + OVERHEAD);
       box.charged += length + OVERHEAD;
       entrance.queue.account().inboxBytes += length + OVERHEAD;
-      if (!wasHalfFull && isHalfFull(entrance)) {
+      if (!wasHalfFull && !box.isStalled && isHalfFull(entrance)) {
         wasHalfFull = true;
       }
     } else if (message.replyLength() > 0
@@ -179,8 +188,15 @@ final class Inbox {
       return length <= limits.message();
     }
     long left = free() - length;
+    Mailbox box = entrance.queue.mailbox();
+    if (box.isStalled && heap > 3 * left) {
+      return false; // the last quarter is for streams that move
+    }
+    // Half of what an account leaves to others is also open to its own short queues.
+    boolean isShort = box.charged + box.takenCharged + length <= left / SHORT_PART;
+    long ofAccount = entrance.queue.account().inboxBytes;
     return HeapMeter.isFair(entrance.bytes, left)
-        && ShardShare.leavesRoom(entrance.queue.account().inboxBytes, left);
+        && ShardShare.leavesRoom(isShort ? ofAccount / 2 : ofAccount, left);
   }
 
   /** Says whose queue it is. Thread: the shard. */
@@ -250,7 +266,7 @@ final class Inbox {
   }
 
   private synchronized boolean isBehind(Mailbox box) {
-    return waiting >= pauseBytes && 2 * box.bytes * filledMailboxes >= waiting;
+    return !box.isStalled && waiting >= pauseBytes && 2 * box.bytes * filledMailboxes >= waiting;
   }
 
   private synchronized boolean pause(Mailbox box, Runnable resume) {

@@ -47,6 +47,7 @@ final class Round {
   private final WriteWindow window;
   private final MirrorReaders mirrorReaders = new MirrorReaders();
   private long settledBy = NEVER;
+  private long batchesBefore;
 
   Round(
       Store store,
@@ -71,6 +72,7 @@ final class Round {
    * request and no timer of a stream.
    */
   boolean run(long now, boolean isGuest) {
+    batchesBefore = table.batches();
     window.observe(now);
     if (replicas != null) {
       replicas.log().run();
@@ -134,7 +136,8 @@ final class Round {
   /** Commits; gives whether all is applied already, as in memory. */
   private boolean commitsAtOnce() {
     log.commit();
-    return window.isIdle();
+    // Beside records that await a quorum, another round helps only if this one has applied some.
+    return window.isIdle() && (log.waiting() == 0 || table.batches() != batchesBefore);
   }
 
   /** What is waited for, except for archives, quorums and new messages. */

@@ -94,6 +94,9 @@ final class RoundRobin {
       window.share(accounts * (active.size(account) + queue.account().held + 1));
       Stop stop = serve(queue, window, now);
       if (stop == Stop.HELD) {
+        if (window.awaitsQuorum(queue.writer())) {
+          queue.awaitsQuorum(now);
+        }
         queue.account().held++;
         held.add(queue);
       } else if (stop == Stop.MORE) {
@@ -129,7 +132,7 @@ final class RoundRobin {
       boolean hasRoom =
           queue.parcel().isToBeStored(queue.index())
               ? window.admit(queue.writer(), cost)
-              : !window.isExhausted();
+              : !window.isExhausted(queue.writer());
       long before = meter.steps();
       boolean isPassed = hasRoom && pass(queue.parcel(), queue.index(), now);
       long steps = meter.steps() - before;

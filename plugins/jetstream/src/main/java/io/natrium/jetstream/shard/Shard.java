@@ -10,6 +10,7 @@ import io.natrium.jetstream.ingest.Answers;
 import io.natrium.jetstream.ingest.Outbox;
 import io.natrium.jetstream.ingest.Receiver;
 import io.natrium.jetstream.messages.StreamInfo;
+import io.natrium.jetstream.stream.Replica;
 import io.natrium.jetstream.stream.ShardConsumers;
 import io.natrium.jetstream.stream.Stream;
 import io.natrium.jetstream.stream.StreamTable;
@@ -308,9 +309,14 @@ public final class Shard implements Executor {
 
   /** Makes what takes the publishes to a stream. */
   public MessageSink entrance(Stream stream, int maxMessages, long maxBytes) {
-    queues.add(stream.number(), stream.account(), stream::bytesInFlight);
+    queues.add(stream.number(), stream.account(), stream::bytesInFlight, () -> proposed(stream));
     return queues.entrance(
         stream.number(), new Intake(queues, stream, answers), wake, maxMessages, maxBytes);
+  }
+
+  private static long proposed(Stream stream) {
+    Replica replica = stream.replica();
+    return replica == null || !replica.decides() ? WriteWindow.NO_QUORUM : stream.bytesInFlight();
   }
 
   /** Makes a sink for a receiver that {@linkplain Receiver#tryAnswer may answer} at once. */

@@ -12,11 +12,17 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 final class StreamQueue {
+  /** A queue that has waited so many ns for a quorum is stalled. */
+  private static final long STALL_NANOS = 500_000_000;
+
+  private static final long NEVER = Long.MAX_VALUE;
+
   private final Inbox.Mailbox mailbox = new Inbox.Mailbox();
   private final WriteWindow.Writer writer = new WriteWindow.Writer();
   private @Nullable Parcel parcel;
   private int index;
   private long drains;
+  private long stallTime = NEVER;
 
   /** Bytes that it may still pass in its turn; negative after a long message. */
   private long deficit;
@@ -78,10 +84,20 @@ final class StreamQueue {
     return deficit > 0;
   }
 
+  /** Says that the next message has to wait for a quorum. */
+  void awaitsQuorum(long now) {
+    stallTime = Math.min(stallTime, now + STALL_NANOS);
+    mailbox.isStalled = now >= stallTime;
+  }
+
   /** Removes the next message; returns its parcel if that is used up. */
   @Nullable Parcel advance() {
     Parcel current = parcel();
     deficit -= cost();
+    if (stallTime != NEVER) {
+      stallTime = NEVER;
+      mailbox.isStalled = false;
+    }
     if (++index < current.count()) {
       return null;
     }

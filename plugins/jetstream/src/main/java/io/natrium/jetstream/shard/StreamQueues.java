@@ -60,11 +60,11 @@ public final class StreamQueues {
   }
 
   /** Tells the account of a stream, and lets the write window see what it has in flight. */
-  void add(long stream, String account, LongSupplier bytesInFlight) {
+  void add(long stream, String account, LongSupplier bytesInFlight, LongSupplier bytesProposed) {
     ShardShare share = accounts.computeIfAbsent(account, ShardShare::new);
     share.streams++;
     inbox.assign(of(stream), share);
-    of(stream).writer().inFlight(bytesInFlight);
+    of(stream).writer().inFlight(bytesInFlight, bytesProposed);
   }
 
   /** The share of a stream's account, once the stream has its {@link Shard#entrance}. */
@@ -161,7 +161,7 @@ public final class StreamQueues {
   /**
    * Reports who waits.
    *
-   * @param hasRoom false if the journal or a quorum may hold the messages up
+   * @param hasRoom false if the journal may hold the messages up
    */
   void report(List<Wait> waits, boolean hasRoom) {
     requests.report(waits);

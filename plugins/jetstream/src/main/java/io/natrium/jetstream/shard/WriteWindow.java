@@ -8,7 +8,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Decides who may add to the log. Each write waits for the bytes in flight before it, so there are
  * only as many as the log has lately stored in a few milliseconds. Only streams with more than
- * their share wait for that window, or for a sealing that lags. Owner: the shard.
+ * their share wait for that window, or for a sealing that lags. What awaits a quorum has a limit of
+ * its own, of which streams without a majority leave a part to the others. Owner: the shard.
  */
 @NullMarked
 final class WriteWindow {
@@ -31,16 +32,26 @@ final class WriteWindow {
   /** One stream, as the window sees it. */
   static final class Writer {
     private LongSupplier inFlight = () -> 0;
+    private LongSupplier proposed = () -> NO_QUORUM;
     private final Tally throttled = new Tally();
 
     /** Set under the lock of the {@link Inbox}, which reads it on other threads. */
     ShardShare account = new ShardShare("");
 
-    /** Sets what tells its bytes that are not applied yet. */
-    void inFlight(LongSupplier bytes) {
+    /** Sets what tells its bytes that are not applied yet, and those that await a quorum. */
+    void inFlight(LongSupplier bytes, LongSupplier proposedBytes) {
       inFlight = bytes;
+      proposed = proposedBytes;
     }
   }
+
+  /** In place of the proposed bytes of a stream that leads no group. */
+  static final long NO_QUORUM = -1;
+
+  /**
+   * Once {@code maxBytes} await a quorum, a stream gets this fraction of the reserve that is left.
+   */
+  private static final int RESERVE_PART = 16;
 
   /** Bytes that one stream may write while the log is throttled, and that all of them may. */
   private static final long THROTTLED_STREAM_BYTES = 32 << 10;
@@ -90,8 +101,7 @@ final class WriteWindow {
   /**
    * Begins.
    *
-   * @param journal this server's part of the log. What only waits for a quorum delays no other
-   *     stream, and counts for {@code maxBytes} alone
+   * @param journal this server's part of the log. What only waits for a quorum is not in it
    */
   WriteWindow(RecordLog log, RecordLog journal, long maxBytes) {
     this.log = log;
@@ -137,23 +147,53 @@ final class WriteWindow {
     writers = Math.max(2, parts);
   }
 
-  /** Whether so much is in flight that even acknowledgements and reads have to wait. */
-  boolean isExhausted() {
-    return log.waiting() >= maxBytes + maxBytes / 2;
+  /** Whether so much is in flight that even a stream's acknowledgements and reads have to wait. */
+  boolean isExhausted(Writer writer) {
+    return journal.waiting() >= overdrawnBytes()
+        || log.waiting() >= overdrawnBytes()
+            && writer.proposed.getAsLong() >= Math.max(MIN_SHARE, reserve() / 2);
   }
 
-  /** Whether the log has nothing for which a message could have to wait. */
+  private long overdrawnBytes() {
+    return maxBytes + maxBytes / 2;
+  }
+
+  private long reserve() {
+    return 2 * maxBytes - log.waiting();
+  }
+
+  /** Whether the journal has nothing for which a message could have to wait. */
   boolean isIdle() {
-    return log.waiting() == 0 && !journal.isThrottled();
+    return journal.waiting() == 0 && !journal.isThrottled();
   }
 
-  /** Whether every stream may write, unless the log is throttled. */
+  /** Whether the journal takes the writes of every stream, unless it is throttled. */
   boolean hasRoom() {
-    return journal.waiting() < size() && log.waiting() < maxBytes;
+    return journal.waiting() < size();
+  }
+
+  /** Whether a stream that cannot go on waits for other servers, and not for this one. */
+  boolean awaitsQuorum(Writer writer) {
+    return writer.proposed.getAsLong() != NO_QUORUM
+        && log.waiting() > journal.waiting()
+        && hasRoom()
+        && !isThrottled;
+  }
+
+  private boolean mayPropose(Writer writer, long bytes) {
+    if (log.waiting() < maxBytes) {
+      return true;
+    }
+    long own = writer.proposed.getAsLong();
+    boolean fits = log.waiting() < overdrawnBytes() || bytes <= reserve() / 2;
+    return own == NO_QUORUM || own + bytes <= MIN_SHARE || fits && own < reserve() / RESERVE_PART;
   }
 
   /** Whether a stream may write a message now, which it then does. */
   boolean admit(Writer writer, long bytes) {
+    if (!mayPropose(writer, bytes)) {
+      return false;
+    }
     if (!writer.equals(lastWriter)) {
       competitionEnd = lastWriter == null ? competitionEnd : now + COMPETITION_NANOS;
       if (lastWriter != null && !lastWriter.account.equals(writer.account)) {
@@ -174,7 +214,7 @@ final class WriteWindow {
 
   private boolean mayOverdraw(Writer writer) {
     return writer.inFlight.getAsLong() < Math.max(MIN_SHARE, size() / writers)
-        && !isExhausted()
+        && journal.waiting() < overdrawnBytes()
         && (now >= accountCompetitionEnd
             || writer.account.overdraft.in(commits) < size() / OVERDRAFT_PART);
   }

@@ -1,6 +1,7 @@
 package io.natrium.jetstream.consumer;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -27,6 +28,17 @@ class HeldSendsTest {
     assertEquals(List.of(), it.inboxes.texts(inbox));
     held.onCommitted(7);
     assertEquals(List.of("a", "b", "404 No Messages"), it.inboxes.texts(inbox));
+  }
+
+  @Test
+  void streamDeliversInBatchesBesideOneThatFillsThePool() {
+    HeldSends.Pool pool = new HeldSends.Pool(100_000);
+    HeldSends stuck = new HeldSends(pool);
+    holding(stuck).publish("s", "x".repeat(100_000), "d").pull("4");
+    Fixture it = holding(new HeldSends(pool));
+    it.pull("2");
+    assertTrue(stuck.isFull());
+    assertEquals(2, it.consumer.state().deliveredNumber());
   }
 
   @Test

@@ -16,6 +16,7 @@ import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -33,19 +34,24 @@ class StreamQueuesTest {
   private final List<Writer> writers = new ArrayList<>();
   private final List<String> passed = new ArrayList<>();
   private boolean isThrottled;
-  private final RecordLog log =
-      (RecordLog)
-          Proxy.newProxyInstance(
-              getClass().getClassLoader(),
-              new Class<?>[] {RecordLog.class},
-              (proxy, method, arguments) ->
-                  switch (method.getName()) {
-                    case "waiting" -> writers.stream().mapToLong(writer -> writer.inFlight).sum();
-                    case "isThrottled" -> isThrottled;
-                    default -> throw new UnsupportedOperationException(method.getName());
-                  });
-  private final WriteWindow window = new WriteWindow(log, log, LIMITS.inFlight());
+  private final RecordLog log = logOf(writer -> true);
+  private final WriteWindow window =
+      new WriteWindow(log, logOf(writer -> !writer.needsQuorum), LIMITS.inFlight());
   private long now;
+
+  private RecordLog logOf(Predicate<Writer> counts) {
+    return (RecordLog)
+        Proxy.newProxyInstance(
+            getClass().getClassLoader(),
+            new Class<?>[] {RecordLog.class},
+            (proxy, method, arguments) ->
+                switch (method.getName()) {
+                  case "waiting" ->
+                      writers.stream().filter(counts).mapToLong(writer -> writer.inFlight).sum();
+                  case "isThrottled" -> isThrottled;
+                  default -> throw new UnsupportedOperationException(method.getName());
+                });
+  }
 
   private final class Writer implements Receiver, Parking.Target {
     final int number = writers.size();
@@ -57,6 +63,7 @@ class StreamQueuesTest {
     int refused;
     int failed;
     boolean isBlocked;
+    boolean needsQuorum;
 
     long steps;
 
@@ -66,7 +73,8 @@ class StreamQueuesTest {
 
     Writer(String account) {
       writers.add(this);
-      queues.add(number, account, () -> inFlight);
+      queues.add(
+          number, account, () -> inFlight, () -> needsQuorum ? inFlight : WriteWindow.NO_QUORUM);
     }
 
     Writer send(int count, int size) {
@@ -253,6 +261,27 @@ class StreamQueuesTest {
       runUntilHeld();
     }
     assertEquals(12 << 20, log.waiting());
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 3, 40})
+  void shouldGoOnBesideStreamsWithoutAMajority(int count) {
+    List<Writer> stuck = IntStream.range(0, count).mapToObj(any -> new Writer()).toList();
+    Writer other = new Writer();
+    writers.forEach(writer -> writer.needsQuorum = true);
+    for (int burst = 0; burst < 20; burst++) {
+      stuck.forEach(writer -> writer.send(1000 / count, 4000));
+      other.send(1, 4000).inFlight = 0;
+      runUntilHeld();
+    }
+    assertEquals(20, other.taken.size());
+    assertTrue(log.waiting() <= 2 * LIMITS.inFlight());
+    assertFalse(stuck.get(0).sink.onBatchEnd());
+    now += 1_000_000_000;
+    runUntilHeld();
+    assertTrue(stuck.get(0).sink.onBatchEnd(), "its publisher may be a route");
+    drain();
+    assertFalse(stuck.get(0).send(200, LARGE).sink.onBatchEnd());
   }
 
   @Test
