@@ -190,8 +190,7 @@ final class StreamSnapshot {
   }
 
   private void fill(Records piece, WantedMessages wanted, IdTransfer.Wish wantedIds, int full) {
-    piece.add(
-        StreamState.of(stream.account(), stream.created(), stream.config()).write(record, 0, 0, 0));
+    piece.add(StreamState.ofSnapshot(stream).write(record, 0, 0, 0));
     boolean hasAllIds = wantedIds == null || ids.serve(wantedIds, piece, full);
     wanted.addTo(piece);
     if (wanted.isComplete() && hasAllIds) {
@@ -227,8 +226,25 @@ final class StreamSnapshot {
     } else if (listed != null) {
       adopt(StreamState.read(stored));
     } else {
-      table.put(stream, stored, position);
+      configure(stored, position);
     }
+  }
+
+  /** Tighter limits can remove a message before the manifest says that it was erased. */
+  private void configure(Record stored, long position) {
+    StreamState state = StreamState.read(stored);
+    Ranges before = present(state.config().equals(stream.config()) ? new Ranges() : state.erased());
+    table.put(stream, stored, position);
+    Ranges gone = before.without(present(before));
+    for (int range = 0; range < gone.count(); range++) {
+      for (long sequence = gone.first(range); sequence <= gone.last(range); sequence++) {
+        log.eraseCopies(stream.number(), sequence);
+      }
+    }
+  }
+
+  private Ranges present(Ranges among) {
+    return among.count() == 0 ? among : among.without(among.without(Ranges.of(messages)));
   }
 
   private void insert(Record stored, long position) {

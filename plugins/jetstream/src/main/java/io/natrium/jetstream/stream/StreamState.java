@@ -56,6 +56,11 @@ public record StreamState(
 
   /** The state of a stream that knows more of other streams than before. */
   static StreamState of(String account, long created, StreamConfig config, byte[] sources) {
+    return of(account, created, config, sources, new Ranges());
+  }
+
+  private static StreamState of(
+      String account, long created, StreamConfig config, byte[] sources, Ranges erased) {
     long last = Math.max(0, config.firstSeq() - 1);
     return new StreamState(
         account,
@@ -69,9 +74,15 @@ public record StreamState(
         NONE,
         NONE,
         sources,
-        new Ranges(),
+        erased,
         NONE,
         NONE);
+  }
+
+  /** What each piece of a snapshot begins with: the configuration, and what was erased. */
+  public static StreamState ofSnapshot(Stream stream) {
+    return of(
+        stream.account(), stream.created(), stream.config(), NONE, stream.messages().erased());
   }
 
   public StreamConfig config() {
