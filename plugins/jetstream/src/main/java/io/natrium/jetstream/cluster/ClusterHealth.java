@@ -119,7 +119,7 @@ record ClusterHealth(
 
     Optional<String> trouble = replica.get().group().flatMap(group -> group.status().trouble());
     if (trouble.isPresent()) {
-      return trouble;
+      return trouble.map(text -> text + reconciler.failure(id).map(why -> "; " + why).orElse(""));
     }
     if (node.isBlank(assigned.get())) {
       return Optional.of(reconciler.failure(id).orElse("stream catching up"));

@@ -16,6 +16,7 @@ import io.natrium.jetstream.peer.PeerCalls;
 import io.natrium.jetstream.peer.Peers;
 import io.natrium.jetstream.replica.Replicas;
 import io.natrium.shared.raft.ConsensusGroup;
+import io.natrium.shared.raft.MemberState;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -57,6 +58,10 @@ record Node(
   /** Empty if the stream is not here, or is not replicated. */
   Optional<ConsensusGroup> group(StreamId id) {
     return replica(id).flatMap(Replicas.Local::group);
+  }
+
+  boolean hasDiverged(StreamId id) {
+    return group(id).filter(group -> group.status().state() == MemberState.DIVERGED).isPresent();
   }
 
   boolean leads(StreamId id) {

@@ -43,6 +43,22 @@ record Ownership(Node node) {
         : Optional.empty();
   }
 
+  /**
+   * Whether so many voters lack a stream that it cannot get the leader who would offer it to the
+   * cluster. Only a history of the meta group that was lost has known such a stream.
+   */
+  boolean isStranded(StreamId id, Replicas.Local replica) {
+    List<String> voters =
+        replica.group().map(group -> Reconciler.voters(group.status())).orElse(List.of());
+    long lacking =
+        voters.stream()
+            .filter(
+                peer ->
+                    !peer.equals(node.self()) && node.sizes().lacks(peer, id, replica.created()))
+            .count();
+    return lacking > 0 && voters.size() - lacking <= voters.size() / 2;
+  }
+
   /** The servers that had the stream when its servers last stopped changing. */
   private static List<String> origin(Assignment stream) {
     return stream.change().map(Reconfiguration::origin).orElse(stream.holders()).peers();

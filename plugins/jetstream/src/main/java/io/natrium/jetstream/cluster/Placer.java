@@ -163,7 +163,8 @@ final class Placer {
     return node.peers().get(peer).orElseGet(node.peers()::own).room(kind);
   }
 
-  private Load load(String peer, Storage kind) {
+  /** What the streams and the orphans of a server ask of it. */
+  Load load(String peer, Storage kind) {
     return loads.getOrDefault(new Store(peer, kind), Load.NONE);
   }
 

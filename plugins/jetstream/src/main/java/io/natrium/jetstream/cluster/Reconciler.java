@@ -16,6 +16,7 @@ import io.natrium.shared.log.FailureText;
 import io.natrium.shared.raft.ConsensusGroup;
 import io.natrium.shared.raft.GroupSpec;
 import io.natrium.shared.raft.GroupStatus;
+import io.natrium.shared.raft.MemberState;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -48,6 +49,7 @@ final class Reconciler {
   private final Node node;
   private final Decisions decisions;
   private final Ownership ownership;
+  private final DivergedReplicas diverged;
   private final DurableRecorder durables;
   private final Set<StreamId> waiting = new HashSet<>();
   private final Set<StreamId> busy = new HashSet<>();
@@ -58,6 +60,7 @@ final class Reconciler {
   Reconciler(Node node, Decisions decisions, DurableRecorder durables) {
     this.node = node;
     this.ownership = new Ownership(node);
+    this.diverged = new DivergedReplicas(node);
     this.durables = durables;
     this.decisions = decisions;
   }
@@ -112,7 +115,10 @@ final class Reconciler {
     }
     if (next(id).isEmpty()) {
       failures.remove(id);
-      if (!isUnassigned(id) && assignment(id).flatMap(Assignment::change).isEmpty()) {
+      boolean awaitsOffer = node.replica(id).isPresent() && node.state().stream(id).isEmpty();
+      if (!isUnassigned(id)
+          && !awaitsOffer
+          && assignment(id).flatMap(Assignment::change).isEmpty()) {
         waiting.remove(id);
       }
       return;
@@ -210,6 +216,9 @@ final class Reconciler {
       return Optional.of(() -> ask(Decision.CLAIM, claimed.get()));
     }
     if (node.state().stream(id).isEmpty()) {
+      if (!node.leads(id) && ownership.isStranded(id, replica.get())) {
+        return Optional.of(() -> setAside(id, "the cluster and its other servers have forgotten"));
+      }
       return replica.filter(orphan -> node.leads(id)).map(orphan -> () -> offer(id, orphan));
     }
     return assigned.flatMap(this::adjust);
@@ -218,9 +227,12 @@ final class Reconciler {
   /** A stream that has only left this server still needs what it has in an archive. */
   private CompletionStage<?> bury(StreamId id) {
     Optional<Long> created = node.replica(id).map(Replicas.Local::created);
-    return node.state().stream(id).map(Assignment::created).equals(created)
-        ? node.replicas().delete(id.account(), id.name())
-        : node.local().streams(id.account()).delete(id.name());
+    if (!node.state().stream(id).map(Assignment::created).equals(created)) {
+      return node.local().streams(id.account()).delete(id.name());
+    }
+    return node.hasDiverged(id)
+        ? setAside(id, "has diverged and was moved")
+        : node.replicas().delete(id.account(), id.name());
   }
 
   private CompletionStage<?> setAside(StreamId id, String why) {
@@ -233,7 +245,7 @@ final class Reconciler {
 
   private CompletionStage<?> open(Assignment stream) {
     Assignment.Founding founding = stream.founding();
-    if (founding.runs().contains(node.peers().own().run())) {
+    if (founding.runs().contains(node.peers().own().run()) && !diverged.wasReplaced(stream)) {
       return founding.peers().size() == 1 ? create(stream) : open(stream, founding.peers(), true);
     }
     if (stream.peers().size() > 1) {
@@ -312,6 +324,10 @@ final class Reconciler {
           });
     }
     Optional<ConsensusGroup> group = node.group(id);
+    if (node.hasDiverged(id)
+        && group.filter(member -> isLastVoter(stream, member.status())).isEmpty()) {
+      return Optional.of(() -> diverged.replace(stream));
+    }
     if (!node.leads(id)) {
       return group
           .filter(member -> isLastVoter(stream, member.status()))
@@ -353,7 +369,7 @@ final class Reconciler {
         && !others.isEmpty()
         && target.contains(node.self())
         && status.leader().isEmpty()
-        && !status.isCatchingUp()
+        && (!status.isCatchingUp() || status.state() == MemberState.DIVERGED)
         && others.stream().noneMatch(peer -> target.contains(peer) || node.peers().isOnline(peer))
         && ((others.size() == 1
                 && stream

@@ -112,6 +112,12 @@ final class ReplicaSizes {
     return reported(peer, stream).map(Size::bytes).orElse(0L);
   }
 
+  /** Whether a server is online, and has reported that it has no replica of a stream. */
+  boolean lacks(String peer, StreamId id, long created) {
+    Size size = table.rows(peer).get(id);
+    return peers.isOnline(peer) && knows(peer) && (size == null || size.created() != created);
+  }
+
   private Optional<Size> reported(String peer, Assignment stream) {
     return Optional.ofNullable(table.rows(peer).get(stream.id()))
         .filter(

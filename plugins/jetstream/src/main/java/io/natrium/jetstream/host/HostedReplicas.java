@@ -2,7 +2,9 @@ package io.natrium.jetstream.host;
 
 import io.natrium.jetstream.config.ErrorCode;
 import io.natrium.jetstream.config.OrphanConfig;
+import io.natrium.jetstream.config.Storage;
 import io.natrium.jetstream.config.StreamConfig;
+import io.natrium.jetstream.ingest.HeapBudget;
 import io.natrium.jetstream.messages.StreamMessages;
 import io.natrium.jetstream.peer.Environment;
 import io.natrium.jetstream.replica.LocalReplicas;
@@ -199,6 +201,20 @@ final class HostedReplicas implements Replicas {
   @Override
   public CompletionStage<?> delete(String account, String name) {
     return with(account, name, Shard::delete);
+  }
+
+  @Override
+  public CompletionStage<Boolean> hasHeapForCopy(String account, String name, long bytes) {
+    HeapBudget heap = streams.local(account).bytes().heap();
+    return with(
+        account,
+        name,
+        (shard, stream) -> {
+          Storage kind = stream.config().storage();
+          long growth = kind == Storage.MEMORY ? Math.max(0, bytes - stream.localBytes()) : 0;
+          long needed = stream.messages().memory() + stream.ids().window().memory() + growth;
+          return CompletableFuture.completedStage(heap.admitsCopy(kind, needed));
+        });
   }
 
   @Override

@@ -100,7 +100,12 @@ public final class HeapBudget {
         claim, kind == Storage.MEMORY ? Math.min(limit(), maxInMemory) : limit(), own, more);
   }
 
-  /** Whether a consumer may grow, likewise. */
+  /** Whether there is room for a copy of a stream, so that every stream still takes publishes. */
+  public boolean admitsCopy(Storage kind, long bytes) {
+    return admits(Claim.PUBLISH, kind, used(), bytes);
+  }
+
+  /** Whether a consumer may grow, as in {@link #admits}. */
   public boolean admitsConsumer(long own, long more) {
     return own + more <= SMALL_CONSUMER
         ? hasRoomForConfig(more)

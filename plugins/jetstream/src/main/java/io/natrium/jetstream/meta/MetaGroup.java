@@ -8,6 +8,7 @@ import io.natrium.jetstream.peer.Peers;
 import io.natrium.jetstream.replica.Replicas;
 import io.natrium.shared.raft.ConsensusGroup;
 import io.natrium.shared.raft.GroupSpec;
+import io.natrium.shared.raft.MemberState;
 import io.natrium.shared.raft.StateMachine;
 import io.natrium.spi.json.JsonObject;
 import java.util.Map;
@@ -89,6 +90,10 @@ public final class MetaGroup {
     hasSynced = false;
   }
 
+  boolean hasDiverged() {
+    return group.filter(member -> member.status().state() == MemberState.DIVERGED).isPresent();
+  }
+
   boolean hasStreamsHere() {
     return !replicas.all().isEmpty();
   }
@@ -111,7 +116,7 @@ public final class MetaGroup {
   CompletionStage<Void> abandon() {
     group = Optional.empty();
     hasSynced = false;
-    return control.resume(replicas.deleteMeta()).thenRun(state::clear);
+    return control.resume(replicas.deleteMeta()).thenRun(state::abandon);
   }
 
   /** Completes when the state has every change that was committed before the call. */
@@ -120,7 +125,12 @@ public final class MetaGroup {
         .repeat(() -> askRevision(deadline), (result, failure) -> failure != null, deadline)
         .exceptionally(PeerCalls::unavailable)
         .thenCompose(result -> reach(result.number(REVISION), deadline))
-        .thenRun(() -> hasSynced = true);
+        .thenRun(
+            () -> {
+              // The revisions of another history say nothing.
+              ErrorCode.CLUSTER_NOT_AVAILABLE.when(hasDiverged());
+              hasSynced = true;
+            });
   }
 
   private CompletionStage<JsonObject> askRevision(Deadline deadline) {

@@ -17,6 +17,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -193,6 +194,10 @@ public final class MetaMembership {
 
   private Optional<CompletionStage<?>> maintain(ConsensusGroup group) {
     GroupStatus status = group.status();
+    if (meta.hasDiverged()) {
+      meta.requireSync();
+      return Optional.of(group.askForTurn().thenComposeAsync(this::replaceMember, control));
+    }
     Optional<Peer> rival = bestOther(group.name());
     boolean isBlank =
         !state.isUsed()
@@ -220,6 +225,15 @@ public final class MetaMembership {
     }
     noteConflict(rival.filter(peer -> peer.meta().isUsed()).map(Peer::name).orElse(""));
     return status.isLeader() ? lead(group, status) : Optional.empty();
+  }
+
+  /** No tombstone names the streams that only this member has known, so they stay. */
+  private CompletionStage<Void> replaceMember(boolean isTurn) {
+    if (!isTurn) {
+      return CompletableFuture.completedStage(null);
+    }
+    LOG.warn("JetStream joins the meta group anew, because its member has diverged");
+    return meta.abandon();
   }
 
   private void noteConflict(String server) {

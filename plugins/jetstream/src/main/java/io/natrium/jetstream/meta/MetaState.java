@@ -203,6 +203,12 @@ public final class MetaState {
     }
   }
 
+  /** Forgets all. The next state may lack some of the streams, so the listener hears of each. */
+  synchronized void abandon() {
+    streams().forEach(stream -> listener.accept(stream.id()));
+    clear();
+  }
+
   synchronized void clear() {
     accounts.clear();
     servers.clear();

@@ -11,6 +11,8 @@ import io.natrium.jetstream.stream.ArchiveRecord;
 import io.natrium.jetstream.stream.Stream;
 import io.natrium.jetstream.stream.StreamState;
 import io.natrium.shared.log.Record;
+import io.natrium.shared.raft.GroupStatus;
+import io.natrium.shared.raft.MemberState;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -30,7 +32,11 @@ public record Orphans(Shard shard) {
    */
   public CompletionStage<?> setAside(Stream stream) {
     requireAlive(stream);
-    Optional<String> divergence = Optional.empty();
+    Optional<String> divergence =
+        Optional.ofNullable(stream.replica())
+            .map(replica -> replica.group().handle().status())
+            .filter(status -> status.state() == MemberState.DIVERGED)
+            .map(GroupStatus::reason);
     stream.lifecycle().offline(OrphanConfig.REASON);
     shard.table().announce(stream);
     CompletionStage<Void> ungrouped =

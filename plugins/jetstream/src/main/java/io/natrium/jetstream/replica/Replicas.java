@@ -82,6 +82,9 @@ public interface Replicas {
   /** Deletes this server's replica of a stream that lives on elsewhere. */
   CompletionStage<?> delete(String account, String stream);
 
+  /** Whether the heap has room for a second replica of a stream, with so many bytes of messages. */
+  CompletionStage<Boolean> hasHeapForCopy(String account, String stream, long bytes);
+
   /** Stops serving a stream, and keeps its messages and consumers as an orphan. */
   CompletionStage<?> setAside(String account, String stream);
 
