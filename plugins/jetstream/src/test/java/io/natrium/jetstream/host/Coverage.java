@@ -28,7 +28,17 @@ final class Coverage {
     CONSUMER_DELETED,
     MESSAGE_READ,
     MESSAGE_DELIVERED,
-    ID_STORED
+    ID_STORED,
+    STREAM_SCALED,
+    STREAM_MOVED,
+    PEER_REPLACED,
+    SERVER_REMOVED,
+    DISK_REPLACED,
+    READ_CHECKED,
+    UNCLEAN_ELECTION,
+    CONFLICT_DETECTED,
+    LOSS_REPORTED,
+    LOSS_WITHOUT_EVIDENCE
   }
 
   private final Map<Event, Long> counts = new EnumMap<>(Event.class);

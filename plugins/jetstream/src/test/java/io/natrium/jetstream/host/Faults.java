@@ -6,6 +6,7 @@ import static io.natrium.jetstream.host.SimulatedWorld.SECOND;
 import io.natrium.jetstream.host.Coverage.Event;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Random;
 import org.jspecify.annotations.NullMarked;
@@ -51,18 +52,28 @@ final class Faults {
     SimulatedGroup group =
         world.any(cluster.groups().stream().filter(each -> !each.members().isEmpty()).toList());
     SimulatedServer any = world.any(group.members());
-    inject(
-        world.any(List.of(Fault.values())),
-        group,
-        random.nextBoolean() ? any : group.leader().orElse(any));
+    Fault fault = world.any(List.of(Fault.values()));
+    SimulatedServer server = random.nextBoolean() ? any : group.leader().orElse(any);
+    world.note(fault + " " + server.name());
+    switch (fault) {
+      case TRANSFER -> group.transfer(server);
+      case MOVE -> move(group);
+      default -> inject(fault, group.members(), server);
+    }
   }
 
-  private void inject(Fault fault, SimulatedGroup group, SimulatedServer server) {
+  /** Hits the process, the disk or the network of a server. */
+  void injectAt(SimulatedServer server) {
+    Fault fault = world.any(List.copyOf(EnumSet.range(Fault.CRASH, Fault.FULL_DISK)));
     world.note(fault + " " + server.name());
+    inject(fault, cluster.servers(), server);
+  }
+
+  private void inject(Fault fault, List<SimulatedServer> peers, SimulatedServer server) {
     switch (fault) {
       case CRASH -> crash(server, server.store, random.nextBoolean());
       case CRASH_DURING_WRITE -> crashDuringWrite(server);
-      case POWER_LOSS -> group.members().forEach(each -> crash(each, each.store, true));
+      case POWER_LOSS -> peers.forEach(each -> crash(each, each.store, true));
       case PAUSE -> server.pause(later(() -> {}));
       case CLOCK_STEP -> {
         // Less than the duplicate window, which a restart can only measure by dates.
@@ -74,7 +85,7 @@ final class Faults {
               SimulatedCluster.NAMES.stream()
                   .flatMap(other -> List.of(server.name() + other, other + server.name()).stream())
                   .toList());
-      case ONE_WAY_CUT -> cut(List.of(server.name() + world.any(group.members()).name()));
+      case ONE_WAY_CUT -> cut(List.of(server.name() + world.any(peers).name()));
       case BAD_NETWORK -> {
         world.unreliability = random.nextInt(40);
         world.latency = random.nextLong(200 * MILLISECOND);
@@ -95,8 +106,7 @@ final class Faults {
         later(() -> world.bucket.unreliability = 0);
         later(() -> world.bucket.latency = 20 * MILLISECOND);
       }
-      case TRANSFER -> group.transfer(server);
-      case MOVE -> move(group);
+      default -> throw new IllegalArgumentException(fault + " needs a group");
     }
   }
 
@@ -127,11 +137,16 @@ final class Faults {
     return time;
   }
 
-  /** Crashes a server, and starts it on a store after a time. */
+  /** Crashes a server, and starts it on a store after a time, unless it has started since. */
   void crash(SimulatedServer server, SimulatedStore store, boolean losesPower) {
     if (server.isUp()) {
       server.crash(losesPower);
-      later(() -> cluster.start(server.name(), store));
+      later(
+          () -> {
+            if (cluster.server(server.name()) == server) {
+              cluster.start(server.name(), store);
+            }
+          });
     }
   }
 

@@ -14,8 +14,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Streams under random changes and faults of network, disk, bucket, process and membership, with
- * the real log, streams, consumers, archives and Raft library. {@code -Dnatrium.test.seed} repeats
- * a failure.
+ * the real log, streams, consumers, archives and Raft library. Even seeds run the {@link
+ * RecoveryScenario}. {@code -Dnatrium.test.seed} repeats a failure.
  */
 class ReplicationSimulationTest {
 
@@ -37,7 +37,7 @@ class ReplicationSimulationTest {
   }
 
   @ParameterizedTest
-  @ValueSource(longs = {1, 2, 3})
+  @ValueSource(longs = {1, 2, 3, 4})
   void repeatsTheRunOfASeed(long seed) {
     assertEquals(run(seed).history(), run(seed).history());
   }
@@ -49,17 +49,21 @@ class ReplicationSimulationTest {
         .info("{} seeds have reached {}", seeds, coverage);
     if (seeds >= DEFAULT_SEEDS) {
       for (Event event : Event.values()) {
-        assertTrue(coverage.count(event) >= seeds / 10, "too little of " + event + ": " + coverage);
+        assertTrue(coverage.count(event) >= seeds / 25, "too little of " + event + ": " + coverage);
       }
       assertTrue(
-          coverage.count(Event.ID_STORED) > seeds * 20L, "too little was stored: " + coverage);
+          coverage.count(Event.ID_STORED) > seeds * 10L, "too little was stored: " + coverage);
     }
   }
 
   private static SimulatedWorld run(long seed) {
     SimulatedWorld world = new SimulatedWorld(seed);
     try (world) {
-      new ReplicationSimulation(world).run();
+      if (seed % 2 == 0) {
+        new RecoveryScenario(world).run();
+      } else {
+        new ReplicationSimulation(world).run();
+      }
       return world;
     } catch (Error | RuntimeException | IOException e) {
       throw new AssertionError("seed " + seed + ": " + e + "\n" + world.history(), e);

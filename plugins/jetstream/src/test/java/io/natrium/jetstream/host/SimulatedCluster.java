@@ -7,8 +7,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Function;
 
-/** Five simulated servers with the replicated stream {@code S}, and any further ones. */
+/** Up to five simulated servers with the replicated stream {@code S}, and any further ones. */
 public final class SimulatedCluster {
 
   static final List<String> NAMES = List.of("a", "b", "c", "d", "e");
@@ -16,17 +17,39 @@ public final class SimulatedCluster {
   private final SimulatedWorld world;
   private final GroupHost.Limits limits;
   private final SimulatedGroup main;
+  private final Function<SimulatedServer, SimulatedHost> hosts;
   private final Map<String, SimulatedServer> servers = new TreeMap<>();
 
   /** The latest group of each stream name. */
   private final Map<String, SimulatedGroup> groups = new TreeMap<>();
 
+  /** Starts five servers, on which {@link SimulatedGroup} stands in for the meta group. */
   SimulatedCluster(SimulatedWorld world, StreamConfig config, GroupHost.Limits limits) {
+    this(world, config, limits, NAMES.size(), server -> null);
+    reconcile();
+  }
+
+  /** Starts servers that have a meta group. */
+  SimulatedCluster(SimulatedWorld world, GroupHost.Limits limits, int size, LossReports reports) {
+    this(
+        world,
+        stream().build(),
+        limits,
+        size,
+        server -> new SimulatedHost(world, server, size, reports));
+  }
+
+  private SimulatedCluster(
+      SimulatedWorld world,
+      StreamConfig config,
+      GroupHost.Limits limits,
+      int size,
+      Function<SimulatedServer, SimulatedHost> hosts) {
     this.world = world;
     this.limits = limits;
+    this.hosts = hosts;
     main = new SimulatedGroup(world, servers, config, "G");
-    NAMES.forEach(name -> start(name, new SimulatedStore(world)));
-    reconcile();
+    NAMES.subList(0, size).forEach(name -> start(name, new SimulatedStore(world)));
   }
 
   /** A stream that keeps everything on the subjects {@code s.*}. */
@@ -70,6 +93,10 @@ public final class SimulatedCluster {
     return List.copyOf(servers.values());
   }
 
+  List<SimulatedServer> running() {
+    return servers.values().stream().filter(SimulatedServer::isUp).toList();
+  }
+
   List<SimulatedServer> members() {
     return main.members();
   }
@@ -89,7 +116,8 @@ public final class SimulatedCluster {
               name,
               store,
               limits,
-              (account, stream, status) -> groups.get(stream).watch(name, status)));
+              (account, stream, status) -> groups.get(stream).watch(name, status),
+              hosts));
     }
   }
 

@@ -99,20 +99,7 @@ final class SimulatedGroup {
 
   /** Takes a status that the replica of a server reports. */
   void watch(String server, GroupStatus status) {
-    world.note(
-        server
-            + " "
-            + name
-            + " term "
-            + status.term()
-            + " leader "
-            + status.leader()
-            + " last "
-            + status.last()
-            + " applied "
-            + status.applied()
-            + (status.isCatchingUp() ? " catching up " : " ")
-            + voters(status));
+    world.note(server + " " + name + " " + describe(status));
     if (status.isCatchingUp()) {
       caughtUp.add(server);
     }
@@ -120,6 +107,19 @@ final class SimulatedGroup {
       assertEquals(
           leaders.computeIfAbsent(status.term(), any -> server), server, "two leaders in one term");
     }
+  }
+
+  static String describe(GroupStatus status) {
+    return "term "
+        + status.term()
+        + " leader "
+        + status.leader()
+        + " last "
+        + status.last()
+        + " applied "
+        + status.applied()
+        + (status.isCatchingUp() ? " catching up " : " ")
+        + voters(status);
   }
 
   boolean hasFetchedSnapshot(SimulatedServer server) {

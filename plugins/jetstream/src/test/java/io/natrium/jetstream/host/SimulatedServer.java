@@ -51,11 +51,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
+import java.util.function.LongConsumer;
 
 /** One process of a server: a real shard with streams, consumers and groups, but no thread. */
 final class SimulatedServer implements SimulatedWorld.Node, Shard.Setting {
 
-  static final String PREFIX = "groups";
   static final String STREAM = "S";
 
   static final long EPOCH = 1_800_000_000 * SimulatedWorld.SECOND;
@@ -64,6 +64,9 @@ final class SimulatedServer implements SimulatedWorld.Node, Shard.Setting {
   final LocalStreams streams;
   final AccountConsumers consumers;
   final Archiving archiving;
+
+  /** Null unless the meta group manages the replicas. */
+  final SimulatedHost host;
 
   /** Whether another replica runs a release without the gated features. */
   boolean hasOlderPeers;
@@ -90,7 +93,7 @@ final class SimulatedServer implements SimulatedWorld.Node, Shard.Setting {
   private final String name;
   private final GroupHost.Limits limits;
   private final Replicas.Listener listener;
-  private final ConsumerDirectory directory = new ConsumerDirectory();
+  final ConsumerDirectory directory = new ConsumerDirectory();
   private final Shard shard;
 
   private final Map<String, Long> steppedDown = new HashMap<>();
@@ -99,12 +102,23 @@ final class SimulatedServer implements SimulatedWorld.Node, Shard.Setting {
   private long pausedUntil;
   private boolean isUp = true;
 
+  /** Starts a server whose replicas the test opens. */
   SimulatedServer(
       SimulatedWorld world,
       String name,
       SimulatedStore store,
       GroupHost.Limits limits,
       Replicas.Listener listener) {
+    this(world, name, store, limits, listener, server -> null);
+  }
+
+  SimulatedServer(
+      SimulatedWorld world,
+      String name,
+      SimulatedStore store,
+      GroupHost.Limits limits,
+      Replicas.Listener listener,
+      Function<SimulatedServer, SimulatedHost> hosts) {
     this.world = world;
     this.name = name;
     this.store = store;
@@ -139,11 +153,15 @@ final class SimulatedServer implements SimulatedWorld.Node, Shard.Setting {
             archiving::delete,
             (millis, task) -> later(millis * SimulatedWorld.MILLISECOND, task));
     consumers = new ConsumerRequests(streams, directory);
+    host = hosts.apply(this);
     try {
       shard.open();
       archiving.recovered();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
+    }
+    if (host != null) {
+      host.start();
     }
     wakeIn(0);
   }
@@ -197,6 +215,22 @@ final class SimulatedServer implements SimulatedWorld.Node, Shard.Setting {
 
   void afterCrash(Runnable task) {
     afterCrash.add(task);
+  }
+
+  /** Runs a task of the control thread. Most are ticks, which leave the shard nothing to do. */
+  void control(long delay, Runnable task) {
+    world.after(
+        delay,
+        () -> {
+          if (world.now() < pausedUntil) {
+            control(pausedUntil - world.now(), task);
+          } else if (isUp) {
+            task.run();
+            if (shard.delay() == 0) {
+              wakeIn(0);
+            }
+          }
+        });
   }
 
   private void later(long delay, Runnable task) {
@@ -277,21 +311,34 @@ final class SimulatedServer implements SimulatedWorld.Node, Shard.Setting {
     return messages(STREAM);
   }
 
+  /** The payloads of {@code S}, which has no archive, without any time passing. */
+  Map<Long, String> localMessages() {
+    return messages(STREAM, sequence -> {});
+  }
+
   /** The payloads of a stream by sequence. Time passes if an index or an archive has to be read. */
   Map<Long, String> messages(String stream) {
+    StreamMessages messages = streams.find(stream).orElseThrow().messages();
+    return messages(
+        stream,
+        sequence ->
+            world.await(
+                "a load",
+                () ->
+                    store.probe.inspect(
+                        () ->
+                            !messages.blocking().get(sequence, new MessageIndex.Entry())
+                                || messages.reader().prefetch(sequence, Waiter.detached())
+                                    != Lookup.PENDING)));
+  }
+
+  private Map<Long, String> messages(String stream, LongConsumer load) {
     Map<Long, String> all = new TreeMap<>();
     StreamMessages messages = streams.find(stream).orElseThrow().messages();
     Record record = new Record();
     for (long next = 1; next <= messages.lastSequence(); next++) {
       long sequence = next;
-      world.await(
-          "a load",
-          () ->
-              store.probe.inspect(
-                  () ->
-                      !messages.blocking().get(sequence, new MessageIndex.Entry())
-                          || messages.reader().prefetch(sequence, Waiter.detached())
-                              != Lookup.PENDING));
+      load.accept(sequence);
       if (store.probe.inspect(() -> messages.readBlocking(sequence, record)) == ReadResult.FOUND) {
         all.put(sequence, new String(record.message().payload(), UTF_8));
       }
@@ -317,7 +364,7 @@ final class SimulatedServer implements SimulatedWorld.Node, Shard.Setting {
 
   @Override
   public InternalClient client(String account) {
-    return world.client(this);
+    return host == null ? world.client(this) : host.shardClient();
   }
 
   @Override
@@ -343,12 +390,17 @@ final class SimulatedServer implements SimulatedWorld.Node, Shard.Setting {
 
   @Override
   public ShardReplicas replicas(Shard of, RecordLog log) {
+    if (host != null) {
+      return host.replicas().of(of, log, limits);
+    }
     long started = world.now();
     PeerExchange exchange =
-        new PeerExchange(new LocalPeer(name, world.client(this), PREFIX, LocalPeer.HEARTBEAT));
-    GroupHost host = new GroupHost(exchange, of, () -> world.now() - started, world.random, limits);
-    host.uncleanElections(uncleanElections);
-    return new LocalReplicas(of, log, host, listener);
+        new PeerExchange(
+            new LocalPeer(name, world.client(this), SimulatedWorld.FRAMES, LocalPeer.HEARTBEAT));
+    GroupHost groups =
+        new GroupHost(exchange, of, () -> world.now() - started, world.random, limits);
+    groups.uncleanElections(uncleanElections);
+    return new LocalReplicas(of, log, groups, listener);
   }
 
   @Override

@@ -31,6 +31,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 
 /** The clock, the events and the network of a simulation. All chance comes from one seed. */
@@ -38,6 +39,12 @@ final class SimulatedWorld implements Closeable {
 
   static final long MILLISECOND = 1_000_000;
   static final long SECOND = 1000 * MILLISECOND;
+
+  /** What the subjects between servers begin with. */
+  private static final String ROUTED = "$JSC.";
+
+  /** The prefix of the frames of groups. */
+  static final String FRAMES = ROUTED + "NATRIUM._.RAFT";
 
   /** A process on the network. */
   interface Node {
@@ -61,11 +68,12 @@ final class SimulatedWorld implements Closeable {
     }
   }
 
-  private record Interest(Node node, String subject, String queue, long delivered, MessageSink sink)
+  private record Interest(
+      Node node, String subject, String queue, long delivered, Executor executor, MessageSink sink)
       implements Subscription {
 
     void deliver(Message message) {
-      node.run(
+      executor.execute(
           () -> {
             sink.onMessage(message);
             sink.onBatchEnd();
@@ -201,7 +209,11 @@ final class SimulatedWorld implements Closeable {
   }
 
   Subscription subscribe(Node node, String subject, MessageSink sink) {
-    Interest interest = new Interest(node, subject, null, 0, sink);
+    return subscribe(node, subject, node::run, sink);
+  }
+
+  private Subscription subscribe(Node node, String subject, Executor executor, MessageSink sink) {
+    Interest interest = new Interest(node, subject, null, 0, executor, sink);
     interests(subject).put(interest, subject.getBytes(UTF_8));
     return interest;
   }
@@ -216,14 +228,17 @@ final class SimulatedWorld implements Closeable {
         dot < 0 ? subject : subject.substring(0, dot), any -> new LinkedHashMap<>());
   }
 
-  /** Sends a message that nobody changes any more. Only frames of groups meet faults. */
+  /**
+   * Sends a message that nobody changes any more. Only those between servers meet faults, and only
+   * frames come twice.
+   */
   PublishResult publish(Node from, String to, Message message) {
     if (!from.isUp()) {
       return PublishResult.DENIED;
     }
     trace(message.payloadLength());
     byte[] subject = to.getBytes(UTF_8);
-    boolean isFrame = to.startsWith(SimulatedServer.PREFIX);
+
     interests(to)
         .forEach(
             (interest, pattern) -> {
@@ -231,13 +246,13 @@ final class SimulatedWorld implements Closeable {
                 return;
               }
               Runnable arrival = () -> interest.deliver(message);
-              if (!isFrame) {
+              if (!to.startsWith(ROUTED) || interest.node() == from) {
                 after(MILLISECOND, arrival);
               } else if (!cuts.contains(from.name() + interest.node().name())) {
                 if (random.nextInt(100) >= unreliability) {
                   after(latency, arrival);
                 }
-                if (random.nextInt(100) < unreliability) {
+                if (random.nextInt(100) < unreliability && to.startsWith(FRAMES)) {
                   after(random.nextLong(SECOND), arrival);
                 }
               }
@@ -274,16 +289,21 @@ final class SimulatedWorld implements Closeable {
 
   /** A client inside a process. */
   InternalClient client(Node node) {
+    List<Subscription> own = new ArrayList<>();
     InvocationHandler calls =
         (proxy, method, given) ->
             switch (method.getName()) {
               case "publisher" -> proxy;
-              case "subscribe" -> subscribe(node, (String) given[0], (MessageSink) given[2]);
-              case "unsubscribe", "drain" ->
-                  interests(((Interest) given[0]).subject()).remove((Interest) given[0]);
-              // Nobody wants advisories.
-              case "hasInterest" ->
-                  given[0] instanceof byte[] || !advisories.add((String) given[0]);
+              case "subscribe" -> {
+                Executor executor = given.length == 3 ? node::run : (Executor) given[2];
+                own.add(
+                    subscribe(
+                        node, (String) given[0], executor, (MessageSink) given[given.length - 1]));
+                yield own.get(own.size() - 1);
+              }
+              case "unsubscribe", "drain" -> unsubscribe((Subscription) given[0]);
+              case "close" -> own.removeIf(this::unsubscribe);
+              case "hasInterest" -> given[0] instanceof byte[] || hasInterest((String) given[0]);
               case "publish" -> publish(node, given);
               default -> true;
             };
@@ -291,7 +311,21 @@ final class SimulatedWorld implements Closeable {
     return (InternalClient) Proxy.newProxyInstance(getClass().getClassLoader(), types, calls);
   }
 
+  private boolean unsubscribe(Subscription subscription) {
+    return interests(subscription.subject()).remove((Interest) subscription) != null;
+  }
+
+  /** Nobody wants advisories. */
+  private boolean hasInterest(String subject) {
+    return subject.startsWith(ROUTED)
+        ? interests(subject).keySet().stream().anyMatch(each -> each.subject().equals(subject))
+        : !advisories.add(subject);
+  }
+
   private PublishResult publish(Node node, Object[] given) {
+    if (given[0] instanceof String subject) {
+      return publish(node, subject, Message.of(subject, null, null, (byte[]) given[1]));
+    }
     if (given[0] instanceof Message message) {
       return publish(node, message.subject(), message.copy());
     }

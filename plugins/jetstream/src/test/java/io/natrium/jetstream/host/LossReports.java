@@ -1,0 +1,63 @@
+package io.natrium.jetstream.host;
+
+import static org.junit.jupiter.api.Assertions.fail;
+
+import io.natrium.jetstream.host.Coverage.Event;
+import io.natrium.shared.raft.UncleanElection;
+import java.util.HashSet;
+import java.util.Set;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * What the servers report about lost data, and their {@code unclean_leader_election}. Owner: the
+ * thread of the test.
+ */
+@NullMarked
+final class LossReports {
+
+  boolean allowsUncleanElection;
+
+  private final SimulatedWorld world;
+
+  /** The streams that reports have named; an empty name for the meta group. */
+  private final Set<String> reported = new HashSet<>();
+
+  LossReports(SimulatedWorld world) {
+    this.world = world;
+  }
+
+  UncleanElection.Policy of(String server) {
+    return new UncleanElection.Policy() {
+      @Override
+      public boolean isAllowed() {
+        return allowsUncleanElection;
+      }
+
+      @Override
+      public void held(UncleanElection election) {
+        add(Event.UNCLEAN_ELECTION, election.stream(), server + " reports " + election);
+        if (!allowsUncleanElection) {
+          world.after(0, () -> fail("an unclean election although the option is off"));
+        }
+      }
+    };
+  }
+
+  private void add(Event event, String stream, String line) {
+    world.note(line);
+    world.coverage.add(event);
+    reported.add(stream);
+  }
+
+  boolean concernStream() {
+    return reported.contains(SimulatedServer.STREAM);
+  }
+
+  boolean concernMeta() {
+    return reported.contains("");
+  }
+
+  void clear() {
+    reported.clear();
+  }
+}

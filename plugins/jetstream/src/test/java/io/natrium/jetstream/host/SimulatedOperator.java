@@ -1,0 +1,128 @@
+package io.natrium.jetstream.host;
+
+import io.natrium.jetstream.cluster.Decision;
+import io.natrium.jetstream.host.Coverage.Event;
+import io.natrium.jetstream.meta.AssignedConfig;
+import io.natrium.jetstream.meta.Assignment;
+import io.natrium.jetstream.meta.MetaState;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Creates, scales and moves the stream and removes servers, by requests to the meta leader. Owner:
+ * the thread of the test.
+ */
+@NullMarked
+final class SimulatedOperator {
+
+  private final SimulatedWorld world;
+  private final SimulatedCluster cluster;
+  private int removalsLeft;
+
+  SimulatedOperator(SimulatedWorld world, SimulatedCluster cluster) {
+    this.world = world;
+    this.cluster = cluster;
+    removalsLeft = cluster.servers().size() - 3;
+  }
+
+  /** Creates the stream. */
+  void create() {
+    int replicas = Math.min(3 + removalsLeft, world.any(List.of(1, 2, 3, 3, 3, 3, 3, 5)));
+    world.await(ask(metaLeader().orElseThrow(), Decision.CREATE, config(replicas)));
+  }
+
+  /** Asks for a change, which may be rejected or get no answer. */
+  void changeAny(SimulatedServer through) {
+    List<String> peers = through.host.assignment().map(Assignment::peers).orElse(List.of());
+    if (peers.isEmpty()) {
+      return;
+    }
+    Map<String, Object> peer = Map.of("peer", world.any(peers));
+    switch (world.random.nextInt(8)) {
+      case 0 -> count(Event.STREAM_MOVED, ask(through, Decision.MOVE, peer));
+      case 1 -> count(Event.PEER_REPLACED, ask(through, Decision.REPLACE_PEER, peer));
+      case 2 -> ask(through, Decision.CANCEL, Map.of());
+      case 3 -> cluster.running().forEach(this::stepDown);
+      case 4 -> {
+        if (removalsLeft > 0) {
+          removalsLeft--;
+          count(Event.SERVER_REMOVED, ask(through, Decision.REMOVE_SERVER, peer));
+        }
+      }
+      default ->
+          count(
+              Event.STREAM_SCALED,
+              ask(
+                  through,
+                  Decision.UPDATE,
+                  config(peers.size() == 3 ? world.any(List.of(1, 1, 2, 5)) : 3)));
+    }
+  }
+
+  private void stepDown(SimulatedServer server) {
+    (world.random.nextBoolean() ? server.group() : server.host.cluster.meta().group())
+        .ifPresent(group -> server.ask(group.transferLeadership("")));
+  }
+
+  private static Map<String, Object> config(int replicas) {
+    return Map.of(
+        "config",
+        AssignedConfig.of(SimulatedCluster.stream().numReplicas(replicas).build()).json(),
+        "replicas",
+        replicas);
+  }
+
+  private CompletionStage<?> ask(
+      SimulatedServer through, Decision decision, Map<String, Object> more) {
+    Map<String, Object> arguments = SimulatedHost.STREAM.fields();
+    arguments.putAll(more);
+    String what =
+        SimulatedHost.named(
+            decision + " " + more.getOrDefault("peer", more.getOrDefault("replicas", "")));
+    world.note(what);
+    return through
+        .host
+        .cluster
+        .ask(decision, arguments, through.host.environment().requestDeadline())
+        .thenRun(() -> world.note(what + " is decided"));
+  }
+
+  private void count(Event event, CompletionStage<?> decided) {
+    decided.thenRun(() -> world.coverage.add(event));
+  }
+
+  Optional<SimulatedServer> metaLeader() {
+    return cluster.running().stream()
+        .filter(server -> server.host.cluster.meta().leads())
+        .findFirst();
+  }
+
+  Optional<Assignment> assignment() {
+    return metaLeader().flatMap(leader -> leader.host.assignment());
+  }
+
+  /** Whether all servers but the removed ones are healthy and current, and no replica is moving. */
+  boolean isSettled() {
+    Optional<MetaState> state = metaLeader().map(leader -> leader.host.cluster.meta().state());
+    return state.isPresent()
+        && assignment().flatMap(Assignment::change).isEmpty()
+        && cluster.servers().stream().allMatch(server -> isSettled(server, state.get()));
+  }
+
+  private static boolean isSettled(SimulatedServer server, MetaState state) {
+    String id = server.host.cluster.peers().self();
+    boolean isAssigned =
+        state.stream(SimulatedHost.STREAM)
+            .filter(stream -> stream.peers().contains(id))
+            .isPresent();
+    return server.isUp()
+        && server.stream().isPresent() == isAssigned
+        && server.group().filter(group -> group.status().leader().isEmpty()).isEmpty()
+        && (state.isRemoved(id)
+            || server.host.problem().isEmpty()
+                && server.host.cluster.meta().state().revision() == state.revision());
+  }
+}
