@@ -1,5 +1,6 @@
 package io.natrium.jetstream.host;
 
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -8,7 +9,7 @@ import io.natrium.jetstream.stream.Replica;
 import io.natrium.jetstream.stream.Stream;
 import io.natrium.shared.raft.ConsensusGroup;
 import io.natrium.shared.raft.Group;
-import io.natrium.shared.raft.GroupSpec;
+import io.natrium.shared.raft.GroupSpec;import io.natrium.shared.raft.MemberState;
 import io.natrium.shared.raft.GroupStatus;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -100,7 +101,7 @@ final class SimulatedGroup {
   /** Takes a status that the replica of a server reports. */
   void watch(String server, GroupStatus status) {
     world.note(server + " " + name + " " + describe(status));
-    if (status.isCatchingUp()) {
+    assertNotEquals(MemberState.FAILED, status.state(), status.reason()); assertNotEquals(MemberState.DIVERGED, status.state(), status.reason()); if (status.isCatchingUp()) {
       caughtUp.add(server);
     }
     if (status.leader().equals(server)) {
@@ -110,7 +111,7 @@ final class SimulatedGroup {
   }
 
   static String describe(GroupStatus status) {
-    return "term "
+    return status.state() + " term "
         + status.term()
         + " leader "
         + status.leader()

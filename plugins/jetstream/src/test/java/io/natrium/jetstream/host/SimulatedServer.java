@@ -1,5 +1,6 @@
 package io.natrium.jetstream.host;
 
+import io.natrium.shared.log.tool.StoreBackup;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.natrium.jetstream.archive.Archiving;
@@ -155,8 +156,7 @@ final class SimulatedServer implements SimulatedWorld.Node, Shard.Setting {
     consumers = new ConsumerRequests(streams, directory);
     host = hosts.apply(this);
     try {
-      shard.open();
-      archiving.recovered();
+      recover();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -166,7 +166,16 @@ final class SimulatedServer implements SimulatedWorld.Node, Shard.Setting {
     wakeIn(0);
   }
 
-  @Override
+  /** The archives remove the marker of a backup, so they wait until the log has noted it. */
+private void recover() throws IOException {
+if (host != null && StoreBackup.isUnused(store.directory)) {
+host.replicas().restoredFromBackup(true);
+shard.open();
+shard.log().whenCheckpointed(archiving::recovered);
+} else { shard.open(); archiving.recovered(); }
+}
+
+@Override
   public String name() {
     return name;
   }
