@@ -3,7 +3,8 @@ package io.natrium.jetstream.host;
 import static org.junit.jupiter.api.Assertions.fail;
 
 import io.natrium.jetstream.host.Coverage.Event;
-import io.natrium.shared.raft.UncleanElection;import io.natrium.shared.raft.Divergence;
+import io.natrium.shared.raft.Divergence;
+import io.natrium.shared.raft.UncleanElection;
 import java.util.HashSet;
 import java.util.Set;
 import org.jspecify.annotations.NullMarked;
@@ -40,9 +41,13 @@ final class LossReports {
           world.after(0, () -> fail("an unclean election although the option is off"));
         }
       }
-    
-@Override public void diverged(Divergence divergence) { add(Event.CONFLICT_DETECTED, divergence.stream(), server + " reports " + divergence); }
-}; }
+
+      @Override
+      public void diverged(Divergence divergence) {
+        add(Event.CONFLICT_DETECTED, divergence.stream(), server + " reports " + divergence);
+      }
+    };
+  }
 
   private void add(Event event, String stream, String line) {
     world.note(line);

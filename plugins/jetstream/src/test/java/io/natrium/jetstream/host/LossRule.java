@@ -1,8 +1,7 @@
 package io.natrium.jetstream.host;
 
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
-import io.natrium.shared.raft.ConsensusGroup;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
@@ -11,11 +10,13 @@ import io.natrium.jetstream.host.AckedMessages.Ack;
 import io.natrium.jetstream.host.Coverage.Event;
 import io.natrium.jetstream.meta.Assignment;
 import io.natrium.jetstream.meta.MetaState;
+import io.natrium.shared.raft.ConsensusGroup;
+import io.natrium.shared.raft.MemberState;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.List;import io.natrium.shared.raft.MemberState;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -78,7 +79,9 @@ final class LossRule {
   /** Notes what the running servers have. */
   void observe() {
     for (SimulatedServer server : cluster.running()) {
-      server.group().ifPresent(LossRule::assertNotFailed); server.host.cluster.meta().group().ifPresent(LossRule::assertNotFailed); Set<Ack> seen = applied.computeIfAbsent(server, any -> new HashSet<>());
+      server.group().ifPresent(LossRule::assertNotFailed);
+      server.host.cluster.meta().group().ifPresent(LossRule::assertNotFailed);
+      Set<Ack> seen = applied.computeIfAbsent(server, any -> new HashSet<>());
       messages(server).forEach((sequence, payload) -> seen.add(new Ack(sequence, payload)));
       server.streams.names().stream().filter(OrphanConfig::isOrphan).forEach(orphans::add);
       if (server.host.cluster.meta().leads()) {
@@ -87,9 +90,11 @@ final class LossRule {
     }
   }
 
-  private static void assertNotFailed(ConsensusGroup member) {assertNotEquals(MemberState.FAILED, member.status().state(), member.status().reason());}
+  private static void assertNotFailed(ConsensusGroup member) {
+    assertNotEquals(MemberState.FAILED, member.status().state(), member.status().reason());
+  }
 
-private void observe(MetaState state) {
+  private void observe(MetaState state) {
     List<String> target = state.stream(SimulatedHost.STREAM).orElse(before).target().peers();
     fewestReplicas = Math.min(fewestReplicas, target.size());
     for (SimulatedServer server : cluster.servers()) {

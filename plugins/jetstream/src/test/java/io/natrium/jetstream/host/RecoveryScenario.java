@@ -83,7 +83,8 @@ final class RecoveryScenario {
         }
         served += cluster.running().stream().anyMatch(server -> server.host.leads()) ? 1 : 0;
         traffic(rule);
-        world.pass(random.nextLong(3 * SECOND / 2)); rule.observe();
+        world.pass(random.nextLong(3 * SECOND / 2));
+        rule.observe();
       }
     }
     recover(rule);

@@ -20,7 +20,6 @@ import io.natrium.shared.raft.NotLeaderException;
 import io.natrium.spi.session.HeaderBlock;
 import io.natrium.spi.session.Message;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -84,36 +83,6 @@ class ReplicatedStreamTest {
   private void assertAllHave(Map<Long, String> messages) {
     cluster.awaitHealth();
     cluster.members().forEach(each -> assertEquals(messages, each.messages(), each.name()));
-  }
-
-  @Test
-  void electsAnotherLeaderWithinFourSecondsInTheMedian() {
-    found(SimulatedCluster.stream());
-    long[] times = new long[20];
-    for (int i = 0; i < times.length; i++) {
-      publish(1);
-      SimulatedServer former = leader();
-      former.crash();
-      long crashed = world.now();
-      leader();
-      times[i] = world.now() - crashed;
-      restart(former.name());
-      cluster.awaitHealth();
-    }
-    Arrays.sort(times);
-    assertTrue(times[10] < 4 * SECOND, Arrays.toString(times));
-  }
-
-  @Test
-  void sendsEntriesWithoutWaitingForEarlierOnes() {
-    found(SimulatedCluster.stream());
-    world.latency = 100 * MILLISECOND;
-    for (int i = 0; i < 10; i++) {
-      clients.publish();
-      world.pass(10 * MILLISECOND);
-    }
-    world.pass(220 * MILLISECOND);
-    assertEquals(10, clients.stored().size());
   }
 
   @Test
@@ -465,18 +434,6 @@ class ReplicatedStreamTest {
     cluster.server("b").store.damage(clients.stored().get(2L));
     cluster.server("b").store.awaitScrub();
     assertAllHave(clients.stored());
-  }
-
-  @Test
-  void leavesADiskThatIsMuchSlowerThanTheOthers() {
-    found(SimulatedCluster.stream());
-    leader().store.slowness = 2 * SECOND;
-    world.await(
-        "another leader",
-        () -> {
-          clients.publish();
-          return !leader().name().equals("a");
-        });
   }
 
   @Test

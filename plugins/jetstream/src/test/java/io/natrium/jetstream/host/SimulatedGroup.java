@@ -1,7 +1,7 @@
 package io.natrium.jetstream.host;
 
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.natrium.jetstream.config.StreamConfig;
@@ -9,8 +9,9 @@ import io.natrium.jetstream.stream.Replica;
 import io.natrium.jetstream.stream.Stream;
 import io.natrium.shared.raft.ConsensusGroup;
 import io.natrium.shared.raft.Group;
-import io.natrium.shared.raft.GroupSpec;import io.natrium.shared.raft.MemberState;
+import io.natrium.shared.raft.GroupSpec;
 import io.natrium.shared.raft.GroupStatus;
+import io.natrium.shared.raft.MemberState;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -101,7 +102,9 @@ final class SimulatedGroup {
   /** Takes a status that the replica of a server reports. */
   void watch(String server, GroupStatus status) {
     world.note(server + " " + name + " " + describe(status));
-    assertNotEquals(MemberState.FAILED, status.state(), status.reason()); assertNotEquals(MemberState.DIVERGED, status.state(), status.reason()); if (status.isCatchingUp()) {
+    assertNotEquals(MemberState.FAILED, status.state(), status.reason());
+    assertNotEquals(MemberState.DIVERGED, status.state(), status.reason());
+    if (status.isCatchingUp()) {
       caughtUp.add(server);
     }
     if (status.leader().equals(server)) {
@@ -111,7 +114,8 @@ final class SimulatedGroup {
   }
 
   static String describe(GroupStatus status) {
-    return status.state() + " term "
+    return status.state()
+        + " term "
         + status.term()
         + " leader "
         + status.leader()

@@ -18,6 +18,7 @@ import io.natrium.jetstream.replica.Replicas;
 import io.natrium.jetstream.shard.Shard;
 import io.natrium.jetstream.stream.AccountStreams;
 import io.natrium.shared.raft.LocalPeer;
+import io.natrium.shared.raft.SimulatedWorkers;
 import io.natrium.shared.raft.UncleanElection;
 import io.natrium.spi.Registration;
 import io.natrium.spi.config.ConfigFields;

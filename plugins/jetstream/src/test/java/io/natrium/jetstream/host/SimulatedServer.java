@@ -1,6 +1,5 @@
 package io.natrium.jetstream.host;
 
-import io.natrium.shared.log.tool.StoreBackup;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.natrium.jetstream.archive.Archiving;
@@ -31,11 +30,13 @@ import io.natrium.jetstream.stream.StreamTable;
 import io.natrium.jetstream.time.ShardClock;
 import io.natrium.shared.log.Record;
 import io.natrium.shared.log.RecordLog;
+import io.natrium.shared.log.tool.StoreBackup;
 import io.natrium.shared.raft.ConsensusGroup;
 import io.natrium.shared.raft.GroupHost;
 import io.natrium.shared.raft.GroupSpec;
 import io.natrium.shared.raft.LocalPeer;
 import io.natrium.shared.raft.PeerExchange;
+import io.natrium.shared.raft.SimulatedWorkers;
 import io.natrium.shared.raft.UncleanElection;
 import io.natrium.spi.memory.MemoryBudget;
 import io.natrium.spi.session.InternalClient;
@@ -167,15 +168,18 @@ final class SimulatedServer implements SimulatedWorld.Node, Shard.Setting {
   }
 
   /** The archives remove the marker of a backup, so they wait until the log has noted it. */
-private void recover() throws IOException {
-if (host != null && StoreBackup.isUnused(store.directory)) {
-host.replicas().restoredFromBackup(true);
-shard.open();
-shard.log().whenCheckpointed(archiving::recovered);
-} else { shard.open(); archiving.recovered(); }
-}
+  private void recover() throws IOException {
+    if (host != null && StoreBackup.isUnused(store.directory)) {
+      host.replicas().restoredFromBackup(true);
+      shard.open();
+      shard.log().whenCheckpointed(archiving::recovered);
+    } else {
+      shard.open();
+      archiving.recovered();
+    }
+  }
 
-@Override
+  @Override
   public String name() {
     return name;
   }

@@ -8,6 +8,7 @@ import io.natrium.shared.log.SimulatedDisk;
 import io.natrium.shared.log.encryption.Encryption;
 import io.natrium.shared.log.engine.JournalLog;
 import io.natrium.shared.log.files.DiskBudget;
+import io.natrium.shared.raft.SimulatedWorkers;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

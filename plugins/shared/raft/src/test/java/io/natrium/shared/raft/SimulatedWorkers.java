@@ -1,4 +1,4 @@
-package io.natrium.jetstream.host;
+package io.natrium.shared.raft;
 
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledFuture;
@@ -9,17 +9,17 @@ import org.jspecify.annotations.Nullable;
 
 /** A thread pool whose tasks are events of a simulation. Owner: the thread of the test. */
 @NullMarked
-final class SimulatedWorkers extends ScheduledThreadPoolExecutor {
+public final class SimulatedWorkers extends ScheduledThreadPoolExecutor {
 
   /** Runs a task after so many ns. */
-  interface Timer {
+  public interface Timer {
     void after(long delay, Runnable task);
   }
 
   private final Executor tasks;
   private final Timer timer;
 
-  SimulatedWorkers(Executor tasks, Timer timer) {
+  public SimulatedWorkers(Executor tasks, Timer timer) {
     super(0);
     this.tasks = tasks;
     this.timer = timer;
