@@ -31,7 +31,7 @@ final class LeaderReads {
                     .thenApply(
                         info -> {
                           JsonOut out = new JsonOut().beginObject();
-                          cluster.json().cluster(SimulatedHost.STREAM, out);
+                          cluster.json().cluster(SimulatedHost.STREAM, info, out);
                           boolean namesLeader =
                               JsonObject.read(out.endObject().text())
                                   .object("cluster")
