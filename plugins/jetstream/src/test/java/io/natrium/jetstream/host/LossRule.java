@@ -124,7 +124,7 @@ final class LossRule {
     Optional<Map<Long, String>> served =
         healthyContents().stream()
             .findAny()
-            .or(() -> operator.isSettled() ? Optional.of(Map.of()) : Optional.empty());
+            .or(() -> operator.isSettled() ? Optional.of(leadersContent()) : Optional.empty());
     served.map(acked::missingFrom).ifPresent(this::judge);
     return served.orElse(Map.of());
   }
@@ -137,6 +137,15 @@ final class LossRule {
         .map(LossRule::messages)
         .distinct()
         .toList();
+  }
+
+  /** A removed server may lead, and is never healthy. */
+  private Map<Long, String> leadersContent() {
+    return cluster.running().stream()
+        .filter(server -> server.host.leads())
+        .map(LossRule::messages)
+        .findAny()
+        .orElse(Map.of());
   }
 
   private static boolean isHolder(SimulatedServer server) {

@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Random;
 import org.jspecify.annotations.NullMarked;
@@ -94,6 +95,9 @@ final class RecoveryScenario {
   private void exchangeServers(LossRule rule, List<Volumes.Kind> kinds) throws IOException {
     List<SimulatedServer> servers = new ArrayList<>(cluster.servers());
     Collections.shuffle(servers, random);
+    if (random.nextInt(4) > 0) { // those that lag return, and those that know more leave
+      servers.sort(Comparator.comparing(server -> server.stream().isEmpty()));
+    }
     int down = world.any(List.of(0, 1, 1, 1, servers.size() / 2, 2));
     int percent = kinds.isEmpty() ? 0 : world.any(List.of(20, 50, 80));
     for (SimulatedServer server : servers) {
