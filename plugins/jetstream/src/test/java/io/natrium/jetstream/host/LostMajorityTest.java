@@ -3,6 +3,7 @@ package io.natrium.jetstream.host;
 import static io.natrium.jetstream.host.SimulatedWorld.MILLISECOND;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.natrium.shared.raft.GroupHost;
 import java.util.ArrayList;
@@ -10,13 +11,25 @@ import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
-/** Streams whose leader hears no majority, beside others on the same shard. */
+/** Streams whose leader hears no majority. */
 class LostMajorityTest {
   @AutoClose private final SimulatedWorld world = new SimulatedWorld(1);
   private final SimulatedClients clients = new SimulatedClients(world);
   private final SimulatedCluster cluster =
       new SimulatedCluster(
           world, SimulatedCluster.stream().build(), new GroupHost.Limits(1 << 20, 4000));
+
+  @Test
+  void outwaitsTheLeaseOfALeaderThatItGivesUp() {
+    cluster.found(2);
+    world.cuts.addAll(List.of("ab", "ba"));
+    cluster.server("b").crash();
+    cluster.start("b", cluster.server("b").store);
+    SimulatedServer survivor = cluster.server("b");
+    world.await(survivor.ask(survivor.group().orElseThrow().forceMembers(List.of("b"))));
+    world.await("its lease", () -> survivor.stream().orElseThrow().isLatest());
+    assertFalse(cluster.server("a").stream().orElseThrow().isLatest());
+  }
 
   @Test
   void delaysNoOtherStream() {

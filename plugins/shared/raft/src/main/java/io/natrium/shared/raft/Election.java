@@ -29,6 +29,7 @@ final class Election {
   private long loyalUntil;
 
   private long standsFrom;
+  private long servesFrom;
   private long leavesUnreadableFrom;
 
   /** The last request for votes, for members that were not there yet. */
@@ -47,6 +48,15 @@ final class Election {
   void founding(boolean isPreferred) {
     loyalUntil = 0;
     standBack(isPreferred ? 0 : 2 * host.heartbeat());
+  }
+
+  /** The member gives up other voters. It may then lead without the vote that protects a lease. */
+  void outwaitLease() {
+    servesFrom = Math.max(servesFrom, loyalUntil);
+  }
+
+  boolean mayServe() {
+    return host.now() >= servesFrom;
   }
 
   /** Leaves the leadership to others for some ns. */

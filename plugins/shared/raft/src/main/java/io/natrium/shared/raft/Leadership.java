@@ -259,7 +259,7 @@ final class Leadership {
     if (proposals.isEmpty()) {
       progressAt = host.now();
     } else if (phase == Phase.SERVING && host.now() - progressAt > 2 * host.timeout()) {
-      // Followers answer and store nothing. What piles up would stop all streams of the shard.
+      // Followers answer and store nothing. Its clients should not wait for ever.
       end();
     }
     leaveBadDisk();
@@ -305,7 +305,7 @@ final class Leadership {
       feed.count(limit, false);
     }
     log.commit(group.engine().committed());
-    if (phase == Phase.ELECTED && log.applied().reaches(first)) {
+    if (phase == Phase.ELECTED && log.applied().reaches(first) && group.election().mayServe()) {
       phase = Phase.SERVING;
       group.state().lead();
       feeds.values().forEach(feed -> feed.tell(first.index())); // the former leader may wait

@@ -223,6 +223,7 @@ final class Recovery {
   void force(List<String> survivors) {
     Members members = group.members();
     long lost = members.voters().stream().filter(peer -> !survivors.contains(peer)).count();
+    group.election().outwaitLease();
     force(survivors, !log.canLead() || lost >= members.majority());
   }
 
