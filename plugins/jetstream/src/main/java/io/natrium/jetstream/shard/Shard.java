@@ -314,9 +314,11 @@ public final class Shard implements Executor {
         stream.number(), new Intake(queues, stream, answers), wake, maxMessages, maxBytes);
   }
 
-  private static long proposed(Stream stream) {
+  private long proposed(Stream stream) {
     Replica replica = stream.replica();
-    return replica == null || !replica.decides() ? WriteWindow.NO_QUORUM : stream.bytesInFlight();
+    return replica == null || !replica.decides()
+        ? WriteWindow.NO_QUORUM
+        : replicas.log().proposed(stream.number());
   }
 
   /** Makes a sink for a receiver that {@linkplain Receiver#tryAnswer may answer} at once. */

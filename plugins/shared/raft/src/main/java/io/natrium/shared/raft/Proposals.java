@@ -34,9 +34,19 @@ final class Proposals {
   private final Records open = new Records();
   private final ArrayDeque<Proposal> ready = new ArrayDeque<>();
   private final ArrayDeque<Proposal> flying = new ArrayDeque<>();
+  private long bytes;
 
   Proposals(Group group) {
     this.group = group;
+  }
+
+  long bytes() {
+    return bytes;
+  }
+
+  private void count(long more) {
+    bytes += more;
+    group.host().propose(more);
   }
 
   void add(Record record) {
@@ -45,14 +55,14 @@ final class Proposals {
     }
     int before = open.size();
     open.add(record);
-    group.host().propose(open.size() - before);
+    count(open.size() - before);
   }
 
   /** Adds an entry of its own, behind the records that were added. */
   void add(byte[] body, CompletableFuture<Object> result) {
     cut();
     ready.add(new Proposal(body, result));
-    group.host().propose(body.length);
+    count(body.length);
   }
 
   /** The records until now need not be in one entry with the next ones. */
@@ -101,7 +111,7 @@ final class Proposals {
   }
 
   private void end(Proposal proposal, Object result) {
-    group.host().propose(-proposal.body.length);
+    count(-proposal.body.length);
     if (proposal.result == null) {
       return;
     }

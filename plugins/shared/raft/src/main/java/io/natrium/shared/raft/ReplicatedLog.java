@@ -116,13 +116,19 @@ public final class ReplicatedLog implements RecordLog {
   public void remove(Group group) {
     group.close();
     group.journal().endArrival();
-    group.log().stored().truncate(0);
+    group.log().stored().clear();
     groups[(int) group.number()] = null;
     if (group.number() == META) {
       machine = null;
       hasMeta = false;
       metaDeleted.complete(null);
     }
+  }
+
+  /** Bytes that the leader of a stream has taken and not applied; 0 on other members. */
+  public long proposed(long stream) {
+    Group group = find(stream);
+    return group != null && group.isServing() ? group.leadership().proposals().bytes() : 0;
   }
 
   /** Whether the journal has any group. */

@@ -9,6 +9,7 @@ import java.io.UncheckedIOException;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.LongConsumer;
 import java.util.stream.LongStream;
 
 /**
@@ -34,13 +35,26 @@ final class StoredEntries {
     return entries;
   }
 
-  /** Drops the entries from an index on. */
+  /**
+   * Drops the entries from an index on, and overwrites their messages. These come again at other
+   * positions, and an erasure would find only those.
+   */
   void truncate(long index) {
     while (!entries.isEmpty() && entries.peekLast().index() >= index) {
-      for (long place : entries.pollLast().places) {
-        if (place >= 0) {
-          journal.release(place);
-        }
+      free(entries.pollLast(), journal::erase);
+    }
+  }
+
+  /** Drops all entries, because the member is gone. */
+  void clear() {
+    entries.forEach(entry -> free(entry, journal::release));
+    entries.clear();
+  }
+
+  private static void free(Entry entry, LongConsumer action) {
+    for (long place : entry.places) {
+      if (place >= 0) {
+        action.accept(place);
       }
     }
   }
