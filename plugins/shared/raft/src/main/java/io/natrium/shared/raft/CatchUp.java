@@ -74,7 +74,7 @@ final class CatchUp {
       // On a slow link, repeated requests would make the way of the piece longer still.
       patience = askAt == 0 ? patience : Math.min(patience * 2, 4 * host.timeout());
       askAt = host.now() + patience;
-      group.send(leader, new Fetch(term, id, log.committed(), group.state().wish()));
+      group.following().fetch(leader, new Fetch(term, id, log.committed(), group.state().wish()));
     }
   }
 }

@@ -45,6 +45,11 @@ final class Feed {
   private Marks toldMarks;
   private boolean hasTurn;
 
+  /** The last entry that was sent in slices, and when it is sent again unless it is confirmed. */
+  private long sliced;
+
+  private long sliceAgainAt;
+
   /** The first entry that the follower stores in its present run, until the marks have it. */
   private long unmarked;
 
@@ -197,19 +202,37 @@ final class Feed {
       }
       isDue = false;
       told = committed;
-      sentAt = Math.max(sentAt + 1, host.now());
-      group.send(
-          peer,
-          new Append(
-              group.log().term(),
-              entries.position(previous),
-              previous == base,
-              committed,
-              everywhere,
-              sentAt,
-              batch),
-          annex());
+      append(previous, batch, committed, everywhere);
     }
+    if (isMatched && stored == sent && sent < entries.last().index()) {
+      sendInSlices(committed, everywhere);
+    }
+  }
+
+  /** Heartbeats overtake such an entry, so it counts as sent only once it is stored. */
+  private void sendInSlices(long committed, long everywhere) {
+    if (sliced != sent + 1 || host.now() >= sliceAgainAt) {
+      sliced = sent + 1;
+      append(sent, List.of(entries.get(sliced)), committed, everywhere);
+    }
+    if (group.slices().isSendingTo(peer)) {
+      sliceAgainAt = host.now() + host.timeout();
+    }
+  }
+
+  private void append(long previous, List<Entry> batch, long committed, long everywhere) {
+    sentAt = Math.max(sentAt + 1, host.now());
+    group.send(
+        peer,
+        new Append(
+            group.log().term(),
+            entries.position(previous),
+            previous == entries.base().index(),
+            committed,
+            everywhere,
+            sentAt,
+            batch),
+        annex());
   }
 
   private Annex annex() {
@@ -226,6 +249,7 @@ final class Feed {
     return isMatched
         && sent < entries.last().index()
         && sent - stored < WireFormat.MOST_ENTRIES
-        && entries.bytes(stored, sent) < host.limits().entry() / WINDOW_PART;
+        && entries.bytes(stored, sent) < host.limits().entry() / WINDOW_PART
+        && !group.slices().isNeeded(peer, entries.get(sent + 1));
   }
 }

@@ -131,6 +131,11 @@ final class Following {
     return new Appended(append.term(), outcome, index, append.stamp());
   }
 
+  /** The annex tells the peer that the answer may come in slices. */
+  void fetch(String peer, PeerMessage.Fetch fetch) {
+    group.send(peer, fetch, annex(Need.NOTHING));
+  }
+
   private OfFollower annex(Need need) {
     return new OfFollower(log.history().store(), need);
   }

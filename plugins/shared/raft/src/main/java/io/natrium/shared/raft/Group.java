@@ -39,6 +39,7 @@ public final class Group {
   private final Recovery recovery;
   private final Election election;
   private final GroupHandle handle;
+  private final Slices slices;
   private final Succession succession = new Succession(this);
 
   private final Fetches fetches = new Fetches();
@@ -81,11 +82,16 @@ public final class Group {
     recovery = new Recovery(this, census);
     election = new Election(this, census);
     handle = new GroupHandle(this);
+    slices = new Slices(this);
   }
 
   /** The group for other threads. Thread: any. */
   public ConsensusGroup handle() {
     return handle;
+  }
+
+  Slices slices() {
+    return slices;
   }
 
   Fetches fetches() {
@@ -314,7 +320,9 @@ public final class Group {
 
   /** Sends a message with an annex, which may be null. */
   void send(String peer, PeerMessage message, Annex annex) {
-    host.frames().add(account, peer, name, message, annex);
+    if (!slices.send(peer, message, annex)) {
+      host.frames().add(account, peer, name, message, annex);
+    }
   }
 
   void sendWhenStored(String peer, PeerMessage message, Annex annex) {
@@ -325,7 +333,7 @@ public final class Group {
 
   void receive(String sender, PeerMessage message, Annex annex) {
     followRole();
-    if (!memberState.hasEngine()) {
+    if (!memberState.hasEngine() || slices.take(sender, message, annex)) {
       return;
     }
     Annex.OfVoter voter = annex instanceof Annex.OfVoter given ? given : null;
@@ -455,6 +463,7 @@ public final class Group {
       delay = Math.max(1, Math.min(delay, leadership.deadline() - host.now()));
     }
     host.schedule(this, delay, this::tick);
+    slices.heartbeat();
     if (!memberState.takesPart()) {
       return;
     }

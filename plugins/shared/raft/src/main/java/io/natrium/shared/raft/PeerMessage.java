@@ -124,4 +124,15 @@ sealed interface PeerMessage {
    * @param content the records, with the leader's last applied position and its members there
    */
   record Piece(int term, long id, LogPosition last, Entry content) implements PeerMessage {}
+
+  /**
+   * A part of a large message; without bytes it only asks for a receipt. See {@link Slices}.
+   *
+   * @param stamp the sender's time, which the receipt repeats
+   */
+  record Slice(int term, long id, long stamp, int total, int offset, byte[] bytes)
+      implements PeerMessage {}
+
+  /** The answer to {@link Slice}, with the offset that is wanted next, or the total for none. */
+  record Receipt(int term, long id, long stamp, int next) implements PeerMessage {}
 }

@@ -62,7 +62,7 @@ final class Salvage {
       return run();
     }
     if (group.journal().isSettled()) {
-      group.send(peers.peek(), new Fetch(TERM, id, 0, losses));
+      group.following().fetch(peers.peek(), new Fetch(TERM, id, 0, losses));
     }
     return false;
   }

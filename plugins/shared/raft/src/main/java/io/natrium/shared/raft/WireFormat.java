@@ -9,6 +9,8 @@ import io.natrium.shared.raft.PeerMessage.Fetch;
 import io.natrium.shared.raft.PeerMessage.Outcome;
 import io.natrium.shared.raft.PeerMessage.Piece;
 import io.natrium.shared.raft.PeerMessage.Probe;
+import io.natrium.shared.raft.PeerMessage.Receipt;
+import io.natrium.shared.raft.PeerMessage.Slice;
 import io.natrium.shared.raft.PeerMessage.Step;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,6 +37,8 @@ final class WireFormat {
   private static final int PROBE = 4;
   private static final int FETCH = 5;
   private static final int PIECE = 6;
+  private static final int SLICE = 7;
+  private static final int RECEIPT = 8;
 
   private static final Outcome[] OUTCOMES = Outcome.values();
   private static final Step[] STEPS = Step.values();
@@ -83,6 +87,18 @@ final class WireFormat {
       to.put(piece.id());
       piece.last().write(to);
       piece.content().write(to, piece.content().body);
+    } else if (message instanceof Slice slice) {
+      begin(SLICE, message, to);
+      to.put(slice.id());
+      to.put(slice.stamp());
+      to.put(slice.total());
+      to.put(slice.offset());
+      to.put(slice.bytes());
+    } else if (message instanceof Receipt receipt) {
+      begin(RECEIPT, message, to);
+      to.put(receipt.id());
+      to.put(receipt.stamp());
+      to.put(receipt.next());
     }
   }
 
@@ -116,7 +132,7 @@ final class WireFormat {
    * @throws RuntimeException if it is malformed
    */
   static PeerMessage read(Packed from) {
-    int kind = from.getCount(PIECE);
+    int kind = from.getCount(RECEIPT);
     int term = from.getCount(Integer.MAX_VALUE - 1);
     return switch (kind) {
       case APPEND ->
@@ -144,6 +160,15 @@ final class WireFormat {
               from.get());
       case FETCH -> new Fetch(term, from.get(), from.get(), from.getBlock());
       case PIECE -> new Piece(term, from.get(), LogPosition.read(from), Entry.read(from));
+      case SLICE ->
+          new Slice(
+              term,
+              from.get(),
+              from.get(),
+              from.getCount(Slices.MAX_BYTES),
+              from.getCount(Slices.MAX_BYTES),
+              from.getBlock());
+      case RECEIPT -> new Receipt(term, from.get(), from.get(), from.getCount(Slices.MAX_BYTES));
       default -> throw new IllegalArgumentException("Unknown kind of message: " + kind);
     };
   }
