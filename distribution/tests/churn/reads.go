@@ -97,6 +97,9 @@ func unlessNoMessage(status *nats.Msg) error {
 
 // checkRead reads the last acknowledged message in one way. Unlike in an audit, a single wrong answer is a fault.
 func (s *stream) checkRead() {
+	if !s.isPublishedTo() {
+		return
+	}
 	var last *publish
 	var known publish
 	s.record(func() {
