@@ -188,11 +188,12 @@ public final class JetStreamCluster {
         new Peer.Meta(
             node.meta().group().map(ConsensusGroup::name).orElse(""),
             !node.options().get().cluster().extendsDomain(),
-            node.state().isUsed(),
+            node.meta().mayBeUsed(),
             reconciler.discarded(),
             node.state().durablesSince(),
             membership.notices().outgoing(),
-            membership.notices().needsCatchUp());
+            membership.notices().needsCatchUp(),
+            node.meta().isEmpty());
     String cluster = profile.get().cluster();
     return new Peer(
         server.name(),

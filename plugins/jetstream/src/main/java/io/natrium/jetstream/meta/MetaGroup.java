@@ -94,6 +94,26 @@ public final class MetaGroup {
     return group.filter(member -> member.status().state() == MemberState.DIVERGED).isPresent();
   }
 
+  /**
+   * Whether the group has had a stream. A member that restarts and finds no leader may not know
+   * that the entry of its first stream was committed.
+   */
+  public boolean mayBeUsed() {
+    return state.isUsed()
+        || !hasSynced
+            && leader().isEmpty()
+            && group
+                .map(ConsensusGroup::status)
+                .filter(status -> status.applied() < status.last())
+                .isPresent()
+            && hasStreamsHere();
+  }
+
+  /** Whether this server has joined a group and got nothing of it yet. */
+  public boolean isEmpty() {
+    return group.filter(member -> member.status().members().isEmpty()).isPresent();
+  }
+
   boolean hasStreamsHere() {
     return !replicas.all().isEmpty();
   }

@@ -185,7 +185,7 @@ public final class MetaMembership {
   /** The server with the strongest claim among those that have another group than the named one. */
   private Optional<Peer> bestOther(String own) {
     return peers.online().stream()
-        .filter(peer -> !peer.id().equals(peers.self()))
+        .filter(peer -> !peer.id().equals(peers.self()) && !peer.meta().isEmpty())
         .filter(peer -> !peer.meta().group().isEmpty() && !peer.meta().group().equals(own))
         .max(
             Comparator.comparing((Peer peer) -> peer.meta().isUsed())
@@ -219,7 +219,7 @@ public final class MetaMembership {
             && !isRetired()
             && !notices.isTold()
             && status.applied() >= status.last();
-    if (yields || hasLeft || notices.followsRemovedLeader()) {
+    if (yields || hasLeft || isExtinct(group.name()) || notices.followsRemovedLeader()) {
       LOG.info("JetStream joins the meta group anew");
       return Optional.of(meta.abandon());
     }
@@ -234,6 +234,16 @@ public final class MetaMembership {
     }
     LOG.warn("JetStream joins the meta group anew, because its member has diverged");
     return meta.abandon();
+  }
+
+  /** Whether all servers are there, and none has anything of a group that this one waits for. */
+  private boolean isExtinct(String group) {
+    return meta.isEmpty()
+        && meta.leader().isEmpty()
+        && peers.online().size() >= expectedServers() - census.serversWithoutJetStream()
+        && peers.online().stream()
+            .map(Peer::meta)
+            .allMatch(part -> part.isEmpty() || !part.group().equals(group));
   }
 
   private void noteConflict(String server) {

@@ -61,6 +61,7 @@ public record Peer(
    * @param durablesSince the revision since which its state has durable consumers, 0 for never
    * @param removed the removed servers that it hears
    * @param needsCatchUp whether it is removed itself and needs the current state
+   * @param isEmpty whether it has joined the group and got nothing of it yet
    */
   public record Meta(
       String group,
@@ -69,7 +70,8 @@ public record Peer(
       long discarded,
       long durablesSince,
       Removed removed,
-      boolean needsCatchUp) {}
+      boolean needsCatchUp,
+      boolean isEmpty) {}
 
   /**
    * Tells servers that they are no members any more.
@@ -128,7 +130,7 @@ public record Peer(
     out.optional("features", features).name("disk_free").value(storage.available());
     out.optional("removed", meta.removed().peers())
         .optional("removed_as_of", meta.removed().revision());
-    out.optional("needs_catch_up", meta.needsCatchUp());
+    out.optional("needs_catch_up", meta.needsCatchUp()).optional("empty", meta.isEmpty());
     return out.optional("leaving", isLeaving).endObject().bytes();
   }
 
@@ -154,7 +156,8 @@ public record Peer(
             beat.number("discarded"),
             beat.number("durables_since"),
             new Removed(beat.texts("removed"), beat.number("removed_as_of")),
-            beat.flag("needs_catch_up")),
+            beat.flag("needs_catch_up"),
+            beat.flag("empty")),
         beat.flag("leaving"));
   }
 }
