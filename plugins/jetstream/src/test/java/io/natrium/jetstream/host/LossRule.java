@@ -45,7 +45,7 @@ final class LossRule {
   private final Set<String> dismissed = new HashSet<>();
 
   private final Set<String> removed = new HashSet<>();
-  private final Set<String> removedBefore;
+  private final List<String> removedBefore;
   private final Set<String> orphans = new HashSet<>();
   private final Set<String> orphansBefore;
   private int fewestReplicas = Integer.MAX_VALUE;
@@ -64,7 +64,8 @@ final class LossRule {
     before = operator.assignment().orElseThrow();
     reports.clear();
     observe();
-    removedBefore = Set.copyOf(removed);
+    // A cancelled move can return a stream to a removed server.
+    removedBefore = removed.stream().filter(id -> !before.peers().contains(id)).toList();
     orphansBefore = Set.copyOf(orphans);
   }
 
@@ -157,13 +158,13 @@ final class LossRule {
   }
 
   private void judge(List<Ack> lost) {
-    if (lost.isEmpty() && acked.staleReads().isEmpty() || hasGivenUpMajority()) {
+    if (lost.isEmpty() && acked.staleReads().isEmpty()) {
       return;
     }
     String what = lost.isEmpty() ? acked.staleReads().get(0) : lost.get(0) + " is lost";
     boolean isMinority =
         replaced.isEmpty() || replaced.equals(List.of(Volumes.Kind.EMPTY)) && fewestReplicas >= 3;
-    assertFalse(isMinority, what + ", although a majority is intact");
+    assertFalse(isMinority && !hasGivenUpMajority(), what + ", although a majority is intact");
     if (isReported()) {
       world.coverage.add(Event.LOSS_REPORTED);
     } else if (hasWitness(lost)) {

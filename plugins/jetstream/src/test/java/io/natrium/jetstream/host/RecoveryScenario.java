@@ -52,7 +52,7 @@ final class RecoveryScenario {
   void run() throws IOException {
     try {
       world.await("the meta group", operator::isSettled);
-      for (int round = 0; round < ROUNDS; round++) {
+      for (int round = 0; round < ROUNDS && !operator.seesTwoMetaGroups(); round++) {
         if (operator.assignment().isEmpty()) {
           operator.create();
           world.await("the stream", operator::isSettled);
@@ -149,7 +149,9 @@ final class RecoveryScenario {
     }
     boolean isSettled = settles(rule, 60 * SECOND);
     acked.continueFrom(rule.check());
-    assertTrue(isSettled, "the cluster does not recover");
+    assertTrue(
+        isSettled || rule.hasDiskForgotten() && operator.seesTwoMetaGroups(),
+        "the cluster does not recover");
   }
 
   /** Waits until the cluster has been settled for longer than a heartbeat. */

@@ -104,6 +104,13 @@ final class SimulatedOperator {
     return metaLeader().flatMap(leader -> leader.host.assignment());
   }
 
+  /** Whether a server reports stores of two clusters, of which an operator has to give up one. */
+  boolean seesTwoMetaGroups() {
+    return cluster.running().stream()
+        .flatMap(server -> server.host.problem().stream())
+        .anyMatch(problem -> problem.text().contains("has another meta group"));
+  }
+
   /** Whether all servers but the removed ones are healthy and current, and no replica is moving. */
   boolean isSettled() {
     Optional<MetaState> state = metaLeader().map(leader -> leader.host.cluster.meta().state());
