@@ -30,7 +30,7 @@ class LargeMessagesTest {
   void found() {
     world.subscribe(
         new SimulatedClients(world),
-        SimulatedServer.PREFIX + ".*",
+        SimulatedWorld.FRAMES + ".*",
         frame -> {
           bytesSent += frame.payloadLength();
           assertTrue(frame.payloadLength() < MAX_PENDING, frame.payloadLength() + " bytes");
