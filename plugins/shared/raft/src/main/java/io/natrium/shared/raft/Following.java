@@ -57,6 +57,13 @@ final class Following {
       return;
     }
     group.heard(leader, append.everywhere());
+    String former = group.engine().leader();
+    if (append.term() == log.term() && !former.isEmpty() && !former.equals(leader)) {
+      group
+          .restart(); // voters have forgotten this term, and the library takes no second leader for
+                      // it
+      return;
+    }
     if (append.entries().isEmpty() && !group.journal().isSettled()) {
       group.send(leader, answer(append, Outcome.BUSY, 0));
     }
