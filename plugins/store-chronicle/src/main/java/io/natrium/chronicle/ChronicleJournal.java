@@ -9,9 +9,9 @@ import java.util.List;
 import java.util.concurrent.Executor;
 
 /**
- * A journal in files of Chronicle Queue. The library makes the files and their documents; batches
- * are written, fsynced, read and overwritten as in plain files. Batches that come while the library
- * is not loaded go to a {@link PlainSegment}.
+ * A journal in files of Chronicle Queue. The library writes each batch as one document. Batches are
+ * fsynced, read and overwritten through the file, so that a failure is an error. Batches that come
+ * while the library is not loaded go to a {@link PlainSegment}.
  */
 final class ChronicleJournal implements Journal {
 
@@ -67,7 +67,8 @@ final class ChronicleJournal implements Journal {
         return appendPlain(batch);
       }
     }
-    long offset = current.append(batch);
+    current.reserve(batch.remaining());
+    long offset = appendMapped(batch);
     files.size(number, current.end());
     if (current.end() >= buildAheadAt) {
       buildAheadAt = Long.MAX_VALUE;
@@ -76,6 +77,25 @@ final class ChronicleJournal implements Journal {
       }
     }
     return Journal.position(number, offset);
+  }
+
+  /**
+   * A fault leaves the appender in an unknown state. Closing the segment cuts off what it has
+   * written.
+   */
+  private long appendMapped(ByteBuffer batch) throws IOException {
+    try {
+      return current.append(batch);
+    } catch (IOException fault) {
+      try {
+        current.close();
+      } catch (IOException | RuntimeException | InternalError e) {
+        fault.addSuppressed(e);
+      }
+      current = null;
+      files.end();
+      throw fault;
+    }
   }
 
   private long appendPlain(ByteBuffer batch) throws IOException {

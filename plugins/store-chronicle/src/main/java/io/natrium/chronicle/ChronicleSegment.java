@@ -4,19 +4,12 @@ import io.natrium.spi.store.FileIdentity;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.List;
-import java.util.stream.Stream;
-import net.openhft.chronicle.bytes.Bytes;
-import net.openhft.chronicle.bytes.SyncMode;
-import net.openhft.chronicle.core.Jvm;
 import net.openhft.chronicle.queue.ExcerptAppender;
 import net.openhft.chronicle.queue.impl.single.SingleChronicleQueue;
-import net.openhft.chronicle.queue.impl.single.SingleChronicleQueueBuilder;
 import net.openhft.chronicle.queue.rollcycles.LegacyRollCycles;
 import net.openhft.chronicle.wire.DocumentContext;
 import org.slf4j.Logger;
@@ -27,57 +20,35 @@ import org.slf4j.LoggerFactory;
  * the files of others. Owner: that of the journal; another thread may build it before and close it
  * afterwards.
  *
- * <p>The library adds a document, and batches are then written into it through the channel. Small
- * batches share a document, because each fsync write-protects the mapped pages again: a document
- * for each would cost a page fault, and another interrupt for all cores in the next fsync.
+ * <p>Each batch is one document, which the appender copies into the mapped file. An fsync of the
+ * file covers what was changed through its mapping.
  */
 final class ChronicleSegment {
 
   private static final Logger LOG = LoggerFactory.getLogger(ChronicleSegment.class);
 
+  /** The queue's clock stands still, so it never begins a second file. */
   private static final long DAY = 86_400_000;
+
+  private static final String FILE_OF_DAY = "19700102-0000.cq4";
 
   /** What is mapped at a time. A document may have a quarter of it. */
   private static final long BLOCK = 16 << 20;
 
-  /**
-   * Zeros are written so far ahead: a full disk is an error then, and no fault in mapped memory.
-   */
-  private static final int AHEAD = 4 << 20;
-
-  /** What the library may write by itself between two batches. */
+  /** What the library may write by itself, in all files of a queue. */
   private static final int OWN = 1 << 20;
 
-  private static final int PAGE = 4 << 10;
-  private static final int SLICE = BatchWrites.SLICE;
+  /** Bytes of the file that cover the library's header and indexes. */
+  private static final int HEAD = 16 << 10;
 
-  /** Pieces of zeros that one append writes ahead at most. */
-  private static final long PIECES = 256;
+  private static final int INDEX_ENTRIES = 256;
 
-  /** The mean size of batches from which zeros cost more than they save in a force. */
-  private static final int BULK = 16 << 10;
-
-  /**
-   * So many batches share a document. Adding one costs more than writing a batch, and the gap at
-   * its end counts against the adoption of the segment.
-   */
-  private static final int BATCHES = 24;
-
-  /** From this mean size on each has its own, which leaves no gap. */
-  private static final int LARGE = 192 << 10;
-
-  /** With less usable space, the disk is nearly full. */
-  private static final long LOW_SPACE = 8L * AHEAD;
-
-  /** Min bytes of a document for small batches. The first one that does not fit leaves a gap. */
-  private static final int SHARED = 128 << 10;
-
-  private static final long MAX_SHARED = BLOCK / 4 - OWN;
+  /** Documents for each entry of the index, whose page the next fsync has to write too. */
+  private static final int INDEX_SPACING = 8192;
 
   /** Bytes behind a document that the library may touch: padding and the next header. */
   private static final int TRAILER = 128;
 
-  private final ByteBuffer zeros = ByteBuffer.allocateDirect(SLICE);
   private final Path directory;
   private final Path file;
   private final FileIdentity identity;
@@ -85,35 +56,19 @@ final class ChronicleSegment {
   private final ExcerptAppender appender;
   private final long largest;
 
-  // null until it is linked
+  /** For the zeros. The next fsync closes {@link #channel}, perhaps before the queue is closed. */
+  private final FileChannel own;
+
+  private final ZerosAhead zeros;
+
+  /** Null until the file is linked. */
   private FileChannel channel;
-  private BatchWrites writes;
 
-  /** Where the content of the last document begins and ends. */
-  private long documentStart;
-
-  private long documentEnd;
   private long end;
-  private long filled;
-
-  /** The offset up to which the disk was seen to have room without getting low, else 0. */
-  private long roomUntil;
+  private int documents;
 
   /** The moving average of the sizes of batches. */
   private int meanBatch;
-
-  static {
-    // The library would start threads, ask for the disk's space, and greet on standard output.
-    setUnlessSet("background.releaser", "false");
-    setUnlessSet("chronicle.disk.monitor.disable", "true");
-    setUnlessSet("chronicle.announcer.disable", "true");
-    setUnlessSet("chronicle.analytics.disable", "true");
-    Jvm.disablePerfHandler(); // it tells how long each file took
-  }
-
-  private static void setUnlessSet(String property, String value) {
-    System.getProperties().putIfAbsent(property, value);
-  }
 
   /**
    * Builds a queue, which is no part of the journal until it is {@linkplain #link linked}.
@@ -147,37 +102,50 @@ final class ChronicleSegment {
       block *= 2;
     }
     this.largest = block / 4 - OWN;
+    file = directory.resolve(FILE_OF_DAY);
     SingleChronicleQueue opened = null;
+    FileChannel created = null;
     try {
       opened =
-          SingleChronicleQueueBuilder.binary(directory.toFile())
+          Library.queue(directory)
               .rollCycle(LegacyRollCycles.MINUTELY)
               .timeProvider(() -> DAY)
               .blockSize(block)
-              .syncMode(SyncMode.NONE)
+              .indexCount(INDEX_ENTRIES)
+              .indexSpacing(INDEX_SPACING)
               .build();
       appender = opened.createAppender();
       appender.singleThreadedCheckDisabled(true); // it is handed over, never shared
       queue = opened;
-      addDocument(4); // the file is made with its first document
-      file = only(directory);
+      // Only now, because an appender waits for the header of a file that it finds.
+      created = FileChannel.open(file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
+      own = created;
       identity = FileIdentity.of(file);
-      end = documentEnd;
+      zeros = new ZerosAhead(own::write, 0, this::usableSpace);
+      zeros.fill(HEAD, 0);
+      try (DocumentContext first =
+          appender.writingDocument()) { // maps the file and writes its header
+        end = first.wire().bytes().writePosition() - Integer.BYTES;
+        first.rollbackOnClose();
+      }
     } catch (IOException | RuntimeException | InternalError e) {
       if (opened != null) {
         opened.close();
+      }
+      if (created != null) {
+        created.close();
       }
 
       throw new IOException("Cannot begin a segment in " + directory + ": " + e, e);
     }
   }
 
-  /** Gives the file its name in the journal, and opens it for batches. */
+  /** Gives the file its name in the journal, and opens it for fsyncs. */
   void link(Path segment) throws IOException {
     try {
       Files.createLink(segment, file);
       channel = FileChannel.open(segment, StandardOpenOption.WRITE);
-      writes = new BatchWrites(channel::write);
+
     } catch (IOException | RuntimeException e) {
       Files.deleteIfExists(segment); // the next try links the same name
       throw new IOException("Cannot begin the segment " + segment + ": " + e, e);
@@ -186,12 +154,12 @@ final class ChronicleSegment {
 
   /** Whether the disk can spare the space of a queue that is built early or closed late. */
   boolean hasAmpleSpace() {
-    return usableSpace() >= 8 * LOW_SPACE;
+    return usableSpace() >= 8 * ZerosAhead.LOW_SPACE;
   }
 
   /** Fails on a full disk, before anything is mapped. */
   private static void probe(Path room) throws IOException {
-    if (room.getParent().toFile().getUsableSpace() >= 32 * LOW_SPACE) {
+    if (room.getParent().toFile().getUsableSpace() >= 32 * ZerosAhead.LOW_SPACE) {
       return;
     }
     try {
@@ -201,19 +169,9 @@ final class ChronicleSegment {
     }
   }
 
-  private static Path only(Path directory) throws IOException {
-    try (Stream<Path> all = Files.list(directory)) {
-      List<Path> files = all.filter(path -> path.toString().endsWith(".cq4")).toList();
-      if (files.size() != 1) {
-        throw new IOException("Not one file but " + files);
-      }
-      return files.get(0);
-    }
-  }
-
-  /** True if a batch fits into what is mapped. */
+  /** True if a batch fits into what is mapped, and into the index that the file begins with. */
   boolean takes(int length) {
-    return length <= largest;
+    return length <= largest && documents < INDEX_ENTRIES * INDEX_SPACING;
   }
 
   FileChannel channel() {
@@ -234,109 +192,51 @@ final class ChronicleSegment {
     return end;
   }
 
-  /** Appends a batch and returns its offset. */
-  long append(ByteBuffer batch) throws IOException {
-    int length = batch.remaining();
-    meanBatch += (Math.min(length, SLICE) - meanBatch) / 16;
-    if (end + length > documentEnd) {
-      makeRoom(length);
-    }
-    long offset = end;
-    writes.write(batch, offset);
-    end += length;
-    return offset;
-  }
-
-  /** Adds a document that has room for a batch. */
-  private void makeRoom(int batch) throws IOException {
-    int shared = (int) Math.min(MAX_SHARED, (long) BATCHES * Math.max(batch, meanBatch)) & -PAGE;
-    int length = meanBatch < LARGE ? Math.max(batch, shared) : batch;
-    if (meanBatch < BULK || !hasRoomForBulk(length)) {
-      length = usableSpace() < LOW_SPACE ? batch : Math.max(length, SHARED);
-      fill(documentEnd + length + OWN, batch);
-    }
-    try {
-      addDocument(length);
-    } catch (RuntimeException | InternalError e) {
-      throw new IOException("Cannot append to " + file, e);
-    }
-  }
-
-  /** Asks the file system once in a megabyte, since that costs as much as a small write. */
-  private boolean hasRoomForBulk(int length) {
-    if (end + length > roomUntil) {
-      roomUntil = usableSpace() >= LOW_SPACE + length + OWN ? end + length + OWN : 0;
-    }
-    return roomUntil > 0;
+  /** Takes the disk space for the next batch. A failure changes nothing. */
+  void reserve(int length) throws IOException {
+    meanBatch += (Math.min(length, BatchWrites.SLICE) - meanBatch) / 16;
+    zeros.reserve(end + length + TRAILER, length, meanBatch);
   }
 
   /**
-   * Writes zeros in pieces of two to four batches. Linux keeps each piece as one unit of its cache,
-   * and forces all of a unit that was changed through a mapping.
+   * Appends the batch that was {@linkplain #reserve reserved} and returns its offset. After a
+   * failure, close the segment.
    */
-  private void fill(long until, int batch) throws IOException {
-    if (until <= filled) {
-      return;
-    }
-    // On a disk that is nearly full, the rest is for the records that free space.
-    int piece = (int) Math.min(SLICE, Long.highestOneBit(4L * batch | PAGE));
-    long ahead = Math.min(AHEAD, PIECES * piece);
-    long most = usableSpace() < LOW_SPACE ? until : until + ahead;
-    filled = Math.max(filled, documentEnd + PAGE - 1 & -PAGE);
-    while (filled < most) {
-      zeros.clear().limit(piece - (int) (filled % piece));
-      filled += channel.write(zeros, filled);
-    }
+  long append(ByteBuffer batch) throws IOException {
+    ByteBuffer onHeap =
+        batch.hasArray()
+            ? batch
+            : ByteBuffer.allocate(batch.remaining()).put(batch.duplicate()).flip();
+    long offset =
+        Library.append(
+            appender,
+            false,
+            onHeap.array(),
+            onHeap.arrayOffset() + onHeap.position(),
+            onHeap.remaining());
+    documents++;
+    end = offset + batch.remaining();
+    batch.position(batch.limit());
+    return offset;
   }
 
   private long usableSpace() {
     return file.toFile().getUsableSpace();
   }
 
-  private void addDocument(int length) throws IOException {
-    long start;
-    try (DocumentContext document = appender.writingDocument()) {
-      try {
-        Bytes<?> bytes = document.wire().bytes();
-        start = bytes.writePosition();
-        // The constructor has no channel yet. Without zeros ahead, this one finds a full disk.
-        if (channel != null && start + length + TRAILER > filled) {
-          channel.write(zeros.clear().limit(TRAILER), start + length);
-        }
-        bytes.writeSkip(length);
-      } catch (IOException | RuntimeException | InternalError e) {
-        document.rollbackOnClose();
-        throw e;
-      }
-    }
-    documentStart = start;
-    documentEnd = start + length;
-    end = start;
-  }
-
   /** Closes the queue and frees what it has not used. The channel stays open. */
   void close() throws IOException {
-    try {
-      appender.close();
-      queue.close();
-      if (!identity.isInPlace()) {
-        return; // the name may now belong to another store
-      }
-      // The next fsync closes the channel of the batches, perhaps before this runs.
-      try (FileChannel own = FileChannel.open(file, StandardOpenOption.WRITE)) {
-        shortenLastDocument(own);
+    try (own) {
+      try {
+        appender.close();
+        queue.close();
+      } finally {
         own.truncate(end);
       }
     } finally {
-      Folders.clear(directory);
-    }
-  }
-
-  /** Keeps the file readable for the library. A document begins with its length. */
-  private void shortenLastDocument(FileChannel own) throws IOException {
-    if (end < documentEnd) {
-      ByteBuffer header = ByteBuffer.allocate(Integer.BYTES).order(ByteOrder.LITTLE_ENDIAN);
-      own.write(header.putInt(0, (int) (end - documentStart)), documentStart - Integer.BYTES);
+      if (identity.isInPlace()) { // else the name may belong to another store
+        Folders.clear(directory);
+      }
     }
   }
 
@@ -351,6 +251,7 @@ final class ChronicleSegment {
         ChronicleSegment segment = build(folder.resolve("queue"), 0);
         segment.link(folder.resolve("segment"));
         try (FileChannel channel = segment.channel()) {
+          segment.reserve(4);
           segment.append(ByteBuffer.allocate(4));
           segment.close();
         }

@@ -1,6 +1,7 @@
 package io.natrium.chronicle;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.natrium.junit.contract.JournalContract;
@@ -8,8 +9,10 @@ import io.natrium.spi.store.Journal;
 import io.natrium.spi.store.JournalProvider;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -17,7 +20,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.Random;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
@@ -61,7 +63,7 @@ class ChronicleJournalTest extends JournalContract {
   }
 
   @Test
-  void leavesAFileThatTheLibraryReads(@TempDir Path folder, @TempDir Path copy) throws IOException {
+  void writesEachBatchAsOneDocument(@TempDir Path folder, @TempDir Path copy) throws IOException {
     Map<Long, ByteBuffer> written = new TreeMap<>();
     try (Journal journal = provider.open(folder, 64 << 20)) {
       for (int i = 1; i <= 1000; i++) {
@@ -69,32 +71,47 @@ class ChronicleJournalTest extends JournalContract {
       }
     }
     Files.copy(folder.resolve("0000000001.cq4"), copy.resolve("19700102-0000.cq4"));
-    int documents = 0;
+    Map<Long, ByteBuffer> documents = new TreeMap<>();
     try (ChronicleQueue queue =
             SingleChronicleQueueBuilder.binary(copy).rollCycle(LegacyRollCycles.MINUTELY).build();
         ExcerptTailer tailer = queue.createTailer()) {
-      for (boolean isPresent = true; isPresent; documents++) {
+      for (boolean isPresent = true; isPresent; ) {
         try (DocumentContext document = tailer.readingDocument()) {
           isPresent = document.isPresent();
           if (isPresent) {
             Bytes<?> content = document.wire().bytes();
-            written.entrySet().removeIf(batch -> holds(content, batch.getKey(), batch.getValue()));
+            documents.put(
+                Journal.position(1, content.readPosition()),
+                ByteBuffer.wrap(content.toByteArray()));
           }
         }
       }
     }
-    assertEquals(Set.of(), written.keySet(), "batches outside the documents");
-    assertTrue(documents < 50, "small batches share documents: " + documents);
+    assertEquals(written, documents);
   }
 
-  private static boolean holds(Bytes<?> content, long position, ByteBuffer batch) {
-    long offset = Journal.offset(position);
-    if (offset < content.readPosition() || offset + batch.remaining() > content.readLimit()) {
-      return false;
+  @Test
+  void refusesABatchThatFaultsAndGoesOnInANewSegment(@TempDir Path folder) throws IOException {
+    try (Journal journal = provider.open(folder, 64 << 20)) {
+      Map<Long, ByteBuffer> written = new HashMap<>();
+      append(journal, 64, written);
+      // A mapped page behind the end of its file faults, as one does that the disk cannot take.
+      try (FileChannel file =
+          FileChannel.open(folder.resolve("0000000001.cq4"), StandardOpenOption.WRITE)) {
+        file.truncate(journal.segments().get(0).size() + 16);
+      }
+      long end = journal.segments().get(0).size();
+      assertThrows(IOException.class, () -> append(journal, 8 << 10, written));
+      assertEquals(end, Files.size(folder.resolve("0000000001.cq4")));
+      append(journal, 128, written);
+      journal.force();
+      assertEquals(List.of("0000000001.cq4", "0000000002.cq4"), segments(folder));
+      for (Map.Entry<Long, ByteBuffer> each : written.entrySet()) {
+        ByteBuffer read = ByteBuffer.allocate(each.getValue().remaining());
+        journal.read(each.getKey(), read);
+        assertEquals(each.getValue(), read.flip());
+      }
     }
-    byte[] found = new byte[batch.remaining()];
-    content.read(offset, found, 0, found.length);
-    return batch.equals(ByteBuffer.wrap(found));
   }
 
   @Test

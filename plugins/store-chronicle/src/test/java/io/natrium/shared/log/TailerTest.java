@@ -16,7 +16,6 @@ import java.util.List;
 import java.util.NavigableSet;
 import java.util.Set;
 import java.util.TreeSet;
-import net.openhft.chronicle.bytes.Bytes;
 import net.openhft.chronicle.queue.ChronicleQueue;
 import net.openhft.chronicle.queue.ExcerptTailer;
 import net.openhft.chronicle.queue.impl.single.SingleChronicleQueueBuilder;
@@ -41,12 +40,7 @@ class TailerTest {
           if (!document.isPresent()) {
             break;
           }
-          Bytes<?> in = document.wire().bytes();
-          while (in.readRemaining() >= 56 && in.readInt(in.readPosition()) == 0x014a524e) {
-            byte[] batch = new byte[56 + in.readInt(in.readPosition() + 40)];
-            in.read(batch);
-            batches.add(batch);
-          }
+          batches.add(document.wire().bytes().toByteArray());
         }
       }
     }
@@ -80,6 +74,8 @@ class TailerTest {
     NavigableSet<Long> numbers = new TreeSet<>();
     Set<Long> sequences = new HashSet<>();
     for (byte[] batch : batches) {
+      assertEquals(BatchHeader.MAGIC, RecordFormat.getInt(batch, 0));
+      assertEquals(BatchHeader.LENGTH + RecordFormat.getInt(batch, 40), batch.length);
       numbers.add(RecordFormat.getLong(batch, 16));
       checkMessages(batch, sequences);
     }

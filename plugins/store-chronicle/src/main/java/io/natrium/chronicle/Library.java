@@ -1,0 +1,79 @@
+package io.natrium.chronicle;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Arrays;
+import net.openhft.chronicle.bytes.Bytes;
+import net.openhft.chronicle.bytes.SyncMode;
+import net.openhft.chronicle.core.Jvm;
+import net.openhft.chronicle.queue.ExcerptAppender;
+import net.openhft.chronicle.queue.impl.single.SingleChronicleQueueBuilder;
+import net.openhft.chronicle.wire.DocumentContext;
+import org.jspecify.annotations.NullMarked;
+
+/** How this plugin sets Chronicle Queue up and appends with it. Thread: any. */
+@NullMarked
+final class Library {
+  /** No system has smaller pages. */
+  private static final byte[] EMPTY_PAGE = new byte[4 << 10];
+
+  static {
+    // The library would start threads, ask for the disk's space, and greet on standard output.
+    setUnlessSet("background.releaser", "false");
+    setUnlessSet("chronicle.disk.monitor.disable", "true");
+    setUnlessSet("chronicle.announcer.disable", "true");
+    setUnlessSet("chronicle.analytics.disable", "true");
+    Jvm.disablePerfHandler(); // it tells how long each file took
+  }
+
+  private Library() {}
+
+  private static void setUnlessSet(String property, String value) {
+    System.getProperties().putIfAbsent(property, value);
+  }
+
+  /** Begins a queue whose files the caller fsyncs. Call it before any other use of the library. */
+  static SingleChronicleQueueBuilder queue(Path directory) {
+    return SingleChronicleQueueBuilder.binary(directory.toFile()).syncMode(SyncMode.NONE);
+  }
+
+  /**
+   * Appends one document, for which {@link ZerosAhead} has made room.
+   *
+   * @return the offset of its content in the file
+   * @throws IOException if the mapping has faulted; the appender is of no further use then
+   */
+  static long append(
+      ExcerptAppender appender, boolean isMetadata, byte[] content, int from, int length)
+      throws IOException {
+    try {
+      // Not closed after a failure: that would publish a part of the content, or fault again.
+      DocumentContext document = appender.writingDocument(isMetadata);
+      Bytes<?> mapped = document.wire().bytes();
+      long offset = mapped.writePosition();
+      mapped.write(content, from, length);
+      checkCopy(mapped, offset, content, from, length);
+      document.close();
+      return offset;
+    } catch (RuntimeException | InternalError e) {
+      throw new IOException(
+          "Cannot append to " + appender.queue().fileAbsolutePath() + ": " + e, e);
+    }
+  }
+
+  /**
+   * The JVM skips a copy that faults and throws only later, so one byte of each page is read back.
+   */
+  private static void checkCopy(
+      Bytes<?> mapped, long offset, byte[] content, int from, int length) {
+    for (int at = 0; at < length; ) {
+      int inPage =
+          (int) Math.min(length - at, EMPTY_PAGE.length - (offset + at) % EMPTY_PAGE.length);
+      int nonZero = Arrays.mismatch(content, from + at, from + at + inPage, EMPTY_PAGE, 0, inPage);
+      if (nonZero >= 0 && mapped.readByte(offset + at + nonZero) != content[from + at + nonZero]) {
+        throw new IllegalStateException("the mapped file has not taken the write");
+      }
+      at += inPage;
+    }
+  }
+}
