@@ -47,7 +47,11 @@ func (r *round) judge(check func() error) error {
 func (r *round) play(isLast bool) (passed bool) {
 	begin := now()
 	r.note("round %d: %v", r.number, r.plan)
-	phases := []func(){func() { r.configure(r.accounts()) }, r.awaitHealth, r.connectStreams, r.createStreams, r.churn, r.awaitHealth}
+	churn := r.churn
+	if *hasQueues {
+		churn = r.churnWithQueues
+	}
+	phases := []func(){func() { r.configure(r.accounts()) }, r.awaitHealth, r.connectStreams, r.createStreams, churn, r.awaitHealth}
 	if isLast {
 		phases = append(phases, r.awaitLeakReports, r.verifyRestart)
 	}
@@ -77,6 +81,7 @@ func (r *round) accounts() map[string]bool {
 // configure starts or reloads the servers with these accounts.
 func (r *round) configure(accounts map[string]bool) {
 	r.require("write the accounts", r.writeAccounts(accounts))
+	r.require("write the queues", r.writeQueues(accounts))
 	r.require("write the remotes", r.writeRemotes(r.accountName(home)))
 	inParallel(r.processes(), func(s *server) {
 		if s.process == nil {

@@ -20,6 +20,7 @@ case $campaign in
       "-servers 3 -seed 4 -seeds 5 -sample 6 -turns 10 $quick" # 8 is the first seed with the archive
       "-servers 1 -ops migrate-restore -streams FILE -turns 1 -operators 1"
       "-servers 1 -alone -ops sliced-delete,sliced-plugin,sliced-crash -streams FILE -turns 1 -operators 1"
+      "-servers 1 -queues -sample 3 -turns 6"
       "-logins oidc -servers 1 -ops -crash,-reload -turns 5"
       "-logins operator -servers 3 -ops -crash -turns 5" # "missed" restarts a server too
     )
@@ -38,6 +39,8 @@ case $campaign in
       "-servers 3 -seed 17 -seeds 4 -sample 6 -turns 10 -replicas 1"
       "-servers 1 -seeds 10 -sample 8 -turns 30 -ops $clocks"
       "-servers 3 -seeds 10 -sample 6 -turns 30 -ops $clocks,stepdown"
+      "-servers 1 -queues -seeds 5 -sample 6"
+      "-servers 3 -queues -seeds 5 -sample 4 -turns 10"
       "-servers 5 -seeds 20 -sample 3 -turns 4"
       "-servers 3 -alone -sample 4 -turns 4"
       "-servers 1 -shards 8 -upload -streams FILE,ARCHIVE -seeds 10 -turns 6 -operators 2"

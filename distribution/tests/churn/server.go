@@ -56,6 +56,9 @@ func (s *server) config() []byte {
 	if d.authority != nil {
 		text = fmt.Appendf(nil, "server_name: %s, listen: %s, authorization { timeout: 50 }\n%s", s.name, s.client, d.authority.config(s))
 	}
+	if *hasQueues && s == d.servers[0] {
+		text = append(text, "include queues.conf\n"...)
+	}
 	if isCluster() {
 		routes := d.addresses(s.cluster, func(s *server) string { return s.route })
 		text = append(text, rig.ClusterBlock(s.cluster, s.route, routes)...)

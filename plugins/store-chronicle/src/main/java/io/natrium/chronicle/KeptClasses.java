@@ -1,5 +1,7 @@
 package io.natrium.chronicle;
 
+import io.natrium.spi.json.JsonObject;
+import io.natrium.spi.plugin.PluginContext;
 import io.natrium.spi.store.JournalProvider;
 import java.io.IOException;
 import java.lang.invoke.MethodHandle;
@@ -11,8 +13,11 @@ import java.net.URLClassLoader;
 import java.net.URLConnection;
 import java.nio.ByteBuffer;
 import java.util.Collections;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.jar.JarEntry;
 import java.util.jar.JarFile;
@@ -50,6 +55,23 @@ final class KeptClasses {
               .newInstance(background, loading, beginsPlain);
     } catch (ReflectiveOperationException e) {
       throw new IOException("Cannot load " + jar, e);
+    }
+  }
+
+  /** Makes {@link QueueCopiers} with the classes of a provider from {@link #journals}. */
+  @SuppressWarnings("unchecked") // its type parameters are those of the SPI and the JDK
+  static Function<List<JsonObject>, CompletionStage<Void>> copiers(
+      JournalProvider journals, PluginContext context) {
+    try {
+      return (Function<List<JsonObject>, CompletionStage<Void>>)
+          journals
+              .getClass()
+              .getClassLoader()
+              .loadClass(QueueCopiers.class.getName())
+              .getConstructor(PluginContext.class)
+              .newInstance(context);
+    } catch (ReflectiveOperationException e) {
+      throw new IllegalStateException("Cannot start the queues of streams", e);
     }
   }
 

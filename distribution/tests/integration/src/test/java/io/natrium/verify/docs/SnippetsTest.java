@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.natrium.auth.basic.BasicAuthPlugin;
 import io.natrium.auth.callout.AuthCalloutPlugin;
 import io.natrium.auth.oidc.OidcPlugin;
+import io.natrium.chronicle.ChroniclePlugin;
 import io.natrium.cluster.ClusterPlugin;
 import io.natrium.gateway.GatewayPlugin;
 import io.natrium.jetstream.JetStreamPlugin;
@@ -168,6 +169,7 @@ class SnippetsTest {
         .pluginWhenConfigured("mqtt", new MqttPlugin())
         .pluginWhenConfigured("opentelemetry", new OpenTelemetryPlugin())
         .pluginWhenConfigured("quotas", new QuotasPlugin())
+        .pluginWhenConfigured("store-chronicle", new ChroniclePlugin())
         .pluginWhenConfigured("store-s3", new S3Plugin())
         .pluginWhenConfigured("websocket", new WebsocketPlugin())
         .test();

@@ -1,0 +1,153 @@
+package io.natrium.chronicle;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.natrium.jetstream.JetStreamPlugin;
+import io.natrium.kernel.NatsServer;
+import io.natrium.kernel.config.ConfigRejectedException;
+import io.natrium.spi.json.JsonObject;
+import io.natrium.spi.session.InternalClient;
+import io.natrium.spi.session.Message;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** A server copies the stream {@code S} into a queue. */
+@Timeout(60)
+class QueueCopierTest {
+  private static final Duration PATIENCE = Duration.ofSeconds(30);
+
+  @TempDir private Path folder;
+  @AutoClose private NatsServer server;
+  @AutoClose private PlainTailer tailer;
+  private InternalClient client;
+
+  private NatsServer.Builder configure(String queues) throws IOException {
+    Path file =
+        Files.writeString(
+            folder.resolve("server.conf"),
+            "jetstream { store_dir: '%s' }\nplugins { store-chronicle { queues: [%s] } }"
+                .formatted(folder.resolve("store"), queues));
+    return NatsServer.builder()
+        .configFile(file)
+        .withoutListener()
+        .plugin("jetstream", new JetStreamPlugin())
+        .plugin("store-chronicle", new ChroniclePlugin());
+  }
+
+  private String queue() {
+    return "{ stream: S, dir: '" + folder.resolve("queue") + "', max_size: 64MB }";
+  }
+
+  private void start(String queues) throws IOException {
+    tailer = tailer == null ? new PlainTailer(folder.resolve("queue")) : tailer;
+    server = configure(queues).build().start();
+    client = server.client("$G");
+  }
+
+  private void reload(String queues) throws Exception {
+    configure(queues);
+    server.reload();
+  }
+
+  private String ask(String subject, String body) {
+    return ask(Message.of(subject, null, null, body.getBytes(UTF_8)));
+  }
+
+  private String ask(Message request) {
+    String answer =
+        new String(client.request(request, PATIENCE).toCompletableFuture().join().payload(), UTF_8);
+    assertFalse(answer.contains("\"error\""), answer);
+    return answer;
+  }
+
+  private void create(String retention, String... payloads) {
+    ask(
+        "$JS.API.STREAM.CREATE.S",
+        "{\"name\":\"S\",\"subjects\":[\"s.*\"],\"retention\":\"" + retention + "\"}");
+    for (String payload : payloads) {
+      ask("s.a", payload);
+    }
+  }
+
+  private void expect(String... lines) throws InterruptedException {
+    List<String> found = new ArrayList<>(tailer.more());
+    while (found.size() < lines.length) {
+      Thread.sleep(5);
+      found.addAll(tailer.more());
+    }
+    assertEquals(List.of(lines), found);
+  }
+
+  @Test
+  void copiesEachMessageOnceAcrossReloadsAndRestarts() throws Exception {
+    start(queue());
+    create("limits", "one", "");
+    String headers = "NATS/1.0\r\nA: b\r\n\r\n";
+    ask(Message.of("s.é", null, headers.getBytes(UTF_8), "three".getBytes(UTF_8)));
+    expect("1 s.a one", "2 s.a ", "3 s.é " + headers + "three");
+    reload(queue().replace("64MB", "1GB"));
+    ask("s.a", "four");
+    server.reloadPlugin("store-chronicle", PATIENCE).join();
+    ask("s.a", "five");
+    server.close();
+    start(queue());
+    ask("s.a", "six");
+    expect("4 s.a four", "5 s.a five", "6 s.a six");
+  }
+
+  @Test
+  void marksWhatTheStreamHasDroppedAndTakesNoJob() throws Exception {
+    start("");
+    create("workqueue", "a", "b", "c", "d", "e", "f");
+    List.of(1, 3, 4, 6)
+        .forEach(sequence -> ask("$JS.API.STREAM.MSG.DELETE.S", "{\"seq\":" + sequence + "}"));
+    reload(queue());
+    expect("dropped 1-1", "2 s.a b", "dropped 3-4", "5 s.a e", "dropped 6-6");
+    JsonObject state = JsonObject.read(ask("$JS.API.STREAM.INFO.S", "")).object("state");
+    assertEquals(
+        List.of(2L, 0L), List.of(state.number("messages"), state.number("consumer_count")));
+  }
+
+  @Test
+  void marksANewStreamOfTheSameNameThatHasOvertakenIt() throws Exception {
+    start(queue());
+    create("limits", "old");
+    expect("1 s.a old");
+    reload("");
+    ask("$JS.API.STREAM.DELETE.S", "");
+    create("limits", "new", "newer");
+    reload(queue());
+    expect("reset", "1 s.a new", "2 s.a newer");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "S | a queue is a block",
+        "{ stream: S, dir: q } | max_size of at least",
+        "{ stream: S, max_size: 1GB } | needs dir",
+        "{ stream: a.b, dir: q, max_size: 1GB } | the name of one stream",
+        "{ account: NOBODY, stream: S, dir: q, max_size: 1GB } | NOBODY",
+        "{ stream: S, dir: q, max_size: 1GB, filter: x } | unknown field",
+        "{ stream: S, dir: q, max_size: 1GB }, { stream: T, dir: x/../q, max_size: 1GB } | a dir of its own"
+      })
+  void refusesABadQueue(String queues, String error) throws IOException {
+    String said = assertThrows(ConfigRejectedException.class, configure(queues)::test).getMessage();
+    assertTrue(said.contains(error), said);
+  }
+}
