@@ -34,12 +34,15 @@ final class ClusterEvents {
   private final Node node;
   private final Advisories system;
   private final GroupJson json;
+  private final Consumer<StreamId> onStall;
   private final Map<StreamId, Instant> leading = new ConcurrentHashMap<>();
   private final Map<StreamId, Deadline> leaderless = new HashMap<>();
   private String metaLeader = "";
   private boolean wasFull;
 
-  ClusterEvents(Node node, InternalClient client, String systemAccount) {
+  ClusterEvents(
+      Node node, InternalClient client, String systemAccount, Consumer<StreamId> onStall) {
+    this.onStall = onStall;
     this.node = node;
     this.system = new Advisories(client, node.options().get().domain());
     this.json = new GroupJson(node, systemAccount, id -> Optional.ofNullable(leading.get(id)));
@@ -84,6 +87,7 @@ final class ClusterEvents {
                 group -> {
                   LOG.warn("JetStream cluster stream {} has NO quorum, stalled", id);
                   tell(id, "QUORUM_LOST", group);
+                  onStall.accept(id);
                 });
       }
     }

@@ -143,7 +143,7 @@ public final class JetStreamCluster {
     leaders = new StreamLeaders(node, admission::isOpen);
     leadership = new Leadership(node);
     usage = new ClusterUsage(node);
-    events = new ClusterEvents(node, system, account);
+    events = new ClusterEvents(node, system, account, reconciler::stalled);
     traffic = new OwnerTraffic(node);
     quotas = new AccountQuotas(node, host);
     host.allow(quotas);

@@ -107,6 +107,23 @@ final class Reconciler {
     }
   }
 
+  /**
+   * Keeps a group without a leader from waiting for servers that the stream has left. Without a
+   * meta leader it does nothing; the call is repeated.
+   */
+  void stalled(StreamId id) {
+    node.meta()
+        .sync(node.environment().requestDeadline())
+        .thenRun(
+            () ->
+                assignment(id)
+                    .ifPresent(
+                        stream ->
+                            node.group(id)
+                                .filter(group -> group.name().equals(stream.founding().group()))
+                                .ifPresent(group -> group.expectOnly(stream.peers()))));
+  }
+
   /** Looks at a stream whose assignment or group has changed. */
   void review(StreamId id) {
     waiting.add(id);

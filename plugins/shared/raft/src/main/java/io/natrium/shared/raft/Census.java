@@ -23,6 +23,9 @@ final class Census {
    */
   private static final LogPosition DIVERGED = new LogPosition(0, 3);
 
+  /** For so many ns the {@link #holders} count, because they may change unseen. */
+  private static final long HOLDERS_VALID = 15_000_000_000L;
+
   private record Report(Probe probe, OfVoter voter) {}
 
   private final Group group;
@@ -33,6 +36,9 @@ final class Census {
   /** The probe with the longest log. */
   private @Nullable Probe furthest;
 
+  private List<String> holders = List.of();
+  private long holdersUntil;
+
   Census(Group group) {
     this.group = group;
     host = group.host();
@@ -42,6 +48,7 @@ final class Census {
   void clear() {
     furthest = null;
     others.clear();
+    holdersUntil = 0;
   }
 
   /** Takes a probe. It counts as a report if it answers one that left after {@code since}. */
@@ -83,8 +90,22 @@ final class Census {
     return log.last().reaches(log.promise()) ? Condition.REPAIRABLE : Condition.FORGETFUL;
   }
 
-  /** The members of the group. A member that has lost its log learns them from the others. */
+  /** See {@link ConsensusGroup#expectOnly}. */
+  void expectOnly(List<String> peers) {
+    holders = peers;
+    holdersUntil = host.now() + HOLDERS_VALID;
+  }
+
+  /** The members whose reports are needed. */
   Members members() {
+    Members logged = loggedMembers();
+    return host.now() < holdersUntil && !holders.containsAll(logged.voters())
+        ? Members.of(holders)
+        : logged;
+  }
+
+  /** A member that has lost its log learns the members from the others. */
+  private Members loggedMembers() {
     if (log.canLead() || furthest == null) {
       return group.members();
     }

@@ -91,4 +91,10 @@ public interface ConsensusGroup {
    * Ask at least once in a few heartbeats, for as long as the server is ready for that.
    */
   CompletionStage<Boolean> askForTurn();
+
+  /**
+   * Tells a member without a leader which peers have the group now. An old store may name other
+   * voters, whose reports would never come. An unclean election within 15 s takes these instead.
+   */
+  void expectOnly(List<String> peers);
 }

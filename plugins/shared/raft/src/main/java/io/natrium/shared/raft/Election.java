@@ -158,6 +158,9 @@ final class Election {
   /** Takes a probe while this member knows no leader. */
   void take(String sender, Probe probe, Annex.OfVoter annex) {
     census.take(sender, probe, annex, heardAt);
+    if (annex.isChosen()) {
+      group.recovery().compareWithChosen(probe.members());
+    }
     if (probe.term() > log.term()) {
       // The library learns no term from a refused pre-vote, so the longest log could never win.
       group.engine().advance(sender, probe.term());

@@ -132,6 +132,11 @@ final class GroupHandle implements ConsensusGroup {
     return onShard(() -> CompletableFuture.completedStage(group.following().askForTurn()));
   }
 
+  @Override
+  public void expectOnly(List<String> peers) {
+    host.owner().execute(() -> group.recovery().expectOnly(peers));
+  }
+
   private <T> CompletionStage<T> asLeader(Function<Leadership, CompletionStage<T>> call) {
     return onShard(
         () -> {

@@ -38,6 +38,10 @@ record Members(List<String> all, List<String> voters) {
     }
   }
 
+  boolean hasSameVoters(Members other) {
+    return voters.size() == other.voters.size() && voters.containsAll(other.voters);
+  }
+
   int majority() {
     return voters.size() / 2 + 1;
   }

@@ -196,7 +196,9 @@ final class Recovery {
   }
 
   private void goOn() {
-    if (log.canLead()) {
+    Members counted = census.members();
+    boolean keepsVoters = counted.hasSameVoters(group.members());
+    if (log.canLead() && keepsVoters) {
       takeOver(!census.isHarmless());
       group.enter(MemberState.CHOSEN);
       return;
@@ -208,7 +210,19 @@ final class Recovery {
     if (salvage.run()) {
       takeOver(!census.isHarmless());
       group.enter(MemberState.RESCUING);
-      group.journal().writeRescue(null);
+      group.journal().writeRescue(keepsVoters ? null : counted);
+    }
+  }
+
+  /** See {@link ConsensusGroup#expectOnly}. */
+  void expectOnly(List<String> peers) {
+    census.expectOnly(peers);
+  }
+
+  /** A rescue may have changed the voters without an entry, so only a snapshot brings them. */
+  void compareWithChosen(Members ofChosen) {
+    if (!ofChosen.hasSameVoters(group.members()) && !group.is(MemberState.CHOSEN)) {
+      group.damaged();
     }
   }
 

@@ -104,6 +104,32 @@ class RecoveryTest {
   }
 
   @Test
+  void goesOnWithoutAVoterThatOnlyRestoredStoresName() {
+    members.found("a", "b", "c");
+    commit("1");
+    Store ofA = copy("a");
+    Store ofB = copy("b");
+    world.await(members.leader().group.removeMember("c"));
+    members.get("c").crash();
+    members.get("b").crash();
+    restartWith(Doubt.RESTORED, "a", ofA);
+    restartWith(Doubt.RESTORED, "b", ofB);
+    assertStaysWithoutLeader();
+    List<String> holders = List.of("a", "b");
+    holders.forEach(name -> members.get(name).group.expectOnly(holders));
+    commit("2");
+    assertEquals("12", members.leader().text);
+    assertEquals(1, members.elections.size());
+    for (String name : holders) {
+      assertEquals(
+          holders,
+          members.get(name).group.status().members().stream()
+              .map(GroupStatus.Member::peer)
+              .toList());
+    }
+  }
+
+  @Test
   void electsCleanlyInANewGroupWhoseFoundersCameLate() {
     members.allowsUncleanElection = false;
     THREE.forEach(
