@@ -178,7 +178,7 @@ final class Census {
     }
     // All servers have restarted, or so few that each majority has kept a member.
     return all.stream().allMatch(each -> !each.last().reaches(DIVERGED))
-        || intact > all.size() - members().majority();
+        || intact > all.size() - members().majority() && members().hasSameVoters(loggedMembers());
   }
 
   /** Whether no other voter has seen the term of a candidate. */
