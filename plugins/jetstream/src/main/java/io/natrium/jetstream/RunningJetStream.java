@@ -5,7 +5,6 @@ import io.natrium.jetstream.api.JetStreamApi;
 import io.natrium.jetstream.api.StoreDisk;
 import io.natrium.jetstream.backup.BackupWorkers;
 import io.natrium.jetstream.cluster.JetStreamCluster;
-import io.natrium.jetstream.cluster.UncleanElections;
 import io.natrium.jetstream.config.Feature;
 import io.natrium.jetstream.consumer.AckForm;
 import io.natrium.jetstream.consumer.ConsumerDirectory;
@@ -122,7 +121,7 @@ final class RunningJetStream {
     meter.onFailedFsync(new StoppedStore(kernel.handover())::remember);
     meter.onUnwritten(
         new OutOfStorage(context, () -> profile.get().cluster(), options.get().domain()));
-    streams.uncleanElections(new UncleanElections(context, options));
+    cluster.map(JetStreamCluster::elections).ifPresent(streams::uncleanElections);
     streams.chunkJournals(meter.around(new ChunkJournals(this::mayAdoptSegments)));
     streams.clockSteps().exchange(kernel.handover());
     streams.use(meter.around(journals));

@@ -75,6 +75,9 @@ public final class JetStreamCluster {
   private final OrphanRequests orphans;
   private final ClusterEvents events;
   private final OwnerTraffic traffic;
+  private final UncleanElections elections;
+  private final ReplicaScrub scrub;
+  private final ReplicationJson summary;
   private Deadline nextBeat = Deadline.PAST;
   private CompletableFuture<?> firstSync = CompletableFuture.completedFuture(null);
   private CompletableFuture<?> handover = CompletableFuture.completedFuture(null);
@@ -148,6 +151,9 @@ public final class JetStreamCluster {
     quotas = new AccountQuotas(node, host);
     host.allow(quotas);
     orphans = new OrphanRequests(node, reconciler);
+    elections = new UncleanElections(context, options);
+    scrub = new ReplicaScrub(node, elections::diverged);
+    summary = new ReplicationJson(node, host, scrub, elections);
     ClusterStreams.serve(node, leaders);
     calls.serve(DISCARD, this::discard);
     node.state()
@@ -166,6 +172,7 @@ public final class JetStreamCluster {
               node.calls().start();
               node.peers().start(this::describe, control);
               admission.start();
+              scrub.start();
               node.replicas()
                   .all()
                   .forEach(replica -> review(new StreamId(replica.account(), replica.stream())));
@@ -179,6 +186,7 @@ public final class JetStreamCluster {
   public List<Registration> describeIn(Monitoring monitoring) {
     return List.of(
         monitoring.register(json()),
+        monitoring.describe("replication", summary::write),
         monitoring.health(
             "jetstream cluster", new ClusterHealth(node, membership, reconciler, admission)));
   }
@@ -386,6 +394,10 @@ public final class JetStreamCluster {
 
   public DurableRecorder durables() {
     return durables;
+  }
+
+  public UncleanElections elections() {
+    return elections;
   }
 
   public OrphanRequests orphans() {

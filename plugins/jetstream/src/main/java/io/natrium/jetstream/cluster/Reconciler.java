@@ -22,6 +22,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -234,7 +235,7 @@ final class Reconciler {
     }
     if (node.state().stream(id).isEmpty()) {
       if (!node.leads(id) && ownership.isStranded(id, replica.get())) {
-        return Optional.of(() -> setAside(id, "the cluster and its other servers have forgotten"));
+        return Optional.of(() -> giveUp(id));
       }
       return replica.filter(orphan -> node.leads(id)).map(orphan -> () -> offer(id, orphan));
     }
@@ -250,6 +251,20 @@ final class Reconciler {
     return node.hasDiverged(id)
         ? setAside(id, "has diverged and was moved")
         : node.replicas().delete(id.account(), id.name());
+  }
+
+  /**
+   * As a diverged replica it is reported, and keeps the entries of whose commit it has not heard.
+   */
+  private CompletionStage<?> giveUp(StreamId id) {
+    return node.hasDiverged(id) || node.isClosed(id)
+        ? setAside(id, "the cluster has forgotten")
+        : node.replicas()
+            .outvote(
+                id.account(),
+                id.name(),
+                OptionalLong.empty(),
+                "the cluster and the other replicas have forgotten the stream");
   }
 
   private CompletionStage<?> setAside(StreamId id, String why) {

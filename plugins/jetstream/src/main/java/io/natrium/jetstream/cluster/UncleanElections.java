@@ -2,6 +2,7 @@ package io.natrium.jetstream.cluster;
 
 import io.natrium.jetstream.advisory.Advisories;
 import io.natrium.jetstream.options.JetStreamOptions;
+import io.natrium.jetstream.time.WallClock;
 import io.natrium.shared.raft.Divergence;
 import io.natrium.shared.raft.UncleanElection;
 import io.natrium.spi.json.JsonOut;
@@ -17,13 +18,29 @@ import org.slf4j.LoggerFactory;
 /**
  * Allows unclean elections as the configuration says, and publishes an advisory for each and for
  * each diverged replica, in the system account and in the account of the stream. Thread: any.
- *
- * @param options in force
  */
-public record UncleanElections(PluginContext context, Supplier<JetStreamOptions> options)
-    implements UncleanElection.Policy {
+public final class UncleanElections implements UncleanElection.Policy {
 
   private static final Logger LOG = LoggerFactory.getLogger(UncleanElections.class);
+
+  private final PluginContext context;
+  private final Supplier<JetStreamOptions> options;
+
+  // In seconds since 1970, or 0. Both tend to come before the first scrape, where a counter would
+  // show no increase.
+  private volatile long lastElection;
+  private volatile long lastMetaDivergence;
+
+  /** Takes the options in force. */
+  public UncleanElections(PluginContext context, Supplier<JetStreamOptions> options) {
+    this.context = context;
+    this.options = options;
+  }
+
+  void writeTimes(JsonOut out) {
+    out.name("last_unclean_election").value(lastElection);
+    out.name("last_meta_divergence").value(lastMetaDivergence);
+  }
 
   @Override
   public boolean isAllowed() {
@@ -32,11 +49,15 @@ public record UncleanElections(PluginContext context, Supplier<JetStreamOptions>
 
   @Override
   public void held(UncleanElection election) {
+    lastElection = WallClock.instant().getEpochSecond();
     tell("UNCLEAN_ELECTION", election.account(), election.stream(), out -> write(election, out));
   }
 
   @Override
   public void diverged(Divergence divergence) {
+    if (divergence.stream().isEmpty()) {
+      lastMetaDivergence = WallClock.instant().getEpochSecond();
+    }
     tell(
         "REPLICA_DIVERGED",
         divergence.account(),

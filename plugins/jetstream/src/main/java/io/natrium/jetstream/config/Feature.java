@@ -24,6 +24,9 @@ public enum Feature {
   /** Consumers that keep the order of each key. */
   ORDER_BY("natrium.order_by", false),
 
+  /** The scrub compares replicas. No metadata switches it on. */
+  REPLICA_CHECKSUMS("natrium.replica_checksums", false),
+
   /** Reports of the bytes of each replica and of API requests. No metadata switches them on. */
   USAGE_REPORTS("natrium.usage_reports", false),
 

@@ -9,6 +9,8 @@ import io.natrium.jetstream.messages.StreamMessages;
 import io.natrium.jetstream.peer.Environment;
 import io.natrium.jetstream.replica.LocalReplicas;
 import io.natrium.jetstream.replica.Orphans;
+import io.natrium.jetstream.replica.RangeChecksums;
+import io.natrium.jetstream.replica.RangeReader;
 import io.natrium.jetstream.replica.Replicas;
 import io.natrium.jetstream.shard.Shard;
 import io.natrium.jetstream.shard.ShardReplicas;
@@ -27,6 +29,7 @@ import io.natrium.spi.transport.Listener;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
@@ -196,6 +199,26 @@ final class HostedReplicas implements Replicas {
     List<Orphan> all = new ArrayList<>(some);
     all.add(another);
     return all;
+  }
+
+  @Override
+  public CompletionStage<RangeChecksums> checksums(
+      String account, String name, long from, long to) {
+    return with(account, name, (shard, stream) -> RangeReader.read(stream, from, to));
+  }
+
+  @Override
+  public CompletionStage<Void> outvote(
+      String account, String name, OptionalLong replica, String reason) {
+    return with(
+        account,
+        name,
+        (shard, stream) -> {
+          ErrorCode.STREAM_NOT_FOUND.when(
+              stream.number() != replica.orElse(stream.number()) || stream.replica() == null);
+          stream.replica().group().diverged(reason);
+          return CompletableFuture.completedStage(null);
+        });
   }
 
   @Override

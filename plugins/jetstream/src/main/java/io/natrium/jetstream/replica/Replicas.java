@@ -10,6 +10,7 @@ import io.natrium.spi.Registration;
 import io.natrium.spi.session.InternalClient;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -78,6 +79,16 @@ public interface Replicas {
       String account, String name, long created, long messages, long bytes, long lastSequence) {}
 
   CompletionStage<List<Orphan>> orphans();
+
+  /** See {@link RangeReader#read}. */
+  CompletionStage<RangeChecksums> checksums(String account, String stream, long from, long to);
+
+  /**
+   * Stops a replica that differs from the majority.
+   *
+   * @param replica see {@link RangeChecksums#replica}; empty for the one there is
+   */
+  CompletionStage<Void> outvote(String account, String stream, OptionalLong replica, String reason);
 
   /** Deletes this server's replica of a stream that lives on elsewhere. */
   CompletionStage<?> delete(String account, String stream);
