@@ -75,16 +75,16 @@ func catalog() []kind {
 		{name: "GUARDED", bursts: []burst{guarded}},
 		{name: "COUNTER", settings: object{"allow_msg_counter": true}, bursts: []burst{increments}},
 		{name: "EXPIRY", bursts: []burst{expiring}, settings: object{"max_age": shortLife, "duplicate_window": shortLife,
-			"allow_msg_ttl": true, "subject_delete_marker_ttl": shortLife, "allow_rollup_hdrs": true}},
+			"allow_msg_ttl": true, "subject_delete_marker_ttl": shortLife, "allow_rollup_hdrs": true, "compression": "s2"}},
 		{name: "SCHEDULE", settings: object{"allow_msg_schedules": true, "allow_rollup_hdrs": true},
 			bursts: []burst{acknowledged, scheduled}},
 		{name: "ARCHIVE", settings: archivedIn(archiveName), bursts: []burst{bulky, withIDs}, durables: one},
-		{name: "LARGE", role: large, bursts: simple},
+		{name: "LARGE", role: large, settings: object{"compression": "s2"}, bursts: simple},
 		{name: "COMMANDS", role: commands, bursts: []burst{acknowledged}},
 		{name: "AWAY", tenant: away, settings: batches, bursts: varied, durables: one},
 		{name: "AWAY_MEMORY", tenant: away, settings: object{"storage": "memory", "retention": "workqueue"},
 			bursts: simple, durables: one},
-		{name: "BYSTANDER", tenant: neighbor, role: bystander, bursts: simple, durables: one},
+		{name: "BYSTANDER", tenant: neighbor, role: bystander, settings: object{"compression": "s2"}, bursts: simple, durables: one},
 	}
 }
 

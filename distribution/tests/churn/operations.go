@@ -94,6 +94,9 @@ func availableOperations() []operation {
 			{"server-remove", 1, wholeServer, nil, turn.replaceServer},
 		}...)
 	}
+	if *replicas > 1 && !isSupercluster() {
+		all = append(all, operation{"old-disk", 1, wholeServer, nil, turn.returnOldDisk})
+	}
 	if isSupercluster() {
 		all = append(all, []operation{
 			{"move-cluster", 30, oneStream, nil, turn.moveBetweenClusters},

@@ -26,10 +26,13 @@ type server struct {
 	process           *rig.Process
 	firstPluginReload instant
 	bystander         *nats.Conn // only with -logins
+	divergences       []logSpan
+	// hidden are the addresses on which no client of a round finds it.
+	hidden struct{ client, monitor, mqtt string }
 }
 
 const serverConfig = `server_name: %s, server_tags: [%s], listen: %s, http: %s
-jetstream { store_dir: %q, max_file: 4GB, max_mem: 128MB, file_shards: %d, domain: %q }
+jetstream { store_dir: %q, max_file: 4GB, max_mem: 128MB, file_shards: %d, domain: %q, scrub_interval: "2s" }
 mqtt { listen: %s, stream_replicas: %d, ack_wait: "2s" }
 plugins { store-s3 { archives { %s %s, %s %s } } }
 log_rate_limit: 50 # each reload is awaited in the log
@@ -143,6 +146,10 @@ var (
 
 func (s *server) checkLog() error {
 	text, err := s.log()
+	text = s.withoutExpectedDivergence(text)
+	if found := divergenceReport.FindString(text); found != "" {
+		return errors.New(found)
+	}
 	text = lostStore.ReplaceAllString(text, "")
 	text = jetStreamFailure.ReplaceAllStringFunc(text, func(lines string) string { return mqttRefusal.ReplaceAllString(lines, "") })
 	if found := trouble.FindString(watchdogReport.ReplaceAllString(text, "")); found != "" {
