@@ -302,3 +302,52 @@ tests:
       - {expr: *firing, eval_time: 4m, exp_samples: []}
       - {expr: *firing, eval_time: 5m, exp_samples: [{labels: '{alertname="NatriumMetricsIncomplete"}', value: 1}]}
       - {expr: *firing, eval_time: 6m, exp_samples: []}
+
+  - name: a diverged replica waits for room and leaves an orphan, and later a dispute
+    interval: 1m
+    input_series:
+      - {series: 'gnatsd_varz_replication_diverged{job="nats", instance="a"}', values: 0 1+0x7 0+0x4}
+      - {series: 'gnatsd_varz_replication_diverged_orphans{job="nats", instance="a"}', values: 0+0x8 1 1 0 0 0}
+      - {series: 'gnatsd_varz_replication_disputed{job="nats", instance="a"}', values: 0+0x11 1 0}
+      - {series: 'gnatsd_varz_replication_failed{job="nats", instance="a"}', values: 0+0x13}
+      - {series: 'natrium_health_problem{job="nats", instance="a", part="jetstream cluster"}', values: _ 1+0x7 stale}
+    promql_expr_test:
+      - {expr: *firing, eval_time: 0m, exp_samples: []}
+      - {expr: *firing, eval_time: 1m, exp_samples: [{labels: '{alertname="NatriumReplicaDiverged"}', value: 1}]}
+      - {expr: *firing, eval_time: 8m, exp_samples: [{labels: '{alertname="NatriumReplicaDiverged"}', value: 1}]}
+      - {expr: *firing, eval_time: 10m, exp_samples: [{labels: '{alertname="NatriumReplicaDiverged"}', value: 1}]}
+      - {expr: *firing, eval_time: 11m, exp_samples: []}
+      - {expr: *firing, eval_time: 12m, exp_samples: [{labels: '{alertname="NatriumReplicaDiverged"}', value: 1}]}
+      - {expr: *firing, eval_time: 13m, exp_samples: []}
+
+  - name: a diverged member of the meta group
+    interval: 1m
+    input_series:
+      - {series: 'gnatsd_varz_replication_last_meta_divergence{job="nats", instance="a"}', values: 0 30+0x61}
+    promql_expr_test:
+      - {expr: *firing, eval_time: 0m, exp_samples: []}
+      - {expr: *firing, eval_time: 60m, exp_samples: [{labels: '{alertname="NatriumReplicaDiverged"}', value: 1}]}
+      - {expr: *firing, eval_time: 61m, exp_samples: []}
+
+  - name: a blocked election that the operator then allows
+    interval: 1m
+    input_series:
+      - {series: 'gnatsd_varz_replication_blocked{job="nats", instance="a"}', values: 1+0x6 0}
+      - {series: 'gnatsd_varz_replication_last_unclean_election{job="nats", instance="a"}', values: 0+0x6 400+0x61}
+      - {series: 'natrium_meta_has_leader{job="nats", instance="a"}', values: 0+0x6 1}
+      - {series: 'natrium_health_problem{job="nats", instance="a", part="jetstream cluster"}', values: 1+0x6 stale}
+    promql_expr_test:
+      - {expr: *firing, eval_time: 0m, exp_samples: []}
+      - {expr: *firing, eval_time: 6m, exp_samples: [{labels: '{alertname="NatriumElectionBlocked"}', value: 1}]}
+      - {expr: *firing, eval_time: 7m, exp_samples: [{labels: '{alertname="NatriumUncleanElection"}', value: 1}]}
+      - {expr: *firing, eval_time: 67m, exp_samples: []}
+
+  - name: a failed replica
+    interval: 1m
+    input_series:
+      - {series: 'gnatsd_varz_replication_failed{job="nats", instance="a"}', values: 1+0x6 0}
+      - {series: 'gnatsd_varz_replication_diverged{job="nats", instance="a"}', values: 0+0x7}
+      - {series: 'natrium_health_problem{job="nats", instance="a", part="jetstream cluster"}', values: 1+0x6 stale}
+    promql_expr_test:
+      - {expr: *firing, eval_time: 6m, exp_samples: [{labels: '{alertname="NatriumReplicaFailed"}', value: 1}]}
+      - {expr: *firing, eval_time: 7m, exp_samples: []}

@@ -161,7 +161,7 @@ $SYS.REQ.USER.INFO
 
 # Fields that one of the servers has for a reason that differences.md tells: regular expressions over path and field.
 EXPECTED = [
-    r'^/varz.* \$\.(natrium|resources|memory_budget|journal|jetstream_heap|jetstream\.disk|http_req_stats)',
+    r'^/varz.* \$\.(natrium|resources|memory_budget|journal|jetstream_heap|replication|jetstream\.disk|http_req_stats)',
     r'sync_always is new',
     r'statsz\.jetstream\.(disk|config\.store_dir)',
     r'responses\.\*\.type is text',

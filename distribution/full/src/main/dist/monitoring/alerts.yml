@@ -10,9 +10,19 @@ groups:
           max by (job, instance, server_name) (label_replace(gnatsd_varz_server_name, "server_name", "$1", "value", "(.*)"))
           or on (job, instance) (instance:natrium_server:info and on (job, instance) up == 0)
 
+      - alert: NatriumElectionBlocked
+        expr: |
+          sum by (job) (gnatsd_varz_replication_blocked) > 0
+        for: 30s
+        labels: {severity: critical}
+        annotations:
+          summary: 'A group of {{ $labels.job }} has no leader, because an election could lose messages'
+          runbook_url: docs/operations/troubleshooting.md#natriumelectionblocked
+
       - alert: NatriumQuorumLost
         expr: |
           max by (job) (natrium_meta_has_leader) == 0
+          unless on (job) ALERTS{alertname="NatriumElectionBlocked", alertstate="firing"}
         for: 30s
         labels: {severity: critical}
         annotations:
@@ -83,13 +93,42 @@ groups:
           summary: 'The disk of {{ $labels.instance }} has {{ $value | humanizePercentage }} left'
           runbook_url: docs/operations/troubleshooting.md#natriumdiskfilling
 
+      # The orphan keeps it firing after the replacement. The meta group leaves none.
+      - alert: NatriumReplicaDiverged
+        expr: |
+          count by (job, instance) (
+            gnatsd_varz_replication_diverged + gnatsd_varz_replication_diverged_orphans + gnatsd_varz_replication_disputed > 0
+            or gnatsd_varz_replication_last_meta_divergence > 0 > time() - 3600
+          )
+        labels: {severity: critical}
+        annotations:
+          summary: 'Replicas on {{ $labels.instance }} have diverged, so acknowledged data may be missing'
+          runbook_url: docs/operations/troubleshooting.md#natriumreplicadiverged
+
+      - alert: NatriumUncleanElection
+        expr: |
+          max by (job) (gnatsd_varz_replication_last_unclean_election > 0) > time() - 3600
+        labels: {severity: critical}
+        annotations:
+          summary: 'An unclean election in {{ $labels.job }} may have lost acknowledged messages'
+          runbook_url: docs/operations/troubleshooting.md#natriumuncleanelection
+
+      - alert: NatriumReplicaFailed
+        expr: |
+          max by (job, instance) (gnatsd_varz_replication_failed) > 0
+        labels: {severity: critical}
+        annotations:
+          summary: 'A replica on {{ $labels.instance }} has stopped after an internal error'
+          runbook_url: docs/operations/troubleshooting.md#natriumreplicafailed
+
       - alert: NatriumServerUnhealthy
         expr: |
           count by (job, instance) (
             natrium_health_problem{part!~"archive|leafnodes|jetstream cluster"}
             or (
               natrium_health_problem{part="jetstream cluster"}
-              unless on (job) ALERTS{alertname=~"Natrium(QuorumLost|ServerDown|ClusterSplit|GatewayDown)"}
+              unless on (job) ALERTS{alertname=~"Natrium(QuorumLost|ServerDown|ClusterSplit|GatewayDown|ElectionBlocked)"}
+              unless on (job, instance) gnatsd_varz_replication_diverged + gnatsd_varz_replication_failed > 0
             )
           )
           unless on (job, instance) natrium_health_problem{part="disk"}
