@@ -152,7 +152,7 @@ public final class JetStreamCluster {
     host.allow(quotas);
     orphans = new OrphanRequests(node, reconciler);
     elections = new UncleanElections(context, options);
-    scrub = new ReplicaScrub(node, elections::diverged);
+    scrub = new ReplicaScrub(node, host::report);
     summary = new ReplicationJson(node, host, scrub, elections);
     ClusterStreams.serve(node, leaders);
     calls.serve(DISCARD, this::discard);

@@ -6,6 +6,7 @@ import io.natrium.jetstream.peer.Environment;
 import io.natrium.jetstream.replica.Replicas;
 import io.natrium.jetstream.shard.Shard;
 import io.natrium.jetstream.stream.AccountStreams;
+import io.natrium.shared.raft.Divergence;
 import io.natrium.shared.raft.LocalPeer;
 import io.natrium.shared.raft.UncleanElection;
 import java.util.Set;
@@ -63,6 +64,11 @@ public abstract class ReplicaHost {
 
   /** The streams of an account. */
   public abstract AccountStreams streams(String account);
+
+  /** Reports a divergence as the groups report theirs. */
+  public final void report(Divergence divergence) {
+    uncleanElections().diverged(divergence);
+  }
 
   abstract LocalStreams local(String account);
 
