@@ -20,23 +20,29 @@ const (
 
 var divergenceReport = regexp.MustCompile(`(?mi)^.*\bdiverged\b.*$`)
 
-// A logSpan is a part of a server's log, in bytes.
-type logSpan struct{ from, to int }
+// An excuse allows some lines in a part of a server's log.
+type excuse struct {
+	from, to int
+	lines    []*regexp.Regexp
+}
 
-// withoutExpectedDivergence drops the reports of a server from while it had another history.
-func (s *server) withoutExpectedDivergence(log string) string {
-	for _, span := range slices.Backward(s.divergences) {
-		log = log[:span.from] + divergenceReport.ReplaceAllString(log[span.from:span.to], "") + log[span.to:]
+func (s *server) withoutExcusedLines(log string) string {
+	for _, e := range slices.Backward(s.excuses) {
+		part := log[e.from:e.to]
+		for _, line := range e.lines {
+			part = line.ReplaceAllString(part, "")
+		}
+		log = log[:e.from] + part + log[e.to:]
 	}
 	return log
 }
 
-func (t turn) expectDivergence(s *server) (end func()) {
+func (t turn) excuseLines(s *server, lines ...*regexp.Regexp) (end func()) {
 	before, err := s.log()
 	t.require("read the log", err)
 	return func() {
 		if after, err := s.log(); t.require("read the log", err) {
-			s.divergences = append(s.divergences, logSpan{len(before), len(after)})
+			s.excuses = append(s.excuses, excuse{len(before), len(after), lines})
 		}
 	}
 }
@@ -89,7 +95,10 @@ func (t turn) returnOldDisk() error {
 	t.publishForked(c, "first")
 	t.awaitHealth()
 	defer t.beginOutage(allAccounts)()
-	defer t.expectDivergence(witness)()
+	// MQTT cannot take sessions until the cluster has a majority again.
+	defer t.excuseLines(forgetful, mqttRefusal)()
+	defer t.excuseLines(absent, mqttRefusal)()
+	defer t.excuseLines(witness, mqttRefusal, divergenceReport)()
 	t.note("  %s forgets what %s remembers", forgetful.tag, witness.tag)
 	inParallel(t.servers, func(s *server) { t.require("stop "+s.tag, s.stop()) })
 	t.writeLostHistory(witness, forgetful)

@@ -26,7 +26,7 @@ type server struct {
 	process           *rig.Process
 	firstPluginReload instant
 	bystander         *nats.Conn // only with -logins
-	divergences       []logSpan
+	excuses           []excuse
 	// hidden are the addresses on which no client of a round finds it.
 	hidden struct{ client, monitor, mqtt string }
 }
@@ -146,7 +146,7 @@ var (
 
 func (s *server) checkLog() error {
 	text, err := s.log()
-	text = s.withoutExpectedDivergence(text)
+	text = s.withoutExcusedLines(text)
 	if found := divergenceReport.FindString(text); found != "" {
 		return errors.New(found)
 	}

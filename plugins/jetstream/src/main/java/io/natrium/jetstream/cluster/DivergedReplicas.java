@@ -10,7 +10,6 @@ import io.natrium.jetstream.placement.Load;
 import io.natrium.shared.raft.ConsensusGroup;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.NullMarked;
@@ -28,16 +27,22 @@ final class DivergedReplicas {
   /** A tenth of the limit and of the free disk space is left for publishes. */
   private static final int HEADROOM = 10;
 
+  /**
+   * Only small copies are fetched together, because the heap that they will take is not counted.
+   */
+  private static final long MAX_BYTES_IN_FLIGHT = 4 << 20;
+
+  private static final int MAX_IN_FLIGHT = 16;
+
+  /** A fresh replica, which should have heard its leader at the deadline. */
+  private record Fetch(long bytes, Deadline contact) {}
+
   private final Node node;
 
   /** The creation times of the streams whose replicas were set aside in this run. */
   private final Map<StreamId, Long> replaced = new HashMap<>();
 
-  /** One copy is fetched at a time, or several would count on the same room. */
-  private Optional<StreamId> latest = Optional.empty();
-
-  /** By then the latest copy should have heard its leader. */
-  private Deadline contact = Deadline.PAST;
+  private final Map<StreamId, Fetch> inFlight = new HashMap<>();
 
   private CompletableFuture<?> attempt = CompletableFuture.completedFuture(null);
 
@@ -64,7 +69,7 @@ final class DivergedReplicas {
 
   private CompletionStage<Void> attempt(Assignment stream) {
     StreamId id = stream.id();
-    if (!node.hasDiverged(id) || latest.filter(this::isFetching).isPresent()) {
+    if (!node.hasDiverged(id) || isBusy()) {
       return CompletableFuture.completedStage(null);
     }
     ConsensusGroup group = node.group(id).orElseThrow();
@@ -77,25 +82,33 @@ final class DivergedReplicas {
             node.control());
   }
 
+  /** Whether further replicas have to wait for those that are being fetched. */
+  boolean isBusy() {
+    inFlight.entrySet().removeIf(each -> !isFetching(each.getKey(), each.getValue()));
+    return inFlight.size() >= MAX_IN_FLIGHT || bytesInFlight() >= MAX_BYTES_IN_FLIGHT;
+  }
+
+  private long bytesInFlight() {
+    return inFlight.values().stream().mapToLong(Fetch::bytes).sum();
+  }
+
   /** A copy that has lost its leader holds up no other. */
-  private boolean isFetching(StreamId id) {
-    boolean isAssigned =
-        node.state().stream(id).filter(stream -> stream.peers().contains(node.self())).isPresent();
-    return isAssigned
-        && !node.hasDiverged(id)
-        && node.group(id)
-            .map(ConsensusGroup::status)
-            .map(
-                status ->
-                    status.isCatchingUp() && (!status.leader().isEmpty() || !contact.isOver()))
-            .orElse(!contact.isOver());
+  private boolean isFetching(StreamId id, Fetch fetch) {
+    boolean isNew = !fetch.contact().isOver();
+    return node.group(id)
+        .map(ConsensusGroup::status)
+        .map(
+            status ->
+                status.isCatchingUp()
+                    && (isNew || !status.leader().isEmpty() && !node.hasDiverged(id)))
+        .orElse(isNew);
   }
 
   /** An orphan does not count against its account, so only the server's room matters. */
   private CompletionStage<Void> requireRoom(Assignment stream) {
     StreamId id = stream.id();
     Storage kind = stream.config().storage();
-    long fresh = node.sizes().of(stream);
+    long fresh = node.sizes().of(stream) + bytesInFlight();
     Peer.Room room = node.local().room(kind);
     Load load =
         new Placer(node).load(node.self(), kind).plus(Load.unassigned(node.sizes().here(id)));
@@ -124,8 +137,7 @@ final class DivergedReplicas {
         id);
     replaced.keySet().removeIf(each -> node.state().stream(each).isEmpty());
     replaced.put(id, stream.created());
-    latest = Optional.of(id);
-    contact = node.environment().requestDeadline();
+    inFlight.put(id, new Fetch(node.sizes().of(stream), node.environment().requestDeadline()));
     return node.replicas().setAside(id.account(), id.name()).thenRun(() -> {});
   }
 }

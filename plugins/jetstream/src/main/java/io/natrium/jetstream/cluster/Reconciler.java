@@ -136,6 +136,7 @@ final class Reconciler {
       boolean awaitsOffer = node.replica(id).isPresent() && node.state().stream(id).isEmpty();
       if (!isUnassigned(id)
           && !awaitsOffer
+          && !node.hasDiverged(id)
           && assignment(id).flatMap(Assignment::change).isEmpty()) {
         waiting.remove(id);
       }
@@ -358,7 +359,7 @@ final class Reconciler {
     Optional<ConsensusGroup> group = node.group(id);
     if (node.hasDiverged(id)
         && group.filter(member -> isLastVoter(stream, member.status())).isEmpty()) {
-      return Optional.of(() -> diverged.replace(stream));
+      return diverged.isBusy() ? Optional.empty() : Optional.of(() -> diverged.replace(stream));
     }
     if (!node.leads(id)) {
       return group

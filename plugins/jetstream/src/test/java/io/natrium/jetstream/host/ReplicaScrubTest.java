@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -133,6 +134,7 @@ class ReplicaScrubTest {
   }
 
   @ParameterizedTest
+  @Tag("long")
   @ValueSource(ints = {1, 2, 3, 4, 5, 6, 7, 8})
   void keepsTheOrphanThroughACrash(int diskChanges) {
     List<SimulatedServer> servers = create(SimulatedCluster.stream());
