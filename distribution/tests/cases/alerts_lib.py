@@ -36,6 +36,7 @@ def must(answer: dict[str, Any]) -> None:
 def hastened(rules: str, minute: int) -> str:
     """The rules with waits of at most `minute` seconds and short windows. Thresholds stay as they are."""
     rules = re.sub(r"for: (\d+)s", lambda found: f"for: {int(found[1]) * minute * 1000 // 60}ms", rules)
+    rules = rules.replace("time() - 3600", "time() - 30")
     # A consumer counts as at risk for a minute after a loss, and this window must still outlast that.
     rules = re.sub(r"(missed_messages.*)\[\d+m]", r"\1[70s]", rules)
     return re.sub(r"\[\d+m]", "[8s]", re.sub(r"for: \d+m\b", f"for: {minute}s", rules))

@@ -349,5 +349,5 @@ tests:
       - {series: 'gnatsd_varz_replication_diverged{job="nats", instance="a"}', values: 0+0x7}
       - {series: 'natrium_health_problem{job="nats", instance="a", part="jetstream cluster"}', values: 1+0x6 stale}
     promql_expr_test:
-      - {expr: *firing, eval_time: 6m, exp_samples: [{labels: '{alertname="NatriumReplicaFailed"}', value: 1}]}
+      - {expr: *firing, eval_time: 6m, exp_samples: [{labels: '{alertname="NatriumServerUnhealthy"}', value: 1}]}
       - {expr: *firing, eval_time: 7m, exp_samples: []}

@@ -113,14 +113,6 @@ groups:
           summary: 'An unclean election in {{ $labels.job }} may have lost acknowledged messages'
           runbook_url: docs/operations/troubleshooting.md#natriumuncleanelection
 
-      - alert: NatriumReplicaFailed
-        expr: |
-          max by (job, instance) (gnatsd_varz_replication_failed) > 0
-        labels: {severity: critical}
-        annotations:
-          summary: 'A replica on {{ $labels.instance }} has stopped after an internal error'
-          runbook_url: docs/operations/troubleshooting.md#natriumreplicafailed
-
       - alert: NatriumServerUnhealthy
         expr: |
           count by (job, instance) (
@@ -128,7 +120,7 @@ groups:
             or (
               natrium_health_problem{part="jetstream cluster"}
               unless on (job) ALERTS{alertname=~"Natrium(QuorumLost|ServerDown|ClusterSplit|GatewayDown|ElectionBlocked)"}
-              unless on (job, instance) gnatsd_varz_replication_diverged + gnatsd_varz_replication_failed > 0
+              unless on (job, instance) (gnatsd_varz_replication_diverged > 0 and gnatsd_varz_replication_failed == 0)
             )
           )
           unless on (job, instance) natrium_health_problem{part="disk"}
