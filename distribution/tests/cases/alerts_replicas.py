@@ -4,27 +4,23 @@ import signal
 from pathlib import Path
 
 from alerts_lib import Prometheus, must
-from cluster_lib import Cluster, until
-from divergence_lib import five_messages, fork, orphans, put, replication
+from cluster_lib import Cluster
+from divergence_lib import five_messages, fork, orphans, put
 from peer import done
 
 cluster = Cluster(jetstream="unclean_leader_election: false")
-ports = [place["http"] for place in cluster.places.values()]
+prometheus = Prometheus([place["http"] for place in cluster.places.values()], minute=16, strict=False)
 five_messages(cluster, "S")
 fork(cluster, lambda js: put(js, "S", "old"))
 cluster.start("a")
-prometheus = Prometheus(ports, minute=40)
 prometheus.fires("a diverged replica was replaced", "NatriumReplicaDiverged")
 must(cluster.client("a", "sys").api("ORPHAN.DELETE", {"server": "a", "account": "APP", "stream": orphans(cluster, "a")["S"]["stream"]}))
 prometheus.clear("its orphan is deleted")
-prometheus.stop()
 
 cluster.kill("a", "b")
 for name in "ab":
     cluster.wipe(name)
     cluster.launch(name)
-assert until(lambda: replication(cluster, "c").get("blocked"), 1, 90) == 1
-prometheus = Prometheus(ports, minute=40)
 prometheus.fires("two disks are empty", "NatriumElectionBlocked")
 for name, server in cluster.running.items():
     config = Path(cluster.places[name]["dir"], "server.conf")

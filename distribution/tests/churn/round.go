@@ -51,7 +51,7 @@ func (r *round) play(isLast bool) (passed bool) {
 	if *hasQueues {
 		churn = r.churnWithQueues
 	}
-	phases := []func(){func() { r.configure(r.accounts()) }, r.awaitHealth, r.connectStreams, r.createStreams, churn, r.awaitHealth}
+	phases := []func(){func() { r.configure(r.accounts()) }, r.awaitHealth, r.connectStreams, r.createStreams, churn, r.awaitHealth, r.awaitComparisons}
 	if isLast {
 		phases = append(phases, r.awaitLeakReports, r.verifyRestart)
 	}
