@@ -100,7 +100,6 @@ public record Orphans(Shard shard) {
   }
 
   private CompletionStage<Long> rename(Stream stream, StoredConfig<StreamConfig> renamed) {
-
     CompletableFuture<Long> applied = new CompletableFuture<>();
     byte[] none = {};
     StreamState state =
