@@ -33,7 +33,8 @@ public final class Census {
   public Census(InternalClient system, Peers peers, GatewayDomains domains, Executor control) {
     this.domains = domains;
     this.system = system;
-    this.inbox = peers.subjectOf(peers.self()) + ".CENSUS";
+    // No reply may go to the subjects of the cluster.
+    this.inbox = "_INBOX.census." + peers.self();
     system.subscribe(inbox, null, control, this::count);
   }
 
