@@ -254,9 +254,7 @@ final class Reconciler {
         : node.replicas().delete(id.account(), id.name());
   }
 
-  /**
-   * As a diverged replica it is reported, and keeps the entries of whose commit it has not heard.
-   */
+  /** As a diverged replica it is reported. */
   private CompletionStage<?> giveUp(StreamId id) {
     return node.hasDiverged(id) || node.isClosed(id)
         ? setAside(id, "the cluster has forgotten")

@@ -19,8 +19,8 @@ final class Dissolutions {
         group,
         any -> {
           group.end();
-          if (group.log().history().isDiverged()) {
-            // Its last entries may have been acknowledged, and no other member has them.
+          if (group.number() != ReplicatedLog.META) {
+            // Its last entries may have been acknowledged, and no leader will say so any more.
             group.log().commit(group.log().last().index());
           }
           group.journal().writeEnd();
@@ -59,8 +59,7 @@ final class Dissolutions {
 
   /** Ends groups that have passed {@link #requireOnlyVoter}. */
   CompletionStage<Void> beginAll(List<Group> groups) {
-    // An entry that the only voter has stored is committed.
-    ofStreams(groups).forEach(group -> group.log().commit(group.log().last().index()));
+
     return CompletableFuture.allOf(
         groups.stream().map(this::begin).toArray(CompletableFuture[]::new));
   }

@@ -59,9 +59,8 @@ final class Following {
     group.heard(leader, append.everywhere());
     String former = group.engine().leader();
     if (append.term() == log.term() && !former.isEmpty() && !former.equals(leader)) {
-      group
-          .restart(); // voters have forgotten this term, and the library takes no second leader for
-                      // it
+      // Voters have forgotten this term, and the library takes no second leader for it.
+      group.restart();
       return;
     }
     if (append.entries().isEmpty() && !group.journal().isSettled()) {

@@ -159,7 +159,7 @@ public final class ReplicatedLog implements RecordLog {
     return metaDeleted;
   }
 
-  /** Ends the group of a stream on this server. The stream keeps what it has applied. */
+  /** Ends the group of a stream on this server. The stream keeps all that it has stored. */
   public CompletionStage<Void> dissolve(Group group) {
     return dissolutions.begin(group);
   }
