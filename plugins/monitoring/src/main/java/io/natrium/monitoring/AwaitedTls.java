@@ -1,6 +1,6 @@
 package io.natrium.monitoring;
 
-import io.natrium.tcp.netty.TlsContext;
+import io.natrium.tcp.api.ServerTls;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
@@ -13,14 +13,14 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /** Holds a peer's first bytes back while certificates are read. Owner: the connection's loop. */
-final class AwaitedTls extends SslClientHelloHandler<TlsContext> {
+final class AwaitedTls extends SslClientHelloHandler<ServerTls> {
   private static final int MAX_HELLO = 64 * 1024;
 
-  private final CompletionStage<TlsContext> certificates;
-  private final Function<TlsContext, SslHandler> handlers;
+  private final CompletionStage<ServerTls> certificates;
+  private final Function<ServerTls, SslHandler> handlers;
 
   private AwaitedTls(
-      CompletionStage<TlsContext> certificates, Function<TlsContext, SslHandler> handlers) {
+      CompletionStage<ServerTls> certificates, Function<ServerTls, SslHandler> handlers) {
     super(MAX_HELLO);
     this.certificates = certificates;
     this.handlers = handlers;
@@ -28,21 +28,21 @@ final class AwaitedTls extends SslClientHelloHandler<TlsContext> {
 
   /** The first handler of a connection. The future must not fail. */
   static ChannelHandler handler(
-      CompletableFuture<TlsContext> certificates, Function<TlsContext, SslHandler> handlers) {
-    TlsContext ready = certificates.getNow(null);
+      CompletableFuture<ServerTls> certificates, Function<ServerTls, SslHandler> handlers) {
+    ServerTls ready = certificates.getNow(null);
     return ready == null ? new AwaitedTls(certificates, handlers) : handlers.apply(ready);
   }
 
   @Override
-  protected Future<TlsContext> lookup(ChannelHandlerContext context, ByteBuf hello) {
+  protected Future<ServerTls> lookup(ChannelHandlerContext context, ByteBuf hello) {
     context.channel().config().setAutoRead(false);
-    Promise<TlsContext> read = context.executor().newPromise();
+    Promise<ServerTls> read = context.executor().newPromise();
     certificates.thenAccept(read::trySuccess);
     return read;
   }
 
   @Override
-  protected void onLookupComplete(ChannelHandlerContext context, Future<TlsContext> read) {
+  protected void onLookupComplete(ChannelHandlerContext context, Future<ServerTls> read) {
     if (!context.isRemoved()) {
       context.channel().config().setAutoRead(true);
       context.pipeline().replace(this, null, handlers.apply(read.getNow()));

@@ -3,10 +3,9 @@ package io.natrium.monitoring;
 import io.natrium.spi.protocol.ProtocolProvider;
 import io.natrium.spi.protocol.Protocols;
 import io.natrium.spi.transport.Endpoint;
+import io.natrium.spi.transport.IoLoop;
 import io.natrium.spi.transport.PeerInfo;
-import io.natrium.tcp.netty.NettyStream;
-import io.natrium.tcp.netty.TcpLoop;
-import io.natrium.tcp.netty.TlsContexts;
+import io.natrium.tcp.api.NettyHost;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPipeline;
@@ -30,7 +29,7 @@ import java.util.function.BooleanSupplier;
  */
 record ClientUpgrade(
     Protocols protocols,
-    TlsContexts contexts,
+    NettyHost tcp,
     boolean encrypted,
     BooleanSupplier asClientPort,
     KeptLogins logins) {
@@ -40,7 +39,7 @@ record ClientUpgrade(
   private static final int LOGIN_ENDED = 4001;
 
   /** Answers the request and replaces what stands in the pipeline. */
-  void begin(ChannelHandlerContext context, FullHttpRequest request, TcpLoop loop, PeerInfo peer) {
+  void begin(ChannelHandlerContext context, FullHttpRequest request, IoLoop loop, PeerInfo peer) {
     Optional<ProtocolProvider> protocol = protocols.byName(PROTOCOL);
     if (protocol.isEmpty()) {
       context.close();
@@ -73,7 +72,7 @@ record ClientUpgrade(
   private void join(
       ChannelHandlerContext context,
       ProtocolProvider protocol,
-      TcpLoop loop,
+      IoLoop loop,
       PeerInfo peer,
       Optional<String> ticket) {
     Endpoint endpoint =
@@ -96,8 +95,7 @@ record ClientUpgrade(
     PeerInfo client =
         new PeerInfo("ws", peer.host(), peer.port(), attributes, Optional.of(endpoint));
     ChannelPipeline pipeline = context.pipeline();
-    pipeline.addLast(
-        new ClientFrames(), NettyStream.framed(loop, client, contexts, protocol::accept));
+    pipeline.addLast(new ClientFrames(), tcp.stream(loop, client, protocol::accept).handler());
     pipeline.remove(FlowControlHandler.class);
     pipeline.remove(context.handler());
     context.channel().config().setAutoRead(true);

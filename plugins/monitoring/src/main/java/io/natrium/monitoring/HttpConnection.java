@@ -1,8 +1,8 @@
 package io.natrium.monitoring;
 
 import io.natrium.spi.Registration;
+import io.natrium.spi.transport.IoLoop;
 import io.natrium.spi.transport.PeerInfo;
-import io.natrium.tcp.netty.TcpLoop;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
@@ -40,7 +40,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
   private static final long NEXT_REQUEST_SECONDS = 120;
   private static final long SLICE_SECONDS = 30;
 
-  private final TcpLoop loop;
+  private final IoLoop loop;
   private final PeerInfo peer;
   private final HttpListener.Service service;
   private final ClientUpgrade clients;
@@ -50,7 +50,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
   private boolean last;
   private boolean inputOver;
 
-  HttpConnection(TcpLoop loop, PeerInfo peer, HttpListener.Service service, ClientUpgrade clients) {
+  HttpConnection(IoLoop loop, PeerInfo peer, HttpListener.Service service, ClientUpgrade clients) {
     this.loop = loop;
     this.peer = peer;
     this.service = service;

@@ -3,11 +3,11 @@ package io.natrium.monitoring;
 import io.natrium.spi.config.HostPort;
 import io.natrium.spi.config.TlsOptions;
 import io.natrium.spi.protocol.Protocols;
+import io.natrium.spi.transport.IoLoop;
+import io.natrium.spi.transport.Listener;
 import io.natrium.spi.transport.PeerInfo;
-import io.natrium.tcp.netty.NettyListener;
-import io.natrium.tcp.netty.NettyTransport;
-import io.natrium.tcp.netty.TcpLoop;
-import io.natrium.tcp.netty.TlsContext;
+import io.natrium.tcp.api.NettyHost;
+import io.natrium.tcp.api.ServerTls;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelPipeline;
 import io.netty.handler.codec.http.HttpDecoderConfig;
@@ -39,7 +39,7 @@ final class HttpListener {
   private static final int MAX_BODY = 64 * 1024;
   private static final long CLOSE_SECONDS = 3;
 
-  private final NettyTransport tcp;
+  private final NettyHost tcp;
   private final String host;
   private final Certificates certificates;
   private final Service service;
@@ -47,11 +47,10 @@ final class HttpListener {
   private final CompletableFuture<Void> emptied = new CompletableFuture<>();
   private volatile boolean closing;
   private TlsOptions shown;
-  private volatile CompletableFuture<TlsContext> encryption;
-  private NettyListener listener;
+  private volatile CompletableFuture<ServerTls> encryption;
+  private Listener listener;
 
-  private HttpListener(
-      NettyTransport tcp, String host, Certificates certificates, Service service) {
+  private HttpListener(NettyHost tcp, String host, Certificates certificates, Service service) {
     this.tcp = tcp;
     this.host = host;
     this.certificates = certificates;
@@ -88,19 +87,16 @@ final class HttpListener {
    * @throws IOException if the address cannot be bound or the certificates cannot be read
    */
   static HttpListener open(
-      NettyTransport tcp, String host, int port, Certificates certificates, Service service)
+      NettyHost tcp, String host, int port, Certificates certificates, Service service)
       throws IOException {
     HttpListener opened = new HttpListener(tcp, host, certificates, service);
     Optional<TlsOptions> material = certificates.own().get();
     if (material.isPresent()) {
       opened.shown = material.get();
       opened.encryption =
-          CompletableFuture.completedFuture(
-              tcp.tlsContexts().load(certificates.wanted(material.get()), false));
+          CompletableFuture.completedFuture(tcp.loadTls(certificates.wanted(material.get())));
     }
-    opened.listener =
-        NettyListener.open(
-            tcp.loops(), tcp.tlsContexts(), opened.scheme(), host, port, opened::configure);
+    opened.listener = tcp.listen(opened.scheme(), host, port, opened::configure);
     return opened;
   }
 
@@ -124,18 +120,11 @@ final class HttpListener {
   }
 
   /** Fills the pipeline of a new connection. Thread: the accepting loop. */
-  private void configure(ChannelPipeline pipeline, TcpLoop loop, PeerInfo peer) {
+  private void configure(ChannelPipeline pipeline, IoLoop loop, PeerInfo peer) {
     Channel channel = pipeline.channel();
     if (encryption != null) {
       pipeline.addLast(
-          AwaitedTls.handler(
-              renewed(),
-              context ->
-                  context.newHandler(
-                      channel.alloc(),
-                      tcp.tlsContexts().handshakes(loop),
-                      peer.host(),
-                      peer.port())));
+          AwaitedTls.handler(renewed(), context -> context.newHandler(channel, loop, peer)));
     }
     pipeline.addLast(
         new HttpServerCodec(
@@ -150,7 +139,7 @@ final class HttpListener {
             service,
             new ClientUpgrade(
                 service.protocols(),
-                tcp.tlsContexts(),
+                tcp,
                 encryption != null,
                 service.site()::takesClientsAsClientPort,
                 service.logins())));
@@ -163,14 +152,13 @@ final class HttpListener {
   }
 
   /** The certificates of the last reload, or the former ones if those cannot be read. */
-  private synchronized CompletableFuture<TlsContext> renewed() {
+  private synchronized CompletableFuture<ServerTls> renewed() {
     TlsOptions current = certificates.own().get().orElse(shown);
     if (current != shown) {
       shown = current;
-      CompletableFuture<TlsContext> former = encryption;
+      CompletableFuture<ServerTls> former = encryption;
       encryption =
-          tcp.tlsContexts()
-              .get(certificates.wanted(current), false)
+          tcp.loadTlsAsync(certificates.wanted(current))
               .exceptionallyCompose(
                   failure -> {
                     LOG.error("The certificates of monitoring are not renewed", failure);

@@ -1,23 +1,21 @@
 package io.natrium.monitoring;
 
 import io.natrium.spi.json.JsonOut;
-import io.natrium.tcp.netty.Loops;
-import io.natrium.tcp.netty.TcpLoop;
+import io.natrium.tcp.api.NettyHost;
 import java.util.concurrent.TimeUnit;
 
 /**
  * Whether the process works at all ({@code /livez}): where an event loop does not answer any more,
  * a restart helps. Thread: any but a loop.
  */
-record Liveness(Loops loops) {
+record Liveness(NettyHost tcp) {
 
   private static final long PATIENCE = TimeUnit.SECONDS.toNanos(10);
   private static final int OK = 200;
   private static final int UNAVAILABLE = 503;
 
   Answer answer() {
-    loops.serves(); // asks each of them, so that the next look sees who is silent
-    long longest = loops.all().stream().mapToLong(TcpLoop::silence).max().orElse(0);
+    long longest = tcp.loops().stream().mapToLong(NettyHost.LoopState::silentNanos).max().orElse(0);
     JsonOut out = new JsonOut().beginObject();
     out.name("status").value(longest > PATIENCE ? "error" : "ok");
     if (longest > PATIENCE) {

@@ -12,7 +12,7 @@ import io.natrium.spi.plugin.DrainReason;
 import io.natrium.spi.plugin.PluginContext;
 import io.natrium.spi.plugin.ServerPlugin;
 import io.natrium.spi.plugin.ServerProfile;
-import io.natrium.tcp.netty.NettyTransport;
+import io.natrium.tcp.api.NettyHost;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
@@ -45,7 +45,7 @@ public final class MonitoringPlugin implements ServerPlugin {
 
   @Override
   public void checkEnvironment() {
-    NettyTransport.requireHttpCodec("io.netty.handler.codec.http");
+    NettyHost.requireHttpCodec("io.netty.handler.codec.http");
   }
 
   @Override
@@ -59,7 +59,7 @@ public final class MonitoringPlugin implements ServerPlugin {
     ServerProfile server = profile.orElseThrow();
     String host = wanted.host().isEmpty() ? server.listenHost() : wanted.host();
     checkEnvironment();
-    NettyTransport tcp = tcp(context);
+    NettyHost tcp = NettyHost.of(context);
     long heap = context.executors().memory().total();
     int maxDocument = (int) HeapCap.DOCUMENT.of(heap);
     Documents documents = new Documents(context.monitoring(), maxDocument);
@@ -75,7 +75,7 @@ public final class MonitoringPlugin implements ServerPlugin {
             clients,
             documents,
             HeapCap.METRICS.of(heap),
-            tcp.loops(),
+            tcp,
             context.executors());
     KeptLogins logins = new KeptLogins(context.executors()::nanoTime);
     try {
@@ -113,15 +113,6 @@ public final class MonitoringPlugin implements ServerPlugin {
 
   private Optional<TlsOptions> tls() {
     return profile.flatMap(ServerProfile::tls);
-  }
-
-  private static NettyTransport tcp(PluginContext context) {
-    return context
-        .transports()
-        .byScheme("tcp")
-        .filter(NettyTransport.class::isInstance)
-        .map(NettyTransport.class::cast)
-        .orElseThrow(() -> new IllegalStateException("monitoring needs the plugin tcp of Natrium"));
   }
 
   private static void describe(

@@ -5,7 +5,7 @@ import io.natrium.spi.auth.LoginThrottle.Result;
 import io.natrium.spi.json.JsonException;
 import io.natrium.spi.monitor.BadMonitorRequest;
 import io.natrium.spi.plugin.PluginExecutors;
-import io.natrium.tcp.netty.Loops;
+import io.natrium.tcp.api.NettyHost;
 import io.netty.handler.codec.http.FullHttpRequest;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
@@ -43,7 +43,7 @@ final class Site {
   private final Documents documents;
   private final long maxMetrics;
   private final Dashboard dashboard = new Dashboard();
-  private final Loops loops;
+  private final NettyHost tcp;
   private MetricsPage metrics; // made when the first asks, since it takes a while
 
   /** Makes a site whose root page is at a path; all others are below it. */
@@ -53,7 +53,7 @@ final class Site {
       ClientAccess clients,
       Documents documents,
       long maxMetrics,
-      Loops loops,
+      NettyHost tcp,
       PluginExecutors threads) {
     this.root = Path.of("/", basePath).normalize().toString().replace('\\', '/');
     this.below = root.equals("/") ? root : root + '/';
@@ -64,7 +64,7 @@ final class Site {
     this.clients = clients;
     this.documents = documents;
     this.maxMetrics = maxMetrics;
-    this.loops = loops;
+    this.tcp = tcp;
   }
 
   /**
@@ -82,7 +82,7 @@ final class Site {
     }
     String page = request.path().startsWith(below) ? request.path().substring(below.length()) : "";
     if (page.equals(LIVENESS)) {
-      return CompletableFuture.supplyAsync(new Liveness(loops)::answer, forLiveness);
+      return CompletableFuture.supplyAsync(new Liveness(tcp)::answer, forLiveness);
     }
     return login
         .check(request.header("Authorization"), ends.peer().getHostAddress(), waits)
@@ -133,7 +133,7 @@ final class Site {
   private Answer metrics(Request request) {
     documents.count('/' + METRICS);
     if (metrics == null) {
-      metrics = new MetricsPage(maxMetrics, documents::write, documents::metrics, loops::all);
+      metrics = new MetricsPage(maxMetrics, documents::write, documents::metrics, tcp::loops);
     }
     MetricsPage.Text text =
         metrics.write(Parameters.read(METRICS, request.query()), request.header("Accept"));

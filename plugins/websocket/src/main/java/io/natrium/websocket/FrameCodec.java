@@ -3,11 +3,10 @@ package io.natrium.websocket;
 import io.natrium.spi.Registration;
 import io.natrium.spi.protocol.ProtocolProvider;
 import io.natrium.spi.transport.CloseCause;
+import io.natrium.spi.transport.IoLoop;
 import io.natrium.spi.transport.PeerInfo;
 import io.natrium.spi.transport.StreamHandler;
-import io.natrium.tcp.netty.Backlog;
-import io.natrium.tcp.netty.NettyStream;
-import io.natrium.tcp.netty.TcpLoop;
+import io.natrium.tcp.api.FramedStream;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandlerContext;
@@ -28,7 +27,7 @@ import org.slf4j.LoggerFactory;
  * round; answers control frames and says good-bye. Owned by the loop of its channel.
  */
 final class FrameCodec extends ChannelDuplexHandler
-    implements FrameReader.Events, LoopCompression.Unpacked, Backlog {
+    implements FrameReader.Events, LoopCompression.Unpacked, FramedStream.HeldInput {
 
   private static final Logger LOG = LoggerFactory.getLogger(FrameCodec.class);
 
@@ -40,14 +39,14 @@ final class FrameCodec extends ChannelDuplexHandler
   /** How long the peer may take to see the close frame before the socket is closed. */
   private static final long LINGER_MILLIS = 250;
 
-  private final TcpLoop loop;
+  private final IoLoop loop;
   private final PeerInfo peer;
   private final ProtocolProvider protocol;
   private final StreamHandler handler;
   private final LoopCompression compression;
   private final FrameReader reader;
   private final FrameWriter writer;
-  private final NettyStream stream;
+  private final FramedStream stream;
 
   private ChannelHandlerContext context;
   private final ArrayDeque<ByteBuf> unread = new ArrayDeque<>(0);
@@ -66,7 +65,7 @@ final class FrameCodec extends ChannelDuplexHandler
       ProtocolProvider protocol,
       StreamHandler handler,
       FrameSettings settings,
-      NettyStream stream) {
+      FramedStream stream) {
     this.loop = connection.loop();
     this.peer = connection.peer();
     this.compression = connection.compression();
@@ -84,12 +83,12 @@ final class FrameCodec extends ChannelDuplexHandler
    * @param peer what is known of the peer
    * @param compression what the connections of the loop share
    */
-  record Connection(TcpLoop loop, PeerInfo peer, LoopCompression compression) {}
+  record Connection(IoLoop loop, PeerInfo peer, LoopCompression compression) {}
 
   @Override
   public void handlerAdded(ChannelHandlerContext added) {
     context = added;
-    stream.backlog(this);
+    stream.heldInput(this);
   }
 
   // ---- in
@@ -186,7 +185,7 @@ final class FrameCodec extends ChannelDuplexHandler
         ByteBuf message = packed;
         packed = null;
         unpack(message, most);
-        stream.tellHeldBack();
+        stream.heldInputChanged();
       }
     }
   }
@@ -197,7 +196,7 @@ final class FrameCodec extends ChannelDuplexHandler
     }
     packed.writeBytes(payload);
     payload.release();
-    stream.tellHeldBack();
+    stream.heldInputChanged();
   }
 
   private void unpack(ByteBuf message, int most) {
@@ -277,7 +276,7 @@ final class FrameCodec extends ChannelDuplexHandler
     if (lastWord == null) {
       lastWord = new CloseFrame(CloseFrame.GOING_AWAY, "Server Shutdown");
     }
-    stream.close(true);
+    stream.channel().close(true);
   }
 
   @Override

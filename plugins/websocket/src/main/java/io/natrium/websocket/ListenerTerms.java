@@ -2,7 +2,7 @@ package io.natrium.websocket;
 
 import io.natrium.spi.protocol.Protocols;
 import io.natrium.spi.transport.Endpoint;
-import io.natrium.tcp.netty.TlsContexts;
+import io.natrium.tcp.api.NettyHost;
 
 /**
  * What every connection of one listener needs to know. Immutable.
@@ -12,7 +12,7 @@ import io.natrium.tcp.netty.TlsContexts;
  * @param rawHeaders further lines of the answer to an upgrade
  * @param endpoint what peers are told of the listener
  * @param protocols what can be spoken at which path
- * @param tls contexts of the transport below
+ * @param tcp the transport below
  */
 record ListenerTerms(
     WebsocketOptions options,
@@ -20,4 +20,4 @@ record ListenerTerms(
     String rawHeaders,
     Endpoint endpoint,
     Protocols protocols,
-    TlsContexts tls) {}
+    NettyHost tcp) {}

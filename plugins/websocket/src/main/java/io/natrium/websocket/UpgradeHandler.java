@@ -3,11 +3,11 @@ package io.natrium.websocket;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.natrium.spi.Registration;
+import io.natrium.spi.transport.IoLoop;
 import io.natrium.spi.transport.PeerInfo;
 import io.natrium.spi.transport.StreamHandler;
-import io.natrium.tcp.netty.NettyStream;
-import io.natrium.tcp.netty.TcpLoop;
-import io.natrium.tcp.netty.TlsContext;
+import io.natrium.tcp.api.FramedStream;
+import io.natrium.tcp.api.ServerTls;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.channel.ChannelFutureListener;
@@ -42,8 +42,8 @@ final class UpgradeHandler extends ChannelInboundHandlerAdapter {
   private static final int MAX_HEADERS = 64 * 1024;
 
   private final ListenerTerms terms;
-  private final TlsContext encryption;
-  private final TcpLoop loop;
+  private final ServerTls encryption;
+  private final IoLoop loop;
   private final PeerInfo peer;
   private final LoopCompression compression;
   private final Decoder decoder = new Decoder();
@@ -57,8 +57,8 @@ final class UpgradeHandler extends ChannelInboundHandlerAdapter {
    */
   UpgradeHandler(
       ListenerTerms terms,
-      TlsContext encryption,
-      TcpLoop loop,
+      ServerTls encryption,
+      IoLoop loop,
       PeerInfo peer,
       LoopCompression compression) {
     this.terms = terms;
@@ -120,9 +120,8 @@ final class UpgradeHandler extends ChannelInboundHandlerAdapter {
     }
     context.channel().config().setAutoRead(false);
     SslHandler tls = context.pipeline().get(SslHandler.class);
-    terms
-        .tls()
-        .judge(encryption, TlsContext.info(tls.engine().getSession()))
+    encryption
+        .verify(tls)
         .whenComplete(
             (agreed, refusal) -> {
               if (loop.inLoop()) {
@@ -187,7 +186,7 @@ final class UpgradeHandler extends ChannelInboundHandlerAdapter {
     }
     timer.close();
     context.writeAndFlush(ByteBufUtil.encodeString(context.alloc(), text(upgrade), US_ASCII));
-    NettyStream stream = NettyStream.framed(loop, known, terms.tls(), asked -> handler);
+    FramedStream stream = terms.tcp().stream(loop, known, asked -> handler);
     FrameCodec codec =
         new FrameCodec(
             new FrameCodec.Connection(loop, known, compression),
@@ -195,7 +194,7 @@ final class UpgradeHandler extends ChannelInboundHandlerAdapter {
             handler,
             upgrade.settings(),
             stream);
-    context.pipeline().addLast(codec, stream);
+    context.pipeline().addLast(codec, stream.handler());
     context.pipeline().remove(decoder);
     context.pipeline().remove(this);
   }

@@ -6,13 +6,13 @@ import io.natrium.spi.json.JsonOut;
 import io.natrium.spi.protocol.Protocols;
 import io.natrium.spi.transport.ConnectionRate;
 import io.natrium.spi.transport.Endpoint;
+import io.natrium.spi.transport.IoLoop;
+import io.natrium.spi.transport.Listener;
 import io.natrium.spi.transport.PeerInfo;
-import io.natrium.tcp.netty.NettyListener;
-import io.natrium.tcp.netty.NettyStream;
-import io.natrium.tcp.netty.NettyTransport;
-import io.natrium.tcp.netty.TcpLoop;
-import io.natrium.tcp.netty.TlsContext;
-import io.natrium.tcp.netty.TlsMaterialException;
+import io.natrium.spi.transport.StreamChannel;
+import io.natrium.tcp.api.FramedStream;
+import io.natrium.tcp.api.NettyHost;
+import io.natrium.tcp.api.ServerTls;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelPipeline;
 import io.netty.handler.ssl.SslHandler;
@@ -46,20 +46,20 @@ final class WebsocketListener {
 
   private static final long LONGEST_EDGE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
-  private final NettyTransport tcp;
+  private final NettyHost tcp;
   private final Protocols protocols;
-  private final Map<TcpLoop, LoopCompression> compressions = new ConcurrentHashMap<>();
-  private final Map<Channel, TcpLoop> connections = new ConcurrentHashMap<>();
+  private final Map<IoLoop, LoopCompression> compressions = new ConcurrentHashMap<>();
+  private final Map<Channel, IoLoop> connections = new ConcurrentHashMap<>();
   private final CompletableFuture<Void> emptied = new CompletableFuture<>();
   private final AtomicBoolean reporting = new AtomicBoolean();
   private volatile boolean closing;
   private volatile WebsocketOptions options;
   private volatile ConnectionRate rate;
-  private volatile TlsContext tls;
+  private volatile ServerTls tls;
   private volatile ListenerTerms terms;
-  private NettyListener listener;
+  private Listener listener;
 
-  private WebsocketListener(NettyTransport tcp, WebsocketOptions options, Protocols protocols) {
+  private WebsocketListener(NettyHost tcp, WebsocketOptions options, Protocols protocols) {
     this.tcp = tcp;
     this.options = options;
     this.rate = rate(options);
@@ -72,7 +72,7 @@ final class WebsocketListener {
    *
    * @throws IOException if the address cannot be bound or the TLS material cannot be read
    */
-  static WebsocketListener open(NettyTransport tcp, WebsocketOptions options, Protocols protocols)
+  static WebsocketListener open(NettyHost tcp, WebsocketOptions options, Protocols protocols)
       throws IOException {
     WebsocketListener opened = new WebsocketListener(tcp, options, protocols);
     if (options.tls().isPresent()) {
@@ -80,13 +80,7 @@ final class WebsocketListener {
     }
     opened.terms = opened.terms(Math.max(0, options.port()));
     opened.listener =
-        NettyListener.open(
-            tcp.loops(),
-            tcp.tlsContexts(),
-            SCHEME,
-            options.host(),
-            Math.max(0, options.port()),
-            opened::configure);
+        tcp.listen(SCHEME, options.host(), Math.max(0, options.port()), opened::configure);
     opened.terms = opened.terms(opened.port());
     return opened;
   }
@@ -105,12 +99,7 @@ final class WebsocketListener {
             options.pingInterval(),
             Optional.of(options.access()));
     return new ListenerTerms(
-        options,
-        new OriginPolicy(options),
-        headers.toString(),
-        endpoint,
-        protocols,
-        tcp.tlsContexts());
+        options, new OriginPolicy(options), headers.toString(), endpoint, protocols, tcp);
   }
 
   /** Where clients are told to connect. */
@@ -129,8 +118,8 @@ final class WebsocketListener {
   }
 
   /** Reads the certificates of a configuration. Blocks on files. */
-  TlsContext load(TlsOptions material) throws TlsMaterialException {
-    return tcp.tlsContexts().load(material, false);
+  ServerTls load(TlsOptions material) throws IOException {
+    return tcp.loadTls(material);
   }
 
   private static ConnectionRate rate(WebsocketOptions options) {
@@ -141,7 +130,7 @@ final class WebsocketListener {
    * Shows other certificates to peers that connect from now on, and lets those go whose keys are
    * not pinned any more.
    */
-  void show(TlsContext context, WebsocketOptions renewed) {
+  void show(ServerTls context, WebsocketOptions renewed) {
     long limit = renewed.tls().map(TlsOptions::connectionRateLimit).orElse(0L);
     if (limit != options.tls().map(TlsOptions::connectionRateLimit).orElse(0L)) {
       rate = rate(renewed);
@@ -157,11 +146,11 @@ final class WebsocketListener {
     return options.tls().map(TlsOptions::pinnedCerts).orElseGet(Set::of);
   }
 
-  private static void recheck(Channel channel, TcpLoop loop, Set<String> pinned) {
+  private static void recheck(Channel channel, IoLoop loop, Set<String> pinned) {
     try {
       loop.execute(
           () -> {
-            NettyStream stream = channel.pipeline().get(NettyStream.class);
+            StreamChannel stream = FramedStream.channelOf(channel.pipeline()).orElse(null);
             if (stream != null
                 && !stream.tls().map(info -> info.isPinned(pinned)).orElse(pinned.isEmpty())) {
               LOG.info(
@@ -230,23 +219,21 @@ final class WebsocketListener {
     out.optional(
         "tls_ocsp_peer_verify", encryption.map(tls -> tls.ocspPeer().verify()).orElse(false));
     Optional.ofNullable(tls)
-        .flatMap(TlsContext::expiry)
+        .flatMap(ServerTls::expiry)
         .ifPresent(end -> out.name("tls_cert_not_after").value(end.toString()));
     out.endObject();
   }
 
   /** Fills the pipeline of a new connection. Thread: its loop. */
-  private void configure(ChannelPipeline pipeline, TcpLoop loop, PeerInfo peer) {
+  private void configure(ChannelPipeline pipeline, IoLoop loop, PeerInfo peer) {
     Channel channel = pipeline.channel();
-    TlsContext context = tls;
+    ServerTls context = tls;
     if (context != null) {
       if (!rate.admits()) {
         reportSoon(loop);
         throw new RejectedExecutionException("too many connections in this second");
       }
-      SslHandler handler =
-          context.newHandler(
-              channel.alloc(), tcp.tlsContexts().handshakes(loop), peer.host(), peer.port());
+      SslHandler handler = context.newHandler(channel, loop, peer);
       handler.setHandshakeTimeoutMillis(0); // the timeout of the upgrade covers it
       handler.setCloseNotifyFlushTimeoutMillis(CLOSE_NOTIFY_MILLIS);
       pipeline.addLast(handler);
@@ -259,7 +246,7 @@ final class WebsocketListener {
   }
 
   /** The last step: one that is refused before gets no loop, and nobody would tell of its end. */
-  private void enter(Channel channel, TcpLoop loop) {
+  private void enter(Channel channel, IoLoop loop) {
     connections.put(channel, loop);
     if (closing) {
       forget(channel);
@@ -268,7 +255,7 @@ final class WebsocketListener {
     channel.closeFuture().addListener(closed -> forget(channel));
   }
 
-  private void reportSoon(TcpLoop loop) {
+  private void reportSoon(IoLoop loop) {
     if (reporting.compareAndSet(false, true)) {
       loop.schedule(
           () -> {
@@ -329,7 +316,7 @@ final class WebsocketListener {
     return empty;
   }
 
-  private static void end(Channel channel, TcpLoop loop, Consumer<FrameCodec> how) {
+  private static void end(Channel channel, IoLoop loop, Consumer<FrameCodec> how) {
     try {
       loop.execute(
           () -> {

@@ -8,10 +8,8 @@ import io.natrium.spi.plugin.Declaration;
 import io.natrium.spi.plugin.DrainReason;
 import io.natrium.spi.plugin.PluginContext;
 import io.natrium.spi.plugin.ServerPlugin;
-import io.natrium.spi.transport.TransportProvider;
-import io.natrium.tcp.netty.NettyTransport;
-import io.natrium.tcp.netty.TlsContext;
-import io.natrium.tcp.netty.TlsMaterialException;
+import io.natrium.tcp.api.NettyHost;
+import io.natrium.tcp.api.ServerTls;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
@@ -53,7 +51,7 @@ public final class WebsocketPlugin implements ServerPlugin {
 
   @Override
   public void checkEnvironment() {
-    NettyTransport.requireHttpCodec("io.netty.handler.codec.http");
+    NettyHost.requireHttpCodec("io.netty.handler.codec.http");
   }
 
   @Override
@@ -70,18 +68,7 @@ public final class WebsocketPlugin implements ServerPlugin {
   }
 
   private void open(WebsocketOptions wanted) throws IOException {
-    TransportProvider below =
-        context
-            .transports()
-            .byScheme("tcp")
-            .orElseThrow(
-                () ->
-                    new IllegalStateException(
-                        "websocket runs on the loops of the plugin tcp, which is not there"));
-    if (!(below instanceof NettyTransport tcp)) {
-      throw new IllegalStateException(
-          "websocket needs the plugin tcp of Natrium; \"tcp\" is " + below.getClass().getName());
-    }
+    NettyHost tcp = NettyHost.of(context);
     try {
       listener = WebsocketListener.open(tcp, wanted, context.protocols());
     } catch (IOException e) {
@@ -127,9 +114,9 @@ public final class WebsocketPlugin implements ServerPlugin {
   private ReloadPlan planCertificates(WebsocketOptions to) {
     WebsocketListener open = listener;
     try {
-      TlsContext renewed = open.load(to.tls().orElseThrow());
+      ServerTls renewed = open.load(to.tls().orElseThrow());
       return ReloadPlan.apply(() -> open.show(renewed, to));
-    } catch (TlsMaterialException wrong) {
+    } catch (IOException wrong) {
       return ReloadPlan.reject("websocket: " + wrong.getMessage());
     }
   }

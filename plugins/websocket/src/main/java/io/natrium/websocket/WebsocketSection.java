@@ -14,7 +14,7 @@ import io.natrium.spi.config.Problems;
 import io.natrium.spi.config.ReloadPlan;
 import io.natrium.spi.config.TlsOptions;
 import io.natrium.spi.transport.EndpointAccessReader;
-import io.natrium.tcp.netty.TlsContexts;
+import io.natrium.tcp.api.ServerTls;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -139,7 +139,7 @@ final class WebsocketSection implements ConfigSection<WebsocketOptions> {
     }
     Optional<ConfigMap.Entry> entry = all.root().findLast(KEYS);
     Position position = entry.map(ConfigMap.Entry::keyPosition).orElse(Position.none());
-    own.tls().ifPresent(tls -> TlsContexts.test(tls, position, problems));
+    own.tls().ifPresent(tls -> ServerTls.test(tls, position, problems));
     HostPort clients = clients(ConfigFields.of(all.root(), new Problems()));
     if (own.port() == clients.port() && own.port() > 0 && overlap(own.host(), clients.host())) {
       problems.error(position, "port " + own.port() + " is taken by the listener of clients");

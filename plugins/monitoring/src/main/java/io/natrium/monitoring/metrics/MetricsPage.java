@@ -6,7 +6,7 @@ import io.natrium.spi.json.JsonObject;
 import io.natrium.spi.monitor.BadMonitorRequest;
 import io.natrium.spi.monitor.Metric;
 import io.natrium.spi.monitor.MonitorRequest;
-import io.natrium.tcp.netty.TcpLoop;
+import io.natrium.tcp.api.NettyHost;
 import io.prometheus.metrics.expositionformats.ExpositionFormatWriter;
 import io.prometheus.metrics.expositionformats.ExpositionFormats;
 import io.prometheus.metrics.instrumentation.jvm.JvmBufferPoolMetrics;
@@ -67,7 +67,7 @@ public final class MetricsPage {
 
   private final BiFunction<String, MonitorRequest, String> documents;
   private final Supplier<List<Metric>> ofPlugins;
-  private final Supplier<List<TcpLoop>> loops;
+  private final Supplier<List<NettyHost.LoopState>> loops;
   private final ExpositionFormats formats = ExpositionFormats.init();
   private final PrometheusRegistry machine = new PrometheusRegistry();
 
@@ -87,7 +87,7 @@ public final class MetricsPage {
       long maxJetStreamBytes,
       BiFunction<String, MonitorRequest, String> documents,
       Supplier<List<Metric>> ofPlugins,
-      Supplier<List<TcpLoop>> loops) {
+      Supplier<List<NettyHost.LoopState>> loops) {
     this.maxJetStreamBytes = maxJetStreamBytes;
     this.documents = documents;
     this.ofPlugins = ofPlugins;

@@ -2,7 +2,7 @@ package io.natrium.monitoring.metrics;
 
 import io.natrium.spi.json.JsonObject;
 import io.natrium.spi.monitor.Metric;
-import io.natrium.tcp.netty.TcpLoop;
+import io.natrium.tcp.api.NettyHost;
 import io.prometheus.metrics.model.snapshots.Labels;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
@@ -50,12 +50,12 @@ record OwnMetrics(Gauges gauges, String server) {
     gauges.add("journal_longest_force_seconds", labels, journal.number("longest_force") * NANO);
   }
 
-  void loops(List<TcpLoop> loops) {
+  void loops(List<NettyHost.LoopState> loops) {
     for (int i = 0; i < loops.size(); i++) {
-      TcpLoop loop = loops.get(i);
+      NettyHost.LoopState loop = loops.get(i);
       Labels labels = Labels.of("server_id", server, "loop", String.valueOf(i));
       gauges.add("loop_connections", labels, loop.connections());
-      gauges.add("loop_silent_seconds", labels, loop.silence() * NANO);
+      gauges.add("loop_silent_seconds", labels, loop.silentNanos() * NANO);
       if (loop.threadId() > 0 && THREADS.isThreadCpuTimeSupported()) {
         long busy = Math.max(0, THREADS.getThreadCpuTime(loop.threadId()));
         gauges.add("loop_cpu_seconds", labels, busy * NANO);

@@ -22,7 +22,7 @@ import io.natrium.verify.architecture.fixture.kernel.UsesPf4j;
 import io.natrium.verify.architecture.fixture.kernel.UsesPlugin;
 import io.natrium.verify.architecture.fixture.tcp.NettyUser;
 import io.natrium.verify.architecture.fixture.websocket.UsesTcp;
-import java.util.Set;
+import io.natrium.verify.architecture.fixture.websocket.UsesTcpApi;
 import org.junit.jupiter.api.Test;
 
 /** Which module may know which, and where each library may be used. */
@@ -78,7 +78,7 @@ class ModuleRulesTest {
     return classes()
         .that(code.plugins())
         .should(notDependOnAnotherPlugin(code))
-        .because("plugins talk to each other by subjects");
+        .because("plugins talk to each other by subjects, and share only the API of tcp");
   }
 
   static ArchRule onlyIn(Codebase code, String library, String... places) {
@@ -100,14 +100,16 @@ class ModuleRulesTest {
 
   private static ArchCondition<JavaClass> notDependOnAnotherPlugin(Codebase code) {
     // They run on tcp's loops and use its exported package.
-    Set<String> allowed = Set.of("websocket -> tcp", "monitoring -> tcp");
+
     return new ArchCondition<>("not depend on another plugin") {
       @Override
       public void check(JavaClass type, ConditionEvents events) {
         String self = code.pluginOf(type);
         for (Dependency dependency : type.getDirectDependenciesFromSelf()) {
           String other = code.pluginOf(dependency.getTargetClass().getBaseComponentType());
-          if (!other.isEmpty() && !other.equals(self) && !allowed.contains(self + " -> " + other)) {
+          if (!other.isEmpty()
+              && !other.equals(self)
+              && !code.in("tcp.api").test(dependency.getTargetClass().getBaseComponentType())) {
             events.add(SimpleConditionEvent.violated(type, dependency.getDescription()));
           }
         }
@@ -131,8 +133,9 @@ class ModuleRulesTest {
   }
 
   @Test
-  void shouldLetWebsocketUseTcp() {
-    bite.spares(pluginsKnowNoOtherPlugin(Codebase.FIXTURE), UsesTcp.class);
+  void shouldLetPluginsUseOnlyTheApiOfTcp() {
+    bite.spares(pluginsKnowNoOtherPlugin(Codebase.FIXTURE), UsesTcpApi.class);
+    bite.catches(pluginsKnowNoOtherPlugin(Codebase.FIXTURE), UsesTcp.class);
   }
 
   @Test
