@@ -20,6 +20,7 @@
     <module>file-auth</module>
     <module>extra-port</module>
     <module>unix-socket</module>
+    <module>bridge</module>
     <module>own-build</module>
     <module>embedded</module>
     <module>spring-orders</module>

@@ -156,6 +156,13 @@
         <scope>test</scope>
       </dependency>
     <dependency>
+      <!-- a link that is none of the server's own -->
+      <groupId>com.example</groupId>
+      <artifactId>bridge</artifactId>
+      <version>1.0.0</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>io.natrium</groupId>
       <artifactId>natrium-junit</artifactId>
       <scope>test</scope>

@@ -148,6 +148,9 @@ final class LinkedAccount implements LinkAccount, Publisher {
     if (!Subjects.isValid(subject, 0, subject.length)) {
       throw new IllegalArgumentException("not a valid subject");
     }
+    if (link.accounts().hasEnded()) {
+      return; // nothing would remove it
+    }
     if (account == null && current() != this) {
       current().interest(subject, queue, weight);
       return;

@@ -66,6 +66,10 @@ final class LinkedAccounts {
     byName.put(linked.name(), linked);
   }
 
+  boolean hasEnded() {
+    return ended;
+  }
+
   LinkedAccount get(String name) {
     LinkedAccount known = byName.get(name);
     return known != null ? known : add(name);

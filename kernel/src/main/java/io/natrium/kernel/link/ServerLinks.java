@@ -99,13 +99,10 @@ public final class ServerLinks {
     return link;
   }
 
-  public LeafPort openLeaf(LinkSpec spec, StreamChannel channel) {
+  public LeafPort openLeaf(LinkSpec spec, StreamChannel channel, Runnable onEnd) {
     Session session = Session.ofLeafNode(environment, channel);
     return new LeafSession(
-        environment,
-        ledger,
-        session,
-        open(spec, channel, session.id(), session.outbound(), () -> {}));
+        environment, ledger, session, open(spec, channel, session.id(), session.outbound(), onEnd));
   }
 
   RelayedAccounts relayed() {

@@ -162,7 +162,11 @@ final class FrameWriter {
   }
 
   private void writeLinkHead(byte[] start, boolean hasSubject, Message message, byte[] origin) {
-    int most = start.length + (origin == null ? 0 : origin.length) + message.subjectLength() + 2;
+    int most =
+        start.length
+            + (origin == null ? 0 : VERB.length + origin.length)
+            + message.subjectLength()
+            + 2;
     if (head.length < most) {
       head = new byte[most * 2];
     }
@@ -173,7 +177,9 @@ final class FrameWriter {
       head[0] = 'L';
       System.arraycopy(origin, 0, head, VERB.length, origin.length);
       at = VERB.length + origin.length;
-      verb = VERB.length - 1;
+      while (verb < start.length && start[verb] != ' ') {
+        verb++;
+      }
     }
     System.arraycopy(start, verb, head, at, start.length - verb);
     at += start.length - verb;

@@ -1,6 +1,6 @@
 package io.natrium.spi.link;
 
-import io.natrium.spi.Preview;
+import io.natrium.spi.Stable;
 import java.util.List;
 import java.util.Objects;
 
@@ -14,7 +14,7 @@ import java.util.Objects;
  * @param connectUrls addresses of other servers for clients, each {@code host:port}
  * @param websocketUrls the same for clients that use WebSocket
  */
-@Preview
+@Stable
 public record Advertisement(
     String cluster,
     String domain,

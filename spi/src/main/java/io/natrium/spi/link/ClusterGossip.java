@@ -1,14 +1,14 @@
 package io.natrium.spi.link;
 
-import io.natrium.spi.Preview;
 import io.natrium.spi.Registration;
+import io.natrium.spi.Stable;
 import io.natrium.spi.json.JsonObject;
 
 /**
  * What the servers of a cluster tell each other in INFO (RTE-16). The plugin {@code cluster} offers
  * it as a service. The caller closes its registrations when it stops. Thread: any; never blocks.
  */
-@Preview
+@Stable
 public interface ClusterGossip {
 
   /** Hears the other servers. Thread: any, one call at a time; must not block. */

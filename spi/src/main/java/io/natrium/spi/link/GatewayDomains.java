@@ -1,6 +1,6 @@
 package io.natrium.spi.link;
 
-import io.natrium.spi.Preview;
+import io.natrium.spi.Stable;
 import java.util.List;
 import java.util.Set;
 
@@ -8,7 +8,7 @@ import java.util.Set;
  * What the gateways know of JetStream domains. The plugin {@code gateway} offers it as a service.
  * Thread: any; never blocks.
  */
-@Preview
+@Stable
 @FunctionalInterface
 public interface GatewayDomains {
 

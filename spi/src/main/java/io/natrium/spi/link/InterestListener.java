@@ -1,13 +1,13 @@
 package io.natrium.spi.link;
 
-import io.natrium.spi.Preview;
+import io.natrium.spi.Stable;
 
 /**
  * Learns the interest that another server has to know. Thread: that of the subscriber, one call
  * after another, while other subscriptions of the account wait. A listener writes to its link and
  * does nothing else, so the interest in a reply goes ahead of the request.
  */
-@Preview
+@Stable
 @FunctionalInterface
 public interface InterestListener {
 
@@ -22,6 +22,8 @@ public interface InterestListener {
   /**
    * The interest of the leaf nodes of one cluster changed. Routes learn it apart from the interest
    * of clients (RTE-04), and so do gateways that {@linkplain #takesOrigins take origins}.
+   *
+   * <p>The listener of a route must pass it on, or leaf nodes get nothing from the other server.
    *
    * @param origin name of that cluster, empty for all leaf nodes without one
    */

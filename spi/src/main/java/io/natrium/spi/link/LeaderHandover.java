@@ -1,12 +1,12 @@
 package io.natrium.spi.link;
 
-import io.natrium.spi.Preview;
+import io.natrium.spi.Stable;
 
 /**
  * Moves the leaders of replicated streams away from this server (LEAF-10). The plugin {@code
  * jetstream} offers it as a service. Thread: any; never blocks.
  */
-@Preview
+@Stable
 @FunctionalInterface
 public interface LeaderHandover {
 

@@ -1,7 +1,7 @@
 package io.natrium.spi.link;
 
 import io.natrium.spi.DoNotImplement;
-import io.natrium.spi.Preview;
+import io.natrium.spi.Stable;
 import io.natrium.spi.auth.AuthDecision;
 import io.natrium.spi.auth.AuthRequest;
 import io.natrium.spi.auth.ClientDescription;
@@ -16,7 +16,7 @@ import java.util.concurrent.CompletionStage;
  * kernel closes it when its credentials end or its permissions change. Thread: the loop of its
  * channel.
  */
-@Preview
+@Stable
 @DoNotImplement
 public interface LeafPort {
 
@@ -63,7 +63,7 @@ public interface LeafPort {
   void measured(long roundTrip);
 
   /**
-   * The channel is gone: the connection leaves its account.
+   * The channel is gone: the connection leaves its account. Call {@link LinkPort#ended} too.
    *
    * @param reason counts unless the kernel has closed the connection
    * @return the reason that counts

@@ -1,6 +1,6 @@
 package io.natrium.spi.link;
 
-import io.natrium.spi.Preview;
+import io.natrium.spi.Stable;
 import java.util.Objects;
 
 /**
@@ -18,7 +18,7 @@ import java.util.Objects;
  * @param checksStreamSubjects true if its user needs the permission to publish to the subject that
  *     a message of a stream shows
  */
-@Preview
+@Stable
 public record LeafTerms(
     LinkRole role,
     String cluster,

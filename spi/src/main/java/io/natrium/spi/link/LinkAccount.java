@@ -1,13 +1,13 @@
 package io.natrium.spi.link;
 
 import io.natrium.spi.DoNotImplement;
-import io.natrium.spi.Preview;
+import io.natrium.spi.Stable;
 import io.natrium.spi.session.Message;
 import io.natrium.spi.session.PublishResult;
 import java.util.List;
 
 /** A link within one account. Thread: the loop of the link. */
-@Preview
+@Stable
 @DoNotImplement
 public interface LinkAccount {
 

@@ -1,12 +1,15 @@
 package io.natrium.spi.link;
 
-import io.natrium.spi.Preview;
+import io.natrium.spi.Stable;
 
 /**
  * Writes the beginnings of message frames, such as {@code RMSG account } with a blank at the end.
  * What follows is the same on every kind of link: subject, queue groups, reply, sizes, payload.
+ *
+ * <p>On a route, a message of a leaf node that has a cluster begins with {@code LMSG cluster} in
+ * place of the first word, and always has both sizes. See {@link LinkAccount#ofLeaves}.
  */
-@Preview
+@Stable
 @FunctionalInterface
 public interface LinkHeads {
 

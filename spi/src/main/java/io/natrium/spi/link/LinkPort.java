@@ -1,7 +1,7 @@
 package io.natrium.spi.link;
 
 import io.natrium.spi.DoNotImplement;
-import io.natrium.spi.Preview;
+import io.natrium.spi.Stable;
 import io.natrium.spi.session.WireSink;
 import io.natrium.spi.transport.Outbound;
 import java.util.function.Predicate;
@@ -10,7 +10,7 @@ import java.util.function.Predicate;
  * One link as its protocol uses it. Thread: the loop of its channel, where a method says nothing
  * else.
  */
-@Preview
+@Stable
 @DoNotImplement
 public interface LinkPort {
 

@@ -1,11 +1,11 @@
 package io.natrium.spi.link;
 
-import io.natrium.spi.Preview;
+import io.natrium.spi.Stable;
 
 /**
  * What the server at the other end of a link is to this one, which decides who gets what from it.
  */
-@Preview
+@Stable
 public enum LinkRole {
   /** A server of the same cluster. */
   ROUTE,

@@ -1,6 +1,6 @@
 package io.natrium.spi.link;
 
-import io.natrium.spi.Preview;
+import io.natrium.spi.Stable;
 import java.util.Objects;
 
 /**
@@ -9,7 +9,7 @@ import java.util.Objects;
  * @param heads writes the beginnings of the frames that the other server gets
  * @param writes what happens when the other server reads too slowly
  */
-@Preview
+@Stable
 public record LinkSpec(LinkRole role, LinkHeads heads, WriteRule writes) {
 
   public LinkSpec {

@@ -1,6 +1,6 @@
 package io.natrium.spi.link;
 
-import io.natrium.spi.Preview;
+import io.natrium.spi.Stable;
 
 /**
  * What has passed over a link so far, seen from this server.
@@ -8,7 +8,7 @@ import io.natrium.spi.Preview;
  * @param pending bytes that the other server has not taken yet
  * @param subscriptions subjects and queue groups that the other server is interested in
  */
-@Preview
+@Stable
 public record LinkTraffic(
     long messagesIn,
     long bytesIn,

@@ -1,13 +1,16 @@
 package io.natrium.spi.link;
 
 import io.natrium.spi.DoNotImplement;
-import io.natrium.spi.Preview;
 import io.natrium.spi.Registration;
+import io.natrium.spi.Stable;
 import io.natrium.spi.transport.StreamChannel;
 import java.util.function.Predicate;
 
-/** The router as plugins use it that connect servers. */
-@Preview
+/**
+ * The router as plugins use it that connect servers. When a plugin stops, the server closes its
+ * links.
+ */
+@Stable
 @DoNotImplement
 public interface Links {
 

@@ -1,6 +1,6 @@
 package io.natrium.spi.link;
 
-import io.natrium.spi.Preview;
+import io.natrium.spi.Stable;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
@@ -12,7 +12,7 @@ import java.util.Optional;
  * @param closes whether a link that is late is closed though its peer took a part; empty for the
  *     server's {@code write_timeout}
  */
-@Preview
+@Stable
 public record WriteRule(Optional<Duration> deadline, Optional<Boolean> closes) {
 
   /** The server's own rules. */

@@ -1,7 +1,6 @@
 package io.natrium.spi.plugin;
 
 import io.natrium.spi.DoNotImplement;
-import io.natrium.spi.Preview;
 import io.natrium.spi.Registration;
 import io.natrium.spi.Stable;
 import io.natrium.spi.account.Accounts;
@@ -39,7 +38,6 @@ public interface PluginContext {
   Sessions sessions();
 
   /** Links to other servers. */
-  @Preview
   Links links();
 
   /** The accounts of the server. */

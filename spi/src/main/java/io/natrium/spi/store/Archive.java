@@ -1,6 +1,6 @@
 package io.natrium.spi.store;
 
-import io.natrium.spi.Preview;
+import io.natrium.spi.Stable;
 import java.time.Duration;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -16,7 +16,7 @@ import java.util.OptionalLong;
  * @param sweepInterval the time between two searches of a stream for orphaned and missing objects
  * @param deleteAfter how long an object stays once no stream needs it; since 1.1
  */
-@Preview
+@Stable
 public record Archive(
     ArchiveStore store,
     Map<String, Long> accounts,

@@ -1,6 +1,6 @@
 package io.natrium.spi.store;
 
-import io.natrium.spi.Preview;
+import io.natrium.spi.Stable;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;
@@ -11,7 +11,7 @@ import java.util.concurrent.ScheduledExecutorService;
  * class for {@link java.util.ServiceLoader}, and has {@code Natrium-Extends-Command: store} in its
  * manifest.
  */
-@Preview
+@Stable
 public interface ArchiveOpener {
   /**
    * Opens the store that the options of the command describe. May block.

@@ -1,6 +1,6 @@
 package io.natrium.spi.store;
 
-import io.natrium.spi.Preview;
+import io.natrium.spi.Stable;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -16,7 +16,7 @@ import java.util.concurrent.CompletionStage;
  * failure never looks like an object that is not there: the stage fails, with a message that has no
  * secret. Thread: any.
  */
-@Preview
+@Stable
 public interface ArchiveStore {
   /** An object with its length in bytes. */
   record Item(String name, long size) {}

@@ -1,6 +1,6 @@
 package io.natrium.spi.store;
 
-import io.natrium.spi.Preview;
+import io.natrium.spi.Stable;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
@@ -11,7 +11,7 @@ import java.util.concurrent.CompletionStage;
  *
  * @since 1.1
  */
-@Preview
+@Stable
 public interface ConditionalWrites {
 
   /** The max bytes of a text, which is ASCII. */

@@ -21,15 +21,18 @@ record LinksView(ServerLinks links, RegistrationLedger ledger) implements Links 
 
   @Override
   public LinkPort open(LinkSpec spec, StreamChannel channel) {
-    String name = spec.role() + " " + channel.peer().host() + ':' + channel.peer().port();
-    Registration entry = ledger.enter(Kind.LINK, name, () -> () -> channel.close(true));
-    return links.open(spec, channel, entry::close);
+    return links.open(spec, channel, enter(spec, channel)::close);
   }
 
   /** The kernel closes these with the sessions of the plugin's protocol. */
   @Override
   public LeafPort openLeaf(LinkSpec spec, StreamChannel channel) {
-    return links.openLeaf(spec, channel);
+    return links.openLeaf(spec, channel, enter(spec, channel)::close);
+  }
+
+  private Registration enter(LinkSpec spec, StreamChannel channel) {
+    String name = spec.role() + " " + channel.peer().host() + ':' + channel.peer().port();
+    return ledger.enter(Kind.LINK, name, () -> () -> channel.close(true));
   }
 
   @Override

@@ -10,7 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.natrium.spi.Preview;
+import io.natrium.spi.Stable;
 import io.natrium.spi.store.ArchiveStore;
 import io.natrium.spi.store.ConditionalWrites;
 import io.natrium.spi.store.ConditionalWrites.Version;
@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Timeout;
  * What every {@link ArchiveStore} does. Subclasses make a store. What it does when its server fails
  * is for tests of its own.
  */
-@Preview
+@Stable
 @Timeout(120)
 public abstract class ArchiveStoreContract {
   /** More than one page of S3. */

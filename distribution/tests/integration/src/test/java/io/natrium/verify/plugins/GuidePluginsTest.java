@@ -94,7 +94,7 @@ class GuidePluginsTest {
   private void start(String config, String... names) throws IOException {
     for (String name : names) {
       SourceJar jar = jar(name);
-      if (name.equals("Lines") || name.equals("Bridge")) { // only their sections ask for it
+      if (List.of("Lines", "Bridge", "Framed").contains(name)) { // only their sections ask for it
         jar.manifest("Plugin-Dependencies", "tcp");
       }
       jar.write(plugins, name + ".jar");
@@ -250,6 +250,20 @@ class GuidePluginsTest {
       local.handshake("{\"verbose\":false}");
       local.publish("news", "one");
       assertEquals("one", client.message().text());
+    }
+  }
+
+  @Test
+  @Alone("Framed")
+  void carriesAClientThroughNettyCodecs() throws IOException {
+    start("", "Framed");
+    try (RawClient client = subscriber("news");
+        RawClient framed = open(server.ports().of("framed"))) {
+      String commands = "CONNECT {}\r\nPUB news 3\r\none\r\n";
+      framed.send("\0\0\0" + (char) commands.length() + commands);
+      assertEquals("one", client.message().text());
+      server.unloadPlugin("framed", Duration.ZERO).join();
+      assertHas("INFO {", framed.untilEnd().toString());
     }
   }
 

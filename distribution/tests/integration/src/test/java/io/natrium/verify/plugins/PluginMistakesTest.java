@@ -2,32 +2,49 @@ package io.natrium.verify.plugins;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.natrium.kernel.NatsServer;
 import io.natrium.spi.account.AccountSpec;
 import io.natrium.spi.auth.AuthDecision;
 import io.natrium.spi.auth.Grant;
 import io.natrium.spi.auth.UserLimits;
 import io.natrium.spi.intercept.Interception;
+import io.natrium.spi.link.LinkAccount;
+import io.natrium.spi.link.LinkPort;
 import io.natrium.spi.link.LinkRole;
+import io.natrium.spi.link.LinkSpec;
+import io.natrium.spi.link.WriteRule;
 import io.natrium.spi.plugin.PluginContext;
 import io.natrium.spi.session.InternalClient;
 import io.natrium.spi.session.Message;
 import io.natrium.spi.session.MessageSink;
 import io.natrium.spi.session.PublishResult;
+import io.natrium.spi.transport.CloseCause;
+import io.natrium.spi.transport.DialSpec;
+import io.natrium.spi.transport.Outbound;
+import io.natrium.spi.transport.StreamChannel;
+import io.natrium.spi.transport.StreamHandler;
+import io.natrium.tcp.TcpPlugin;
 import io.natrium.testkit.EmbeddedServer;
 import io.natrium.testkit.RawClient;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** The mistake of one plugin harms neither clients nor other plugins. */
 @Timeout(60)
@@ -83,6 +100,69 @@ class PluginMistakesTest {
       client.publish("a", "x");
       assertEquals("x", client.message().text());
       assertTrue(told.contains("a"));
+    }
+  }
+
+  /** Opens a link, and leaves closing it to the server. */
+  private final class CarelessLink implements StreamHandler {
+    final CompletableFuture<Void> closed = new CompletableFuture<>();
+    private final LinkRole role;
+    private LinkPort port;
+    private LinkAccount account;
+
+    CarelessLink(LinkRole role) {
+      this.role = role;
+    }
+
+    @Override
+    public void onOpen(StreamChannel channel) {
+      LinkSpec spec = new LinkSpec(role, (name, headers) -> "M ".getBytes(UTF_8), WriteRule.SERVER);
+      port =
+          role == LinkRole.LEAF
+              ? context.links().openLeaf(spec, channel).link()
+              : context.links().open(spec, channel);
+      account = port.account(Grant.GLOBAL_ACCOUNT);
+    }
+
+    @Override
+    public void onBytes(byte[] buffer, int offset, int length) {}
+
+    @Override
+    public Outbound outbound() {
+      return port.outbound();
+    }
+
+    @Override
+    public void onClosed(CloseCause cause) {
+      port.ended();
+      account.interest("late".getBytes(UTF_8), null, 1);
+      closed.complete(null);
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"ROUTE", "LEAF"})
+  void closesTheLinkOfAPluginThatStopsAndTakesNoInterestAfterItsEnd(LinkRole role)
+      throws Exception {
+    try (NatsServer own =
+            NatsServer.builder()
+                .withoutListener()
+                .plugin("tcp", new TcpPlugin())
+                .plugin("careless", given -> context = given)
+                .build()
+                .start();
+        ServerSocket silent = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
+      CarelessLink link = new CarelessLink(role);
+      context
+          .transports()
+          .byScheme("tcp")
+          .orElseThrow()
+          .dial(new DialSpec("127.0.0.1", silent.getLocalPort(), PATIENCE), link)
+          .toCompletableFuture()
+          .get();
+      own.unloadPlugin("careless", Duration.ZERO).join();
+      link.closed.get();
+      assertFalse(own.client().hasInterest("late"));
     }
   }
 
