@@ -96,6 +96,10 @@ final class LogProbe {
         .collect(Collectors.toSet());
   }
 
+  boolean isRecovering() {
+    return isRecovering;
+  }
+
   long idRunCount() {
     return liveStreams().stream().mapToLong(stream -> live(ShadowStream.of(stream))).sum();
   }

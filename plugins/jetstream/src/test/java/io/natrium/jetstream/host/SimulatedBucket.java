@@ -182,6 +182,9 @@ final class SimulatedBucket {
     }
 
     private <T> CompletionStage<T> request(Supplier<T> effect) {
+      if (process.store.probe.isRecovering()) { // it blocks on a lost footer, so no time can pass
+        return CompletableFuture.completedStage(effect.get());
+      }
       CompletableFuture<T> answer = new CompletableFuture<>();
       // The real timeout of an open request would keep the whole run on the heap for minutes.
       world.onClose(() -> answer.cancel(false));

@@ -141,7 +141,7 @@ final class SimulatedServer implements SimulatedWorld.Node, Shard.Setting {
     archiving =
         new Archiving(
             world.bucket.archives(this),
-            new SimulatedWorkers(task -> store.work(this, store.loadTime, task), this::later),
+            new SimulatedWorkers(this::workForArchive, this::later),
             () -> JetStreamOptions.DISABLED,
             account -> usage,
             store.directory,
@@ -244,6 +244,15 @@ final class SimulatedServer implements SimulatedWorld.Node, Shard.Setting {
             }
           }
         });
+  }
+
+  /** A recovery blocks until a lost footer is decoded. */
+  private void workForArchive(Runnable task) {
+    if (store.probe.isRecovering()) {
+      task.run();
+    } else {
+      store.work(this, store.loadTime, task);
+    }
   }
 
   private void later(long delay, Runnable task) {
