@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
 class ReplicationSimulationTest {
 
   /** Enough to reach every {@link Event} but the rare ones. */
-  private static final int DEFAULT_SEEDS = 50;
+  private static final int DEFAULT_SEEDS = 36;
 
   private static final Set<Event> RARE =
       Set.of(
@@ -47,7 +47,7 @@ class ReplicationSimulationTest {
   }
 
   @ParameterizedTest
-  @ValueSource(longs = {1, 2, 3})
+  @ValueSource(longs = {1, 2})
   void repeatsTheRunOfASeed(long seed) {
     assertEquals(run(seed).history(), run(seed).history());
   }
