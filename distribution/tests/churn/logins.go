@@ -22,7 +22,7 @@ type authority interface {
 	close()
 }
 
-var authorities = map[string]func(*loginRound) authority{"oidc": newProvider, "operator": newOperator}
+var authorities = map[string]func(*loginRound) authority{"oidc": newProvider, "operator": newOperator, "pf4j": newDoor}
 
 type loginOperation struct {
 	name string

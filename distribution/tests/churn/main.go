@@ -25,7 +25,7 @@ var (
 	opsFlag       = flag.String("ops", "", "operations, separated by commas; default all; -name leaves one out")
 	streamsFlag   = flag.String("streams", "", "streams to operate on, written like -ops")
 	sampleSize    = flag.Int("sample", 0, "operate on only so many of the streams, which the seed selects; default all")
-	loginsFlag    = flag.String("logins", "", "oidc or operator: change who may log in, in place of streams")
+	loginsFlag    = flag.String("logins", "", "oidc, operator or pf4j: change who may log in, in place of streams")
 	patience      = flag.Duration("patience", time.Minute, "how long a check waits")
 	keep          = flag.Bool("keep", false, "keep the logs and stores of rounds that pass")
 )
@@ -157,7 +157,7 @@ func makePlans() ([]plan, error) {
 
 func makeLoginPlans() (plans []plan, err error) {
 	if authorities[*loginsFlag] == nil {
-		return nil, errors.New("-logins must be oidc or operator")
+		return nil, errors.New("-logins must be oidc, operator or pf4j")
 	}
 	flag.Visit(func(given *flag.Flag) {
 		if slices.Contains([]string{"alone", "operators", "replicas", "sample", "shards", "streams"}, given.Name) {

@@ -22,6 +22,7 @@ case $campaign in
       "-servers 1 -alone -ops sliced-delete,sliced-plugin,sliced-crash -streams FILE -turns 1 -operators 1"
       "-servers 1 -queues -sample 3 -turns 6"
       "-logins oidc -servers 1 -ops -crash,-reload -turns 5"
+      "-logins pf4j -servers 1 -ops -crash,-reload -turns 3"
       "-logins operator -servers 3 -ops -crash -turns 5" # "missed" restarts a server too
     )
     ;;
@@ -47,6 +48,7 @@ case $campaign in
       "-servers 3 -shards 8 -upload -streams FILE -seeds 4 -turns 4 -operators 1"
       "-logins oidc -servers 1 -seeds 2 -turns 50"
       "-logins oidc -servers 3 -seeds 2 -turns 50"
+      "-logins pf4j -servers 3 -turns 30"
       "-logins operator -servers 1 -seeds 2 -turns 50"
       "-logins operator -servers 3 -seeds 2 -turns 50"
     )

@@ -41,6 +41,12 @@ public interface PluginControl {
   /** Whether changes in the directories are to be followed. */
   boolean watchesDirectories();
 
+  /**
+   * The id of the plugin in a jar or zip, "" if that cannot be read; empty for a file that the
+   * server ignores. Reads the file.
+   */
+  Optional<String> pluginIn(Path file);
+
   /** Loads a plugin from a jar and starts it. */
   CompletableFuture<Result> load(Path jar);
 

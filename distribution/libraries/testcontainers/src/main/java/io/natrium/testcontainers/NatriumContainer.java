@@ -62,10 +62,10 @@ public class NatriumContainer extends GenericContainer<NatriumContainer> {
   /**
    * Adds a plugin, which starts with the server.
    *
-   * @throws IllegalArgumentException if the path names no jar
+   * @throws IllegalArgumentException if the path names no jar or zip
    */
   public NatriumContainer withPlugin(Path jar) {
-    if (!Files.isRegularFile(jar) || !jar.toString().endsWith(".jar")) {
+    if (!Files.isRegularFile(jar) || !jar.toString().matches(".*\\.(jar|zip)")) {
       throw new IllegalArgumentException(
           jar.toAbsolutePath() + " is no jar: package the plugin before this test runs");
     }

@@ -11,6 +11,7 @@ import java.net.URL;
 import java.util.Enumeration;
 import java.util.jar.Attributes;
 import java.util.jar.Manifest;
+import org.slf4j.LoggerFactory;
 
 /**
  * Finds the plugins on the class path by the manifests of their jars, so that the same jar works
@@ -61,6 +62,13 @@ public final class ManifestScan {
   private void add(ClassPathSource source, URL url, Attributes attributes) {
     String id = attributes.getValue("Plugin-Id");
     String entry = attributes.getValue("Plugin-Class");
+    if (id != null && entry == null) {
+      LoggerFactory.getLogger(ManifestScan.class)
+          .warn(
+              "Plugin {} in {} does not run: without a Plugin-Class it must be in a plugins directory",
+              id,
+              url);
+    }
     if (id == null || entry == null || source.has(id.strip())) {
       return;
     }

@@ -31,6 +31,10 @@ public record KernelServices(
 
   /** Natrium's own plugins are told by their package, which also holds on a class path. */
   Monitoring monitoringFor(Class<?> plugin) {
-    return plugin.getName().startsWith("io.natrium.") ? monitoring : thirdPartyMonitoring;
+    // The entry object of a PF4J plugin is the kernel's, but its code is not.
+    return plugin.getName().startsWith("io.natrium.")
+            && !plugin.getPackageName().equals("io.natrium.kernel.plugin.pf4j")
+        ? monitoring
+        : thirdPartyMonitoring;
   }
 }

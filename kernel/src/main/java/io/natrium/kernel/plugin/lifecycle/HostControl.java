@@ -27,6 +27,11 @@ public record HostControl(PluginHost host, List<Path> directories, boolean watch
   }
 
   @Override
+  public Optional<String> pluginIn(Path file) {
+    return host.pluginIn(file);
+  }
+
+  @Override
   public List<Refused> refused() {
     return host.refused().stream()
         .map(one -> new Refused(one.id(), one.source(), one.reason()))

@@ -341,6 +341,10 @@ public final class PluginHost implements AutoCloseable {
     return change(id, () -> hot.reload(id, Optional.of(jar), grace));
   }
 
+  Optional<String> pluginIn(Path file) {
+    return sources.stream().flatMap(source -> source.pluginIn(file).stream()).findFirst();
+  }
+
   Map<String, Duration> absentAuthenticators() {
     return phases.hasKernel() ? phases.authenticators().absences() : Map.of();
   }

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.lang.reflect.InvocationTargetException;
 import java.net.URL;
+import java.nio.file.Path;
 import java.security.CodeSigner;
 import java.security.CodeSource;
 import java.util.Collection;
@@ -14,21 +15,24 @@ import java.util.Enumeration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.Stream;
+import org.pf4j.Plugin;
 import org.pf4j.PluginClassLoader;
 
 /**
  * The classes of one plugin jar. Looks for a class in the jar, then in what the plugins it depends
  * on export, then in the filtered parent; shared classes come from the parent even if the jar has
- * them. Of PF4J's manager it needs nothing.
+ * them. A plugin that uses PF4J shares that too.
  */
 final class IsolatedClassLoader extends PluginClassLoader {
 
   private static final String KERNEL = "io.natrium.kernel.";
   private static final ClassLoader PARENT = new FilteringClassLoader();
 
-  private final HeldJar jar;
+  private final List<HeldJar> jars;
+  private final PluginClasses classes;
 
-  /** Whether the jar had lost its file before this loader could open it by name. */
+  /** Whether a jar had lost its file before this loader could open it by name. */
   private final boolean isOrphan;
 
   private final JarDescriptor descriptor;
@@ -44,7 +48,8 @@ final class IsolatedClassLoader extends PluginClassLoader {
    *     those of the plugins that this one builds on are as well
    */
   IsolatedClassLoader(
-      HeldJar jar,
+      List<HeldJar> jars,
+      PluginClasses classes,
       JarDescriptor descriptor,
       Function<String, Optional<ClassLoader>> peers,
       boolean prepared) {
@@ -56,23 +61,29 @@ final class IsolatedClassLoader extends PluginClassLoader {
             && descriptor.manifest().dependencies().stream()
                 .map(dependency -> peers.apply(dependency.id()).orElse(null))
                 .noneMatch(peer -> peer instanceof IsolatedClassLoader other && !other.prepared);
-    this.jar = jar;
-    isOrphan = !jar.isInPlace();
+    this.jars = List.copyOf(jars);
+    this.classes = classes;
+    isOrphan = !areInPlace();
     if (!isOrphan) {
-      addFile(jar.path().toFile());
+      for (HeldJar jar : jars) {
+        addFile(jar.path().toFile());
+      }
     }
   }
 
   /** Makes the entry object. Runs code of the plugin, so on its control thread only. */
-  ServerPlugin create() throws Exception {
+  ServerPlugin create(Path file) throws Exception {
     String name = "Plugin-Class " + descriptor.entryClass();
     try {
-      Class<?> type = loadClass(descriptor.entryClass());
-      if (!ServerPlugin.class.isAssignableFrom(type)) {
+      Class<?> type =
+          descriptor.entryClass().isEmpty() ? Plugin.class : loadClass(descriptor.entryClass());
+      if (!ServerPlugin.class.isAssignableFrom(type) && !Plugin.class.isAssignableFrom(type)) {
         throw new IllegalStateException(
             name + " does not implement " + ServerPlugin.class.getName());
       }
-      return (ServerPlugin) type.getConstructor().newInstance();
+      return classes.usesPf4j() || !ServerPlugin.class.isAssignableFrom(type)
+          ? withExtensions(type, file)
+          : (ServerPlugin) type.getConstructor().newInstance();
     } catch (ClassNotFoundException e) {
       throw new IllegalStateException(name + " is not in the jar", e);
     } catch (NoSuchMethodException e) {
@@ -84,9 +95,31 @@ final class IsolatedClassLoader extends PluginClassLoader {
     }
   }
 
+  private ServerPlugin withExtensions(Class<?> entry, Path file)
+      throws ReflectiveOperationException {
+    List<ExtensionClass> extensions =
+        ExtensionClass.load(classes, this, id -> peers.apply(id).isPresent());
+    if (extensions.isEmpty() && descriptor.entryClass().isEmpty()) {
+      throw new IllegalStateException(
+          "it has no Plugin-Class, and no extension that the server can register");
+    }
+    if (descriptor.manifest().startWhenConfigured()
+        && !ServerPlugin.class.isAssignableFrom(entry)) {
+      throw new IllegalStateException(
+          "with Natrium-Start: configured it would never start, since only a ServerPlugin has keys");
+    }
+    return new ExtensionPlugin(SinglePluginView.wrap(descriptor, file, this), entry, extensions);
+  }
+
+  /** Whether a class is in PF4J's own jar. Its demo plugins and add-ons are in subpackages too. */
+  static boolean isOfPf4j(String className) {
+    return className.startsWith("org.pf4j.")
+        && className.matches("org\\.pf4j\\.((asm|processor|util)\\.)?[^.]+");
+  }
+
   @Override
   public Class<?> loadClass(String name) throws ClassNotFoundException {
-    return prepared
+    return prepared || (classes.usesPf4j() && isOfPf4j(name))
         ? IsolatedClassLoader.class.getClassLoader().loadClass(name)
         : super.loadClass(name);
   }
@@ -96,11 +129,17 @@ final class IsolatedClassLoader extends PluginClassLoader {
     if (!isOrphan) {
       return super.findClass(name);
     }
-    try (InputStream in = jar.read(name.replace('.', '/') + ".class")) {
+    String file = name.replace('.', '/') + ".class";
+    HeldJar jar =
+        jars.stream()
+            .filter(one -> one.resource(file).isPresent())
+            .findFirst()
+            .orElseThrow(() -> new ClassNotFoundException(name));
+    try (InputStream in = jar.read(file)) {
       byte[] bytes = in.readAllBytes();
       URL location = jar.path().toUri().toURL();
       String itsPackage = name.substring(0, Math.max(0, name.lastIndexOf('.')));
-      if (getDefinedPackage(itsPackage) == null) {
+      if (getDefinedPackage(itsPackage) == null && jar.getManifest() != null) {
         definePackage(itsPackage, jar.getManifest(), location);
       }
       CodeSource source = new CodeSource(location, (CodeSigner[]) null);
@@ -112,18 +151,31 @@ final class IsolatedClassLoader extends PluginClassLoader {
 
   @Override
   public URL findResource(String name) {
-    return readsByName() ? super.findResource(name) : jar.resource(name).orElse(null);
+    return readsByName() ? super.findResource(name) : heldResources(name).findFirst().orElse(null);
   }
 
   @Override
   public Enumeration<URL> findResources(String name) throws IOException {
     return readsByName()
         ? super.findResources(name)
-        : Collections.enumeration(jar.resource(name).stream().toList());
+        : Collections.enumeration(heldResources(name).toList());
+  }
+
+  private Stream<URL> heldResources(String name) {
+    return jars.stream().flatMap(jar -> jar.resource(name).stream());
   }
 
   private boolean readsByName() {
-    return !isOrphan && jar.isInPlace();
+    return !isOrphan && areInPlace();
+  }
+
+  private boolean areInPlace() {
+    for (HeldJar jar : jars) {
+      if (!jar.isInPlace()) {
+        return false;
+      }
+    }
+    return true;
   }
 
   @Override

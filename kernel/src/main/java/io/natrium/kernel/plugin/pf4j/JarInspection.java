@@ -18,6 +18,8 @@ import java.util.ArrayList;
 import java.util.Enumeration;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
 import java.util.jar.Attributes;
 import java.util.jar.JarEntry;
 import java.util.jar.JarFile;
@@ -46,7 +48,7 @@ final class JarInspection {
   private static final Pattern CLASS =
       Pattern.compile("[\\p{L}_$][\\p{L}\\p{N}_$]*(\\.[\\p{L}_$][\\p{L}\\p{N}_$]*)*");
   private static final int MAX_ENTRIES = 100_000;
-  private static final int MAX_MANIFEST = 1 << 20;
+  private static final int BUFFER = 8192;
   private static final String CLASS_FILE = ".class";
   private static final String VERSIONS = "META-INF/versions/";
 
@@ -67,9 +69,7 @@ final class JarInspection {
   JarDescriptor inspect(Path jar, String name, boolean deep) throws PluginRefused {
     try (JarFile file = new JarFile(jar.toFile(), false, ZipFile.OPEN_READ)) {
       checkEntries(file, name, deep);
-      JarDescriptor descriptor = descriptor(manifest(file));
-      checkModules(file);
-      return descriptor;
+      return descriptor(Descriptors.read(file));
     } catch (AccessDeniedException | FileNotFoundException e) {
       throw new PluginRefused("the server cannot read the jar: " + e.getMessage());
     } catch (IOException e) {
@@ -82,7 +82,9 @@ final class JarInspection {
   JarDescriptor read(Path jar) throws PluginRefused {
     try (JarInputStream file = new JarInputStream(Files.newInputStream(jar), false)) {
       Manifest manifest = file.getManifest(); // null unless it comes first
-      return manifest == null ? inspect(jar, jar.toString(), false) : descriptor(manifest);
+      return manifest == null || manifest.getMainAttributes().getValue("Plugin-Id") == null
+          ? inspect(jar, jar.toString(), false)
+          : descriptor(manifest.getMainAttributes());
     } catch (IOException e) {
       throw new PluginRefused("the copy of the jar cannot be read: " + e.getMessage());
     }
@@ -91,16 +93,15 @@ final class JarInspection {
   /** The plugin that a jar says it holds, whatever else is wrong with it; empty for none. */
   static String idOf(Path jar) {
     try (JarFile file = new JarFile(jar.toFile(), false, ZipFile.OPEN_READ)) {
-      String id =
-          manifest(file).getMainAttributes().getValue(ManifestPluginDescriptorFinder.PLUGIN_ID);
+      String id = Descriptors.read(file).getValue(ManifestPluginDescriptorFinder.PLUGIN_ID);
       return id != null && ID.matcher(id.strip()).matches() ? id.strip() : "";
-    } catch (IOException | PluginRefused e) {
+    } catch (IOException e) {
       LOG.debug("{} does not say which plugin it holds: {}", jar, e.toString());
       return "";
     }
   }
 
-  private static void checkEntries(JarFile file, String name, boolean deep)
+  static void checkEntries(JarFile file, String name, boolean deep)
       throws IOException, PluginRefused {
     if (file.size() > MAX_ENTRIES) {
       throw new PluginRefused(
@@ -115,7 +116,7 @@ final class JarInspection {
       }
       shared |= isShared(entry.getName());
       if (deep && !entry.isDirectory()) {
-        checkContent(file, entry);
+        copyWhole(file, entry, OutputStream.nullOutputStream());
       }
     }
     if (shared) {
@@ -147,11 +148,19 @@ final class JarInspection {
     return path.startsWith("io/natrium/spi/") || path.startsWith("org/slf4j/");
   }
 
-  private static void checkContent(JarFile file, JarEntry entry) throws IOException, PluginRefused {
+  /** Copies an entry, and stops soon after the size that it claims. */
+  static void copyWhole(JarFile file, JarEntry entry, OutputStream out)
+      throws IOException, PluginRefused {
     CRC32 sum = new CRC32();
-    long length;
+    long length = 0;
     try (InputStream in = new CheckedInputStream(file.getInputStream(entry), sum)) {
-      length = in.transferTo(OutputStream.nullOutputStream());
+      byte[] buffer = new byte[BUFFER];
+      for (int read = in.read(buffer);
+          read >= 0 && length <= entry.getSize();
+          read = in.read(buffer)) {
+        out.write(buffer, 0, read);
+        length += read;
+      }
     }
     boolean sameSum = entry.getCrc() < 0 || entry.getCrc() == sum.getValue();
     boolean sameLength = entry.getSize() < 0 || entry.getSize() == length;
@@ -176,25 +185,21 @@ final class JarInspection {
     }
   }
 
-  private static Manifest manifest(JarFile file) throws IOException, PluginRefused {
-    JarEntry entry = file.getJarEntry(JarFile.MANIFEST_NAME);
-    Manifest manifest = entry == null || entry.getSize() > MAX_MANIFEST ? null : file.getManifest();
-    if (manifest == null) {
-      throw new PluginRefused("the jar has no manifest, so it is no plugin");
+  private JarDescriptor descriptor(Attributes main) throws PluginRefused {
+    if (main.isEmpty()) {
+      throw new PluginRefused(
+          "the jar has no manifest, and no plugin.properties at its top level, so it is no plugin");
     }
-    return manifest;
-  }
-
-  private JarDescriptor descriptor(Manifest read) throws PluginRefused {
-    Attributes main = read.getMainAttributes();
     String id = required(main, ManifestPluginDescriptorFinder.PLUGIN_ID);
     if (!ID.matcher(id).matches()) {
       throw new PluginRefused(
           "Plugin-Id '" + id + "' is not made of 1 to 64 letters, digits, dashes and underscores");
     }
     String version = required(main, ManifestPluginDescriptorFinder.PLUGIN_VERSION);
-    String entryClass = required(main, ManifestPluginDescriptorFinder.PLUGIN_CLASS);
-    if (!CLASS.matcher(entryClass).matches()) {
+    String entryClass =
+        Objects.requireNonNullElse(main.getValue(ManifestPluginDescriptorFinder.PLUGIN_CLASS), "")
+            .strip();
+    if (!entryClass.isEmpty() && !CLASS.matcher(entryClass).matches()) {
       throw new PluginRefused("Plugin-Class '" + entryClass + "' is no name of a class");
     }
     checkJava(main.getValue(JAVA));
@@ -206,13 +211,18 @@ final class JarInspection {
             version,
             PluginManifest.dependencies(dependencies),
             startsWhenConfigured(main.getValue(START)));
-    return new JarDescriptor(manifest, entryClass, PluginManifest.list(main.getValue(EXPORTS)));
+    return new JarDescriptor(
+        manifest, entryClass, PluginManifest.list(main.getValue(EXPORTS)), main);
   }
 
   private static String required(Attributes main, String name) throws PluginRefused {
     String value = main.getValue(name);
     if (value == null || value.isBlank()) {
-      throw new PluginRefused("its manifest has no " + name);
+      // Only plugin.properties leaves attributes without a value.
+      throw new PluginRefused(
+          main.containsValue(null)
+              ? "its plugin.properties has no " + name.toLowerCase(Locale.ROOT).replace('-', '.')
+              : "its manifest has no " + name);
     }
     return value.strip();
   }
@@ -233,9 +243,14 @@ final class JarInspection {
     }
   }
 
-  private static void checkModules(JarFile file) throws IOException, PluginRefused {
+  /** Refuses a plugin that would do nothing, or that this runtime cannot run. */
+  static void checkClasses(JarDescriptor descriptor, PluginClasses classes) throws PluginRefused {
+    if (descriptor.entryClass().isEmpty() && classes.candidates().isEmpty()) {
+      throw new PluginRefused(
+          "it has no Plugin-Class, and no class with @Extension or in META-INF/extensions.idx");
+    }
     List<String> missing = new ArrayList<>();
-    for (String module : ModuleUse.of(file)) {
+    for (String module : classes.modules()) {
       if (JdkModules.isMissing(module)) {
         missing.add(module);
       }

@@ -7,6 +7,7 @@ import io.natrium.kernel.plugin.source.PluginUnit;
 import io.natrium.kernel.plugin.source.PreparedJars;
 import io.natrium.spi.plugin.ServerPlugin;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,14 +16,17 @@ import java.nio.file.attribute.PosixFilePermission;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
+import java.util.zip.ZipFile;
 import org.pf4j.DefaultVersionManager;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Plugins from the jars of a directory. Owner: the thread that runs the host's operations.
+ * Plugins from the jars and zips of a directory. Owner: the thread that runs the host's operations.
  *
  * <p>A jar is copied to a private place, checked there, and loaded from there by a class loader
  * that shows the platform, the SPI, slf4j and what the plugins it depends on export. Where nothing
@@ -43,14 +47,57 @@ public final class JarPluginSource implements PluginSource {
     this.directory = directory.toAbsolutePath().normalize();
   }
 
-  /** The jars of a directory by name. */
+  /** The jars and plugin zips of a directory by name. */
   public static List<Path> jars(Path directory) throws IOException {
+    return jars(directory, new ArrayList<>());
+  }
+
+  private static List<Path> jars(Path directory, List<Path> ignored) throws IOException {
     List<Path> jars = new ArrayList<>();
-    try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, "*.jar")) {
-      files.forEach(jars::add);
+    try (DirectoryStream<Path> files = Files.newDirectoryStream(directory)) {
+      for (Path file : files) {
+        if (isPluginFile(file)) {
+          jars.add(file);
+        } else if (isZip(file) || Files.exists(file.resolve("plugin.properties"))) {
+          ignored.add(file);
+        }
+      }
     }
     Collections.sort(jars);
     return jars;
+  }
+
+  private static boolean isZip(Path file) {
+    return file.toString().toLowerCase(Locale.ROOT).endsWith(".zip") && !Files.isDirectory(file);
+  }
+
+  /** A zip that cannot be read counts, because it may be the only authenticator. */
+  private static boolean isPluginFile(Path file) {
+    if (!isZip(file)) {
+      return file.toString().endsWith(".jar");
+    }
+    try (ZipFile zip = new ZipFile(file.toFile(), StandardCharsets.ISO_8859_1)) {
+      return Descriptors.isIn(zip);
+    } catch (IOException e) {
+      LOG.debug("{} cannot be read: {}", file, e.toString());
+      return true;
+    }
+  }
+
+  @Override
+  public Optional<String> pluginIn(Path file) {
+    return isPluginFile(file) ? Optional.of(idOf(file)) : Optional.empty();
+  }
+
+  /** The JDK modules that the plugin in a jar or zip needs, sorted. */
+  public static Set<String> modulesOf(Path file) throws IOException {
+    try (JarPluginSource source = new JarPluginSource(file)) {
+      return source
+          .classesOf(file, source.inspection.inspect(file, file.toString(), false))
+          .modules();
+    } catch (PluginRefused e) {
+      throw new IOException(file + ": " + e.getMessage(), e);
+    }
   }
 
   /** The plugin that a jar says it holds; empty for none. */
@@ -72,12 +119,18 @@ public final class JarPluginSource implements PluginSource {
     }
     try {
       checkNotWritableByAll(directory);
-      for (Path jar : jars(directory)) {
+      List<Path> ignored = new ArrayList<>();
+      for (Path jar : jars(directory, ignored)) {
         try {
           units.add(read(jar, false));
         } catch (PluginRefused e) {
           refused.add(Refusal.of(jar, e));
         }
+      }
+      for (Path file : ignored) {
+        LOG.warn(
+            "{} is ignored: a plugin is a jar or zip with plugin.properties or a Plugin-Id in its manifest",
+            file);
       }
     } catch (IOException e) {
       refused.add(
@@ -115,22 +168,46 @@ public final class JarPluginSource implements PluginSource {
 
   private PluginUnit read(Path jar, boolean deep) throws PluginRefused {
     Path copy = jar;
+    List<Path> unpacked = List.of();
     try {
       checkNotWritableByAll(jar);
       Optional<Path> prepared =
           deep || signers != null ? Optional.empty() : PreparedJars.copyOf(jar);
       if (prepared.isPresent()) {
-        return new JarUnit(jar, prepared.get(), inspection.read(prepared.get()), true);
+        JarDescriptor descriptor = inspection.read(prepared.get());
+        PluginClasses classes =
+            descriptor.isOfNatrium()
+                ? PluginClasses.plain(prepared.get())
+                : classesOf(prepared.get(), descriptor);
+        return new JarUnit(jar, prepared.get(), descriptor, classes, true);
       }
       copy = copies.copyOrSame(jar);
       JarDescriptor descriptor = inspection.inspect(copy, jar.toString(), deep);
       if (signers != null) {
         JarSigners.check(copy, signers);
       }
-      return new JarUnit(jar, copy, descriptor, false);
+      PluginClasses classes = classesOf(copy, descriptor);
+      unpacked = classes.jars();
+      JarInspection.checkClasses(descriptor, classes);
+      return new JarUnit(jar, copy, descriptor, classes, false);
     } catch (PluginRefused e) {
+      unpacked.forEach(copies::remove);
       copies.remove(copy);
       throw new PluginRefused(JarInspection.idOf(jar), e.getMessage());
+    }
+  }
+
+  private PluginClasses classesOf(Path archive, JarDescriptor descriptor) throws PluginRefused {
+    if (descriptor.needsNoSearch()) {
+      return PluginClasses.plain(archive);
+    }
+    List<Path> jars = ZipLayout.classPath(archive, descriptor, copies);
+    try {
+      return PluginClasses.of(jars, descriptor);
+    } catch (IOException e) {
+      jars.forEach(copies::remove);
+      throw new PluginRefused(
+          "the jar is damaged or not complete, copy it again: " + e.getMessage());
     }
   }
 
@@ -149,19 +226,22 @@ public final class JarPluginSource implements PluginSource {
     private final Path jar;
     private final Path copy;
     private final JarDescriptor descriptor;
+    private final PluginClasses classes;
 
     /** Whether the next loader takes the classes from the class path. */
     private boolean prepared;
 
     private final Object build;
     private volatile String checksum;
-    private HeldJar held;
+    private final List<HeldJar> held = new ArrayList<>();
     private IsolatedClassLoader loader;
 
-    JarUnit(Path jar, Path copy, JarDescriptor descriptor, boolean prepared) {
+    JarUnit(
+        Path jar, Path copy, JarDescriptor descriptor, PluginClasses classes, boolean prepared) {
       this.jar = jar;
       this.copy = copy;
       this.descriptor = descriptor;
+      this.classes = classes;
       this.prepared = prepared;
       this.build = HeldJar.stamp(copy);
     }
@@ -213,15 +293,17 @@ public final class JarPluginSource implements PluginSource {
     @Override
     public ClassLoader open(Function<String, Optional<ClassLoader>> peers) throws PluginRefused {
       boolean mayBeOverwritten = copy.equals(jar) && Files.exists(jar);
-      if ((held == null || mayBeOverwritten) && !HeldJar.stamp(copy).equals(build)) {
+      if ((held.isEmpty() || mayBeOverwritten) && !HeldJar.stamp(copy).equals(build)) {
         throw new PluginRefused("its jar was replaced, and the server has no copy of it");
       }
       try {
-        held = held == null ? new HeldJar(copy) : held;
+        while (held.size() < classes.jars().size()) {
+          held.add(new HeldJar(classes.jars().get(held.size())));
+        }
       } catch (IOException e) {
         throw new PluginRefused("its jar cannot be read: " + e);
       }
-      loader = new IsolatedClassLoader(held, descriptor, peers, prepared);
+      loader = new IsolatedClassLoader(held, classes, descriptor, peers, prepared);
       // Once only: the end of another build may take native methods of the class path with it.
       prepared = false;
       return loader;
@@ -234,7 +316,7 @@ public final class JarPluginSource implements PluginSource {
 
     @Override
     public ServerPlugin create() throws Exception {
-      return loader.create();
+      return loader.create(jar);
     }
 
     @Override
@@ -253,13 +335,14 @@ public final class JarPluginSource implements PluginSource {
     @Override
     public void discard() {
       close();
-      try {
-        if (held != null) {
-          held.release();
+      for (HeldJar one : held) {
+        try {
+          one.release();
+        } catch (IOException e) {
+          LOG.debug("cannot close {}: {}", one.path(), e.toString());
         }
-      } catch (IOException e) {
-        LOG.debug("cannot close {}: {}", copy, e.toString());
       }
+      classes.jars().forEach(copies::remove);
       copies.remove(copy);
     }
   }

@@ -50,13 +50,8 @@ final class PrivateCopies implements AutoCloseable {
    */
   Path copyOrSame(Path jar) {
     try {
-      forgetIfCleaned();
-      if (directory == null) {
-        open();
-      }
-      number++;
-      Path target = directory.resolve(number + "-" + jar.getFileName());
-      return Files.copy(jar, target, StandardCopyOption.REPLACE_EXISTING);
+      return Files.copy(
+          jar, newPath(jar.getFileName().toString()), StandardCopyOption.REPLACE_EXISTING);
     } catch (IOException e) {
       if (!told && Files.isReadable(jar)) {
         told = true;
@@ -68,6 +63,16 @@ final class PrivateCopies implements AutoCloseable {
       }
       return jar;
     }
+  }
+
+  /** A place for a private file. */
+  Path newPath(String name) throws IOException {
+    forgetIfCleaned();
+    if (directory == null) {
+      open();
+    }
+    number++;
+    return directory.resolve(number + "-" + name);
   }
 
   /** Once a cleaner has been there, a directory of that name may be anybody's. */

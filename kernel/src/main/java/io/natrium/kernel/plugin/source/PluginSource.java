@@ -20,6 +20,14 @@ public interface PluginSource extends AutoCloseable {
     throw new PluginRefused("this source takes no jars");
   }
 
+  /**
+   * The id in a file, "" if that cannot be read; empty for a file that the source ignores. Thread:
+   * any.
+   */
+  default Optional<String> pluginIn(Path file) {
+    return Optional.empty();
+  }
+
   /** The directory that jars come from; empty for other sources. */
   default Optional<Path> directory() {
     return Optional.empty();

@@ -134,7 +134,10 @@ class JarPluginsTest {
 
   @Test
   void shouldRefuseAManifestThatLacksSomething() throws IOException {
-    for (String name : List.of("Plugin-Id", "Plugin-Version", "Plugin-Class")) {
+    assertEquals(
+        "it has no Plugin-Class, and no class with @Extension or in META-INF/extensions.idx",
+        refusalOf(SourceJar.of("alpha", "").manifest("Plugin-Class", null)));
+    for (String name : List.of("Plugin-Id", "Plugin-Version")) {
       assertEquals(
           "its manifest has no " + name, refusalOf(SourceJar.of("alpha", "").manifest(name, null)));
     }

@@ -56,9 +56,7 @@ class ModuleUseTest {
 
   @Test
   void findsWhatThePluginReachesAndCannotDoWithout() throws IOException {
-    try (JarFile jar = new JarFile(jar("").toFile())) {
-      assertEquals(Set.of("java.sql"), ModuleUse.of(jar));
-    }
+    assertEquals(Set.of("java.sql"), JarPluginSource.modulesOf(jar("")));
   }
 
   @Test

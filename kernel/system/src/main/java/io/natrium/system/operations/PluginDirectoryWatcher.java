@@ -23,8 +23,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.jar.JarFile;
-import java.util.jar.Manifest;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -278,8 +276,7 @@ public final class PluginDirectoryWatcher implements AutoCloseable {
     if (!Files.isDirectory(directory)) {
       return present;
     }
-    try (DirectoryStream<Path> files =
-        Files.newDirectoryStream(directory, file -> file.toString().endsWith(".jar"))) {
+    try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, this::isWatched)) {
       for (Path file : files) {
         stamp(file).ifPresent(stamp -> present.put(file, stamp));
       }
@@ -324,7 +321,7 @@ public final class PluginDirectoryWatcher implements AutoCloseable {
 
   private boolean isMissing(String source) {
     Path jar = Path.of(source);
-    return directory.equals(jar.getParent()) && source.endsWith(".jar") && Files.notExists(jar);
+    return directory.equals(jar.getParent()) && Files.notExists(jar);
   }
 
   private boolean hasLostItsJar(PluginControl.Status plugin) {
@@ -384,15 +381,14 @@ public final class PluginDirectoryWatcher implements AutoCloseable {
   }
 
   /** The plugin that a jar says it holds; empty if it cannot be read, which the host reports. */
-  private static String idIn(Path jar) {
-    try (JarFile file = new JarFile(jar.toFile(), false)) {
-      Manifest manifest = file.getManifest();
-      String id = manifest == null ? null : manifest.getMainAttributes().getValue("Plugin-Id");
-      return id == null ? "" : id.strip();
-    } catch (IOException | IllegalArgumentException e) {
-      LOG.debug("{} does not say which plugin it holds: {}", jar, e.toString());
-      return "";
-    }
+  private String idIn(Path jar) {
+    return host.pluginIn(jar).orElse("");
+  }
+
+  private boolean isWatched(Path file) {
+    return file.toString().endsWith(".jar")
+        || idOf(file).isPresent()
+        || host.pluginIn(file).isPresent();
   }
 
   private Optional<String> idOf(Path jar) {

@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -25,6 +26,7 @@ final class PluginService implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(PluginService.class);
   private static final String JAR = ".jar";
+  private static final String ZIP = ".zip";
 
   private final PluginControl host;
   private final List<Path> directories;
@@ -98,8 +100,9 @@ final class PluginService implements AutoCloseable {
 
   private Path find(String name) throws BadPluginRequest {
     String file = name.endsWith(JAR) ? name : name + JAR;
+    String zip = name.endsWith(ZIP) ? name : name + ZIP;
     return directories.stream()
-        .map(directory -> directory.resolve(file))
+        .flatMap(directory -> Stream.of(file, zip).map(directory::resolve))
         .filter(Files::isRegularFile)
         .findFirst()
         .orElseThrow(

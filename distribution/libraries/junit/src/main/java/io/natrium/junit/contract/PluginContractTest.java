@@ -14,6 +14,9 @@ import io.natrium.kernel.plugin.PluginHandle;
 import io.natrium.kernel.plugin.PluginResult;
 import io.natrium.kernel.plugin.PluginState;
 import io.natrium.kernel.plugin.pf4j.Declared;
+import io.natrium.kernel.plugin.pf4j.Descriptors;
+import io.natrium.kernel.plugin.pf4j.JarPluginSource;
+import io.natrium.kernel.plugin.source.PluginUnit;
 import io.natrium.spi.config.Position;
 import io.natrium.spi.config.Problem;
 import io.natrium.spi.plugin.ServerPlugin;
@@ -30,6 +33,8 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.jar.JarFile;
@@ -354,8 +359,13 @@ public abstract class PluginContractTest {
     private final String id;
     private final String type;
     private final URLClassLoader loader;
+    private final Path jar;
+    private final JarPluginSource source;
+    private final List<PluginUnit> units = new ArrayList<>();
 
     Entry(Path jar) throws IOException {
+      this.jar = jar;
+      source = new JarPluginSource(jar);
       id = idOf(jar);
       type = attribute(jar, "Plugin-Class");
       loader =
@@ -364,26 +374,32 @@ public abstract class PluginContractTest {
     }
 
     static String idOf(Path jar) throws IOException {
-      return attribute(jar, "Plugin-Id");
+      String id = attribute(jar, "Plugin-Id");
+      assertFalse(id.isEmpty(), jar + " has no Plugin-Id in its manifest");
+      return id;
     }
 
     private static String attribute(Path jar, String name) throws IOException {
       try (JarFile file = new JarFile(jar.toFile())) {
-        String value =
-            file.getManifest() == null
-                ? null
-                : file.getManifest().getMainAttributes().getValue(name);
-        assertNotNull(value, jar + " has no " + name + " in its manifest");
-        return value;
+        return Objects.requireNonNullElse(Descriptors.read(file).getValue(name), "");
       }
     }
 
-    ServerPlugin make() throws ReflectiveOperationException {
-      return (ServerPlugin) loader.loadClass(type).getConstructor().newInstance();
+    ServerPlugin make() throws Exception {
+      if (loader.getResource(type.replace('.', '/') + ".class") != null
+          && ServerPlugin.class.isAssignableFrom(loader.loadClass(type))) {
+        return (ServerPlugin) loader.loadClass(type).getConstructor().newInstance();
+      }
+      PluginUnit unit = source.inspect(jar); // the server makes the entry object of a PF4J plugin
+      units.add(unit);
+      unit.open(dependency -> Optional.of(PluginContractTest.class.getClassLoader()));
+      return unit.create();
     }
 
     @Override
     public void close() throws IOException {
+      units.forEach(PluginUnit::discard);
+      source.close();
       loader.close();
     }
   }

@@ -35,6 +35,8 @@ final class Installation {
       Optional<PluginJar> plugin = PluginJar.read(jar, place);
       if (plugin.isPresent()) {
         plugins.putIfAbsent(plugin.get().id(), plugin.get());
+      } else if (jar.toString().endsWith(".zip")) {
+        throw new IOException(jar + " has no plugin.id in a plugin.properties at its top level");
       } else if (place == Place.CLASS_PATH
           && libraries.stream().noneMatch(known -> known.endsWith(jar.getFileName()))) {
         libraries.add(jar);
@@ -82,7 +84,7 @@ final class Installation {
   private static PluginJar inJar(String name) throws IOException {
     return PluginJar.read(Path.of(name), Place.INSTALLED)
         .orElseThrow(
-            () -> new IOException(name + " has no Plugin-Id or no Plugin-Class in its manifest"));
+            () -> new IOException(name + " has no Plugin-Id in its manifest, and no plugin.id"));
   }
 
   /** The libraries of the server itself, and those of these plugins. */

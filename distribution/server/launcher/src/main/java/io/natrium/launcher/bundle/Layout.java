@@ -64,7 +64,10 @@ record Layout(Installation installation, Selection selection, BundleOptions opti
       } else if (plugin.place() == PluginJar.Place.CLASS_PATH) {
         FileTree.copy(plugin.path(), folder.resolve(plugin.path().getFileName()));
       } else {
-        FileTree.copy(plugin.path(), folder.resolve(plugin.id() + ".jar"));
+        FileTree.copy(
+            plugin.path(),
+            folder.resolve(
+                plugin.id() + (plugin.path().toString().endsWith(".zip") ? ".zip" : ".jar")));
       }
       String arguments = plugin.id() + ".jvmargs";
       copyIfPresent(plugin.path().resolveSibling(arguments), folder.resolve(arguments));

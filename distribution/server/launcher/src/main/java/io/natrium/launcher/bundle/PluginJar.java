@@ -1,6 +1,7 @@
 package io.natrium.launcher.bundle;
 
-import io.natrium.kernel.plugin.pf4j.ModuleUse;
+import io.natrium.kernel.plugin.pf4j.Descriptors;
+import io.natrium.kernel.plugin.pf4j.JarPluginSource;
 import io.natrium.kernel.plugin.source.PluginManifest;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -26,9 +27,11 @@ record PluginJar(Path path, Place place, Attributes manifest) {
   /** The plugin in a jar; empty for a library. */
   static Optional<PluginJar> read(Path path, Place place) throws IOException {
     try (JarFile jar = new JarFile(path.toFile(), false)) {
-      return Optional.ofNullable(jar.getManifest())
-          .map(manifest -> new PluginJar(path, place, manifest.getMainAttributes()))
-          .filter(plugin -> !plugin.id().isEmpty() && !plugin.entryClass().isEmpty());
+      return Optional.of(new PluginJar(path, place, Descriptors.read(jar)))
+          .filter(
+              plugin ->
+                  !plugin.id().isEmpty()
+                      && (place != Place.CLASS_PATH || !plugin.entryClass().isEmpty()));
     } catch (IOException e) {
       throw new IOException(path + " cannot be read as a jar: " + e.getMessage(), e);
     }
@@ -66,9 +69,7 @@ record PluginJar(Path path, Place place, Attributes manifest) {
 
   /** The JDK modules that it needs beyond those that every runtime of Natrium has. */
   Set<String> modules() throws IOException {
-    try (JarFile jar = new JarFile(path.toFile(), false)) {
-      return isShipped() ? Set.of() : ModuleUse.of(jar);
-    }
+    return isShipped() ? Set.of() : JarPluginSource.modulesOf(path);
   }
 
   private String attribute(String name) {

@@ -3,6 +3,7 @@ package io.natrium.launcher.plugins;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.natrium.kernel.plugin.pf4j.Declared;
+import io.natrium.kernel.plugin.pf4j.Descriptors;
 import io.natrium.kernel.plugin.pf4j.JarPluginSource;
 import io.natrium.kernel.plugin.source.PluginManifest;
 import io.natrium.kernel.plugin.source.PluginRefused;
@@ -26,6 +27,8 @@ import java.util.stream.Stream;
  * take them. Owner: the calling thread.
  */
 public final class PluginCatalog implements AutoCloseable {
+
+  private static final int MAX_CLASS_BYTES = 4 << 20;
 
   private final JarPluginSource source;
   private final BuiltInPlugins builtIn;
@@ -168,12 +171,10 @@ public final class PluginCatalog implements AutoCloseable {
         problems.add("it cannot be read: " + failure);
       }
       try (JarFile file = new JarFile(jar.toFile(), false)) {
-        if (file.getManifest() != null) {
-          manifest = file.getManifest().getMainAttributes();
-        }
+        manifest = Descriptors.read(file);
         for (JarEntry entry : verify ? Collections.list(file.entries()) : List.<JarEntry>of()) {
           if (entry.getName().endsWith(".class")
-              && mayExit(file.getInputStream(entry).readAllBytes())) {
+              && mayExit(file.getInputStream(entry).readNBytes(MAX_CLASS_BYTES))) {
             warnings.add(entry.getName() + " may end the server: it names System.exit or the like");
           }
         }

@@ -70,10 +70,12 @@ public final class PluginChanges {
     Path source = Files.isRegularFile(Path.of(name)) ? Path.of(name) : optional(name);
     String id = PluginCatalog.idOf(source);
     if (id.isEmpty()) {
-      throw new IOException(source + " is not a jar with a Plugin-Id in its manifest");
+      throw new IOException(
+          source + " is not a jar with a Plugin-Id in its manifest, and has no plugin.id");
     }
     List<Path> former = jarsOf(id);
-    Path target = former.isEmpty() ? directory.resolve(id + ".jar") : former.get(0);
+    String suffix = source.toString().endsWith(".zip") ? ".zip" : ".jar";
+    Path target = former.isEmpty() ? directory.resolve(id + suffix) : former.get(0);
     if (former.isEmpty() && Files.exists(target)) {
       throw new IOException(target + " holds something else; rename it");
     }
@@ -262,7 +264,7 @@ public final class PluginChanges {
       return jars;
     }
     // A server goes on with the build that a damaged jar has overwritten, but a name is no proof.
-    String likely = "(natrium-plugin-)?" + Pattern.quote(id) + "(-\\d.*)?\\.jar";
+    String likely = "(natrium-plugin-)?" + Pattern.quote(id) + "(-\\d.*)?\\.(jar|zip)";
     for (Path damaged : find(directory, "")) {
       if (damaged.getFileName().toString().matches(likely)) {
         throw new IOException(

@@ -1,0 +1,99 @@
+package main
+
+import (
+	"archive/zip"
+	"bytes"
+	_ "embed"
+	"errors"
+	"fmt"
+	"os"
+	"os/exec"
+
+	"github.com/nats-io/nats.go"
+)
+
+//go:embed Door.java
+var doorSource []byte
+
+// A door is a PF4J plugin in a zip. It is the only authenticator, so a gap would admit everybody.
+type door struct {
+	*loginRound
+	class      []byte
+	guestCount int
+}
+
+func newDoor(r *loginRound) authority {
+	d := &door{loginRound: r}
+	r.require("write the door", os.WriteFile(d.path("Door.java"), doorSource, 0o644))
+	output, err := exec.Command("javac", "-proc:none", "--release", "17", "-cp", d.path("natrium/lib/*"), d.path("Door.java")).CombinedOutput()
+	if r.require("compile the door "+string(output), err) {
+		d.class = must(os.ReadFile(d.path("Door.class")))
+		d.put(d.admitting(""))
+	}
+	r.credentials = append(r.credentials, &credential{"a stranger", nats.UserInfo("stranger", "x"), period{now(), now()}})
+	return d
+}
+
+func (d *door) config(*server) string  { return "" }
+func (d *door) bystander() nats.Option { return nats.UserInfo("bystander", "x") }
+func (d *door) close()                 {}
+
+func (d *door) operations() []loginOperation {
+	return []loginOperation{
+		{"update", d.update},
+		{"rollback", func() { d.survive(d.pack(nil), "the former build 1.0.0 is back") }},
+		{"truncate", func() { d.survive(d.admitting("stranger")[:500], "copy it again") }},
+	}
+}
+
+func (d *door) update() {
+	d.guestCount++
+	name := fmt.Sprint("guest-", d.guestCount)
+	d.replace(d.admitting(name), "Plugin door reloaded")
+	d.withdraw(d.introduce(name, nats.UserInfo(name, "x")), func() {
+		d.restore()
+		d.reloadAll() // checks the connected clients again
+	})
+}
+
+func (d *door) survive(bad []byte, logged string) {
+	d.replace(bad, logged)
+	d.restore()
+}
+
+func (d *door) restore() { d.replace(d.admitting(""), "Plugin door reloaded") }
+
+func (d *door) replace(content []byte, logged string) {
+	before := map[*server]int{}
+	for _, s := range d.servers {
+		before[s] = len(must(s.log()))
+	}
+	d.put(content)
+	inParallel(d.servers, func(s *server) { d.require(s.tag+" follows the zip", s.awaitLog(before[s], logged, *patience)) })
+}
+
+func (d *door) put(content []byte) {
+	next := d.path("door.zip")
+	d.require("install the door", errors.Join(os.WriteFile(next, content, 0o644), os.Rename(next, d.path("natrium/plugins/door.zip"))))
+}
+
+func (d *door) admitting(guest string) []byte {
+	return d.pack(map[string][]byte{"users": []byte("bystander\n" + guest)})
+}
+
+func (d *door) pack(library map[string][]byte) []byte {
+	return zipped(map[string][]byte{
+		"plugin.properties":  []byte("plugin.id=door\nplugin.version=1.0.0\n"),
+		"classes/Door.class": d.class,
+		"lib/users.jar":      zipped(library),
+	})
+}
+
+func zipped(files map[string][]byte) []byte {
+	var content bytes.Buffer
+	archive := zip.NewWriter(&content)
+	for name, data := range files {
+		must(must(archive.Create(name)).Write(data))
+	}
+	return must(&content, archive.Close()).Bytes()
+}
