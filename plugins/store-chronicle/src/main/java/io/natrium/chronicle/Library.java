@@ -4,8 +4,10 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Arrays;
 import net.openhft.chronicle.bytes.Bytes;
+import net.openhft.chronicle.bytes.BytesStore;
 import net.openhft.chronicle.bytes.SyncMode;
 import net.openhft.chronicle.core.Jvm;
+import net.openhft.chronicle.core.OS;
 import net.openhft.chronicle.queue.ExcerptAppender;
 import net.openhft.chronicle.queue.impl.single.SingleChronicleQueueBuilder;
 import net.openhft.chronicle.wire.DocumentContext;
@@ -51,13 +53,25 @@ final class Library {
       DocumentContext document = appender.writingDocument(isMetadata);
       Bytes<?> mapped = document.wire().bytes();
       long offset = mapped.writePosition();
-      mapped.write(content, from, length);
+      copy(mapped, content, from, length);
       checkCopy(mapped, offset, content, from, length);
       document.close();
       return offset;
     } catch (RuntimeException | InternalError e) {
       throw new IOException(
           "Cannot append to " + appender.queue().fileAbsolutePath() + ": " + e, e);
+    }
+  }
+
+  /** The library's own write of an array copies eight bytes at a time. */
+  private static void copy(Bytes<?> mapped, byte[] content, int from, int length) {
+    BytesStore<?, ?> block = mapped.bytesStore();
+    long offset = mapped.writePosition();
+    if (length <= mapped.writeRemaining() && block.inside(offset, length)) {
+      OS.memory().writeBytes(block.addressForWrite(offset), content, from, length);
+      mapped.writeSkip(length);
+    } else {
+      mapped.write(content, from, length);
     }
   }
 
