@@ -20,8 +20,8 @@ import org.slf4j.LoggerFactory;
  */
 class ReplicationSimulationTest {
 
-  /** Enough to reach every {@link Event} but the rare ones. */
-  private static final int DEFAULT_SEEDS = 36;
+  /** Enough to reach every {@link Event}. */
+  private static final int DEFAULT_SEEDS = 100;
 
   private static final Set<Event> RARE =
       Set.of(
@@ -47,7 +47,7 @@ class ReplicationSimulationTest {
   }
 
   @ParameterizedTest
-  @ValueSource(longs = {1, 2})
+  @ValueSource(longs = {1, 2, 3})
   void repeatsTheRunOfASeed(long seed) {
     assertEquals(run(seed).history(), run(seed).history());
   }
