@@ -34,7 +34,7 @@
                   <attribute name="id"/>
                   <sequential>
                     <copy todir="${kinds}/@{name}" encoding="UTF-8">
-                      <fileset dir="../examples/@{example}" includes="pom.xml README.md server.conf users.txt src/**/*.java"/>
+                      <fileset dir="../examples/@{example}" includes="pom.xml README.md server.conf src/**/*.java"/>
                       <filtermapper>
                         <replaceregex pattern="com.example.@{package}." replace=""/>
                       </filtermapper>
@@ -53,7 +53,7 @@
                 </macrodef>
                 <delete dir="${kinds}"/>
                 <kind name="service" example="hello-plugin" package="hello" id="\bhello\b"/>
-                <kind name="authenticator" example="file-auth" package="fileauth" id="file-auth"/>
+                <kind name="authenticator" example="door-auth" package="door" id="door-auth"/>
                 <kind name="transport" example="extra-port" package="extraport" id="extra-port"/>
                 <kind name="interceptor" example="stamp-interceptor" package="stamp" id="stamp(?=[&quot;&lt;]| \{)"/>
                 <concat destfile="${kinds}/../pom.xml" encoding="UTF-8">

@@ -4,7 +4,7 @@
 set -euo pipefail
 NATRIUM_SOURCE=$(cd "$(dirname "$0")/../../.." && pwd)
 export NATRIUM_SOURCE
-declare -A examples=([service]=hello-plugin [authenticator]=file-auth [transport]=extra-port [interceptor]=stamp-interceptor)
+declare -A examples=([service]=hello-plugin [authenticator]=door-auth [transport]=extra-port [interceptor]=stamp-interceptor)
 [ $# -gt 0 ] || set -- "${!examples[@]}"
 
 work=$(mktemp -d)

@@ -17,6 +17,7 @@
     <module>hello-plugin</module>
     <module>time-service</module>
     <module>stamp-interceptor</module>
+    <module>door-auth</module>
     <module>file-auth</module>
     <module>extra-port</module>
     <module>unix-socket</module>

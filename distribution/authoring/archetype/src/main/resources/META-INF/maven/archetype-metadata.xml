@@ -13,7 +13,6 @@
       <includes>
         <include>*/*.md</include>
         <include>*/*.conf</include>
-        <include>*/*.txt</include>
       </includes>
     </fileSet>
     <fileSet filtered="true" packaged="true" encoding="UTF-8">
