@@ -4,6 +4,7 @@ import io.natrium.spi.auth.AuthDecision;
 import io.natrium.spi.auth.AuthRequest;
 import io.natrium.spi.auth.Authenticator;
 import io.natrium.spi.auth.Grant;
+import io.natrium.spi.plugin.PluginContext;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
@@ -18,13 +19,14 @@ public final class Door implements Authenticator, ExtensionPoint {
 
   private final List<String> users;
 
-  public Door() throws IOException {
+  public Door(PluginContext context) throws IOException {
     try (InputStream in = Door.class.getResourceAsStream("users")) {
       if (in == null) {
         throw new IOException("the door has no users");
       }
       users = new String(in.readAllBytes(), UTF_8).lines().toList();
     }
+    context.auth().reauthenticate(login -> !users.contains(login.credentials().user()));
   }
 
   @Override

@@ -50,10 +50,7 @@ func (d *door) update() {
 	d.guestCount++
 	name := fmt.Sprint("guest-", d.guestCount)
 	d.replace(d.admitting(name), "Plugin door reloaded")
-	d.withdraw(d.introduce(name, nats.UserInfo(name, "x")), func() {
-		d.restore()
-		d.reloadAll() // checks the connected clients again
-	})
+	d.withdraw(d.introduce(name, nats.UserInfo(name, "x")), d.restore)
 }
 
 func (d *door) survive(bad []byte, logged string) {

@@ -13,7 +13,7 @@ import java.util.concurrent.CompletableFuture;
 /** The plugins of a server. An operation returns at once, and completes when over. Thread: any. */
 @Preview
 @DoNotImplement
-public interface PluginControl {
+public interface PluginControl extends PluginDirectories {
 
   /** All plugins as they are now. */
   List<Status> plugins();
@@ -34,18 +34,6 @@ public interface PluginControl {
    * Plugins whose required authenticator is away, and for how long. Nobody is admitted meanwhile.
    */
   Map<String, Duration> absentAuthenticators();
-
-  /** The plugins directories. */
-  List<Path> directories();
-
-  /** Whether changes in the directories are to be followed. */
-  boolean watchesDirectories();
-
-  /**
-   * The id of the plugin in a jar or zip, "" if that cannot be read; empty for a file that the
-   * server ignores. Reads the file.
-   */
-  Optional<String> pluginIn(Path file);
 
   /** Loads a plugin from a jar and starts it. */
   CompletableFuture<Result> load(Path jar);
