@@ -52,6 +52,11 @@ final class QueueCopier implements Runnable {
         .ifPresent(flaw -> LOG.warn("{} does not suit a queue: {}", options.directory(), flaw));
     while (!stopped.isDone()) {
       try (StreamQueue queue = new StreamQueue(options)) {
+        if (queue.cursor().sequence() < sequence) {
+          LOG.warn(
+              "The queue of {} has lost files and is written again. Restart its tailers",
+              options.title());
+        }
         sequence = queue.cursor().sequence();
         copy(queue);
       } catch (IOException | RuntimeException | InternalError | AssertionError | LinkageError e) {

@@ -69,6 +69,9 @@ final class StreamQueue implements Closeable {
 
   StreamQueue(QueueOptions options) throws IOException {
     this.options = options;
+    if (Files.isRegularFile(options.directory())) {
+      throw new IOException("dir names a file");
+    }
     fileSize = Math.min(MAX_FILE, options.maxSize() / MIN_FILES);
     builder =
         Library.queue(options.directory())

@@ -6,6 +6,7 @@ import io.natrium.jetstream.meta.MetaMembership;
 import io.natrium.jetstream.meta.StreamId;
 import io.natrium.jetstream.replica.Replicas;
 import io.natrium.shared.raft.ConsensusGroup;
+import io.natrium.shared.raft.GroupStatus;
 import io.natrium.spi.monitor.HealthCheck;
 import io.natrium.spi.monitor.MonitorRequest;
 import java.time.Duration;
@@ -121,15 +122,14 @@ record ClusterHealth(
     if (trouble.isPresent()) {
       return trouble.map(text -> text + reconciler.failure(id).map(why -> "; " + why).orElse(""));
     }
+    Optional<GroupStatus> status = replica.get().group().map(ConsensusGroup::status);
+    if (status.filter(group -> !node.peers().isOnline(group.leader())).isPresent()) {
+      return Optional.of("group has no leader");
+    }
     if (node.isBlank(assigned.get())) {
       return Optional.of(reconciler.failure(id).orElse("stream catching up"));
     }
-    return replica
-        .get()
-        .group()
-        .map(ConsensusGroup::status)
-        .filter(status -> status.isCatchingUp() || !node.peers().isOnline(status.leader()))
-        .map(status -> status.isCatchingUp() ? "stream catching up" : "group has no leader");
+    return status.filter(GroupStatus::isCatchingUp).map(group -> "stream catching up");
   }
 
   /** After a restart the server may have to catch up, so only streams founded in this run count. */

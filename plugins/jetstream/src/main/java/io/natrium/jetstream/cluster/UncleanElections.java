@@ -87,6 +87,9 @@ public final class UncleanElections implements UncleanElection.Policy {
   private void write(UncleanElection election, JsonOut out) {
     out.optional("account", election.account()).optional("stream", election.stream());
     out.name("group").value(election.group()).name("leader").value(context.server().name());
+    if (!election.stream().isEmpty()) {
+      out.name("last_seq").value(election.lastSequence());
+    }
     out.name("lost").beginArray();
     election.lost().forEach(sequence -> out.value(sequence.longValue()));
     out.endArray();

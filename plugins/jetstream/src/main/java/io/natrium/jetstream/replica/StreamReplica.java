@@ -401,6 +401,11 @@ final class StreamReplica implements ReplicatedState, Replica {
   }
 
   @Override
+  public long lastSequence() {
+    return stream.messages().lastSequence();
+  }
+
+  @Override
   public List<Long> lostSequences() {
     return stream.messages().losses().listed();
   }

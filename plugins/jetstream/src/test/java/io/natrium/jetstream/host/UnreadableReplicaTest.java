@@ -157,7 +157,7 @@ class UnreadableReplicaTest {
     clients.stored().remove(7L);
     assertAllHave(clients.stored());
     assertEquals(
-        List.of(new UncleanElection("G", "A", "S", List.of(7L))),
+        List.of(new UncleanElection("G", "A", "S", List.of(7L), MESSAGES)),
         cluster.members().stream()
             .flatMap(each -> each.heldElections.stream())
             .distinct()

@@ -195,7 +195,7 @@ final class Link implements StreamHandler, InterestListener {
     if (!verb.equals("HELLO")
         || words.size() != 2
         || !MessageDigest.isEqual(bytes(words.getLast()), bytes(mesh.options.token()))) {
-      refuse("it lacks the token");
+      refuse("its token is missing or wrong");
       return;
     }
     server = words.pop();

@@ -271,7 +271,8 @@ final class Recovery {
                   group.name(),
                   group.account(),
                   group.state().streamName(),
-                  group.state().lostSequences()));
+                  group.state().lostSequences(),
+                  Math.max(group.state().lastSequence(), log.stored().lastSequence())));
     }
     epoch = NO_LEADER;
     history.marks(Marks.NONE);

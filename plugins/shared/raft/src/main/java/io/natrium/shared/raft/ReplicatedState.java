@@ -132,6 +132,11 @@ public interface ReplicatedState {
     return false;
   }
 
+  /** The last sequence that the stream has given out. */
+  default long lastSequence() {
+    return 0;
+  }
+
   /** The first sequences of the messages that the state is known to lack. */
   default List<Long> lostSequences() {
     return List.of();

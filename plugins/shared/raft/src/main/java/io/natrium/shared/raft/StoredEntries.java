@@ -45,6 +45,17 @@ final class StoredEntries {
     }
   }
 
+  /** The sequence of the last message in the entries, 0 for none. */
+  long lastSequence() {
+    long last = 0;
+    for (Entry entry : entries) {
+      for (Records.Cursor at = new Records.Cursor(entry.body, stream); at.next(); ) {
+        last = at.isMessage() ? at.record().sequence() : last;
+      }
+    }
+    return last;
+  }
+
   /** Drops all entries, because the member is gone. */
   void clear() {
     entries.forEach(entry -> free(entry, journal::release));

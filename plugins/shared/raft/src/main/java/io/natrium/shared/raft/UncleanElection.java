@@ -9,8 +9,10 @@ import java.util.List;
  * @param account of the stream, empty for the meta group
  * @param stream name of the stream, empty for the meta group
  * @param lost the first sequences of the messages that no member could supply
+ * @param lastSequence the last one that the winner has; any later ones are lost
  */
-public record UncleanElection(String group, String account, String stream, List<Long> lost) {
+public record UncleanElection(
+    String group, String account, String stream, List<Long> lost, long lastSequence) {
 
   /**
    * Decides on unclean elections, and learns of them and of divergence. Thread: a shard; must not
