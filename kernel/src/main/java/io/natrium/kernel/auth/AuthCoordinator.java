@@ -22,6 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -59,6 +60,8 @@ public final class AuthCoordinator implements AuthenticatorSlots {
   private final AtomicLong accountChanges = new AtomicLong();
   private long numbers;
   private volatile boolean ending;
+  private volatile boolean hasDecided;
+  private final AtomicBoolean hasNewcomer = new AtomicBoolean();
   private final IntSupplier failedLoginRateLimit;
   private final LoginThrottle throttle;
   private volatile Consumer<Predicate<AuthRequest>> reauthentication = which -> {};
@@ -87,6 +90,7 @@ public final class AuthCoordinator implements AuthenticatorSlots {
   @Override
   public Registration register(Authenticator authenticator) {
     AuthenticatorSlot slot = slotOf(authenticator);
+    hasNewcomer.set(hasDecided);
     return () -> {
       if (!slot.leave(authenticator, ending)) {
         slots.remove(slot);
@@ -118,6 +122,13 @@ public final class AuthCoordinator implements AuthenticatorSlots {
   private void insert(AuthenticatorSlot slot) {
     long before = slots.stream().filter(slot::isAfter).count();
     slots.add((int) before, slot);
+  }
+
+  /**
+   * Whether an authenticator has come since the last call that earlier clients were not shown to.
+   */
+  public boolean takeNewcomer() {
+    return hasNewcomer.getAndSet(false);
   }
 
   private void giveUp(Predicate<AuthenticatorSlot> which) {
@@ -272,6 +283,7 @@ public final class AuthCoordinator implements AuthenticatorSlots {
 
   /** Admits or denies a client, again if the rules changed meanwhile; calls back on its loop. */
   public void decide(AuthRequest request, IoLoop loop, Consumer<AuthDecision> then) {
+    hasDecided = true;
     decide(request, loop, then, 1);
   }
 

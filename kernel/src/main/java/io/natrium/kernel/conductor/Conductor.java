@@ -436,8 +436,8 @@ public final class Conductor {
     if (requiredCredentials && setup.listening()) {
       openness().report(current.options().listener());
     }
-    // An unloaded authenticator has no section left that could ask for its clients to be checked.
-    if (applied.reauthenticate() || !auth.absent().containsAll(absent)) {
+    // A new or unloaded authenticator may have no section that asks for clients to be checked.
+    if (auth.takeNewcomer() || applied.reauthenticate() || !auth.absent().containsAll(absent)) {
       await(thread.run(accountControl::reauthenticate));
     }
     lifecycle.reloaded();

@@ -61,7 +61,7 @@ final class QueueDirectory implements Closeable {
         DateTimeFormatter.BASIC_ISO_DATE.format(LocalDate.ofEpochDay(cycle)) + "F.cq4");
   }
 
-  /** Where the last file is while it is written anew. */
+  /** Where the last file is while it is rewritten. */
   Path torn() {
     return path.resolve("natrium.torn");
   }

@@ -23,7 +23,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs a PF4J plugin: starts its plugin class, and then makes and registers its extensions, anew
+ * Runs a PF4J plugin: starts its plugin class, and then makes and registers its extensions, again
  * for each start. Owner: the plugin's control thread.
  */
 final class ExtensionPlugin implements ServerPlugin {

@@ -9,6 +9,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.natrium.kernel.NatsServer;
 import io.natrium.spi.account.AccountSpec;
 import io.natrium.spi.auth.AuthDecision;
+import io.natrium.spi.auth.AuthRequest;
+import io.natrium.spi.auth.Authenticator;
 import io.natrium.spi.auth.Grant;
 import io.natrium.spi.auth.UserLimits;
 import io.natrium.spi.intercept.Interception;
@@ -33,16 +35,20 @@ import io.natrium.testkit.RawClient;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -163,6 +169,39 @@ class PluginMistakesTest {
       own.unloadPlugin("careless", Duration.ZERO).join();
       link.closed.get();
       assertFalse(own.client().hasInterest("late"));
+    }
+  }
+
+  @Test
+  void showsConnectedClientsToANewAuthenticatorAtTheNextReload(@TempDir Path folder)
+      throws Exception {
+    Path config = Files.writeString(folder.resolve("server.conf"), "");
+    try (NatsServer own =
+            NatsServer.builder()
+                .configFile(config)
+                .withoutListener()
+                .plugin("late", given -> context = given)
+                .build()
+                .start();
+        var connection = own.connect()) {
+      RawClient client = new RawClient(connection);
+      client.handshake("{\"verbose\":false}");
+      context
+          .auth()
+          .register(
+              new Authenticator() {
+                @Override
+                public boolean required() {
+                  return true;
+                }
+
+                @Override
+                public CompletionStage<AuthDecision> decide(AuthRequest request) {
+                  return CompletableFuture.completedStage(new AuthDecision.Deny("nobody"));
+                }
+              });
+      own.reload();
+      assertTrue(client.untilEnd().toString().contains("Authorization Violation"));
     }
   }
 
