@@ -56,6 +56,7 @@ final class Library {
       copy(mapped, content, from, length);
       checkCopy(mapped, offset, content, from, length);
       document.close();
+      MappedPages.unload(mapped.bytesStore(), offset, length);
       return offset;
     } catch (RuntimeException | InternalError e) {
       throw new IOException(

@@ -22,7 +22,7 @@ final class ZerosAhead {
   private static final int PAGE = OS.pageSize();
 
   /** On ext4 each page fault walks over its whole folio. */
-  private static final int MAX_PIECE = Math.max(PAGE, 64 << 10);
+  static final int MAX_PIECE = Math.max(PAGE, 64 << 10);
 
   /** The mean size of batches from which writing zeros to the disk costs more than it saves. */
   private static final int BULK = 32 << 10;
