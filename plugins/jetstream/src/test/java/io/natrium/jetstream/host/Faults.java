@@ -78,7 +78,12 @@ final class Faults {
       case CLOCK_STEP -> {
         // Less than the duplicate window, which a restart can only measure by dates.
         server.store.clockAhead = random.nextLong(-1500 * SECOND, 1500 * SECOND);
-        later(() -> server.store.clockAhead = 0);
+        world.clockSteps++;
+        later(
+            () -> {
+              server.store.clockAhead = 0;
+              world.clockSteps++;
+            });
       }
       case ISOLATION ->
           cut(

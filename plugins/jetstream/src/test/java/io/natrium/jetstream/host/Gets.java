@@ -60,6 +60,7 @@ final class Gets {
 
   private final CheckedStream stream;
   private final StreamModel model;
+  private final int clockStepsAtStart;
 
   /** The last answer of the API, whose time is searched for next. */
   private Found timed = new Found(1, 1, "");
@@ -67,6 +68,7 @@ final class Gets {
   Gets(CheckedStream stream) {
     this.stream = stream;
     model = stream.model();
+    clockStepsAtStart = stream.world().clockSteps;
   }
 
   void get(SimulatedServer server) {
@@ -104,14 +106,18 @@ final class Gets {
 
   private void getByTime(SimulatedServer server) {
     Found known = timed;
-    Search search = new Search(Direction.FORWARD, new Range(ANY_KEY, known.sequence(), END));
+    // Behind a step of the clock, later messages may be older, and are rightly skipped.
+    long last = stream.world().clockSteps == clockStepsAtStart ? END : known.sequence();
+    Search search = new Search(Direction.FORWARD, new Range(ANY_KEY, known.sequence(), last));
     call(
         server,
         new Get(0, "", "", known.time()),
         search,
         found -> {
           assertTrue(found.time() >= known.time(), "a get by time finds an older message");
-          if (found.sequence() >= known.sequence()) { // else both have the same time
+          if (found.sequence() > last) {
+            search.foundNone();
+          } else if (found.sequence() >= known.sequence()) { // else both have the same time
             search.found(found.sequence(), found.payload());
           }
         });

@@ -6,6 +6,10 @@ import io.natrium.shared.raft.Simulator;
 final class SimulatedWorld extends Simulator {
 
   final Coverage coverage = new Coverage();
+
+  /** How often a wall clock has stepped. */
+  int clockSteps;
+
   final SimulatedBucket bucket = new SimulatedBucket(this);
 
   SimulatedWorld(long seed) {
