@@ -151,6 +151,11 @@ final class HostedPlugin {
     return declaration == null ? !reloaded : declaration.configured();
   }
 
+  /** Whether it has declared that it checks peers. */
+  boolean authenticates() {
+    return declaration != null && declaration.authenticatesBy(section -> true);
+  }
+
   /** Whether peers must wait for it where sections are configured in this way. */
   boolean willAuthenticate(Predicate<ConfigSection<?>> configured) {
     return state != PluginState.ACTIVE

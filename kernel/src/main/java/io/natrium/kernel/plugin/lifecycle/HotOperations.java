@@ -32,6 +32,9 @@ import org.slf4j.LoggerFactory;
 final class HotOperations {
 
   private static final Logger LOG = LoggerFactory.getLogger(HotOperations.class);
+
+  private static final String LOST_AUTHENTICATOR =
+      "it has no authenticator any more; if that is intended, remove the plugin and install it again";
   private static final String BUILTIN =
       "it is built into the server, and runs until the server stops";
 
@@ -160,6 +163,7 @@ final class HotOperations {
       }
     }
     boolean worked = !failed(old);
+    boolean authenticated = old.authenticates();
     Set<HostedPlugin> affected = table.affectedBy(old);
     List<String> stopped = takeDown(old, affected, DrainReason.RELOAD, grace);
     HostedPlugin plugin = unit == null ? old : exchange(old, unit);
@@ -183,7 +187,13 @@ final class HotOperations {
       return report("reload", plugin, stopped);
     }
     if (worked && failed(plugin) && !plugin.isCancelled()) {
-      return rollBack(plugin, old.unit(), stopped);
+      return rollBack(plugin, plugin.reason(), old.unit(), stopped);
+    }
+    if (authenticated
+        && plugin.is(PluginState.ACTIVE)
+        && !plugin.authenticates()
+        && phases.authenticators().absent().contains(id)) {
+      return rollBack(plugin, LOST_AUTHENTICATOR, old.unit(), stopped);
     }
     old.discard();
     return report("reload", plugin, stopped);
@@ -218,9 +228,10 @@ final class HotOperations {
   }
 
   /** Puts the build back that ran before a reload. */
-  private PluginResult rollBack(HostedPlugin broken, PluginUnit former, List<String> stopped) {
+  private PluginResult rollBack(
+      HostedPlugin broken, String reason, PluginUnit former, List<String> stopped) {
     String id = broken.id();
-    String why = "build " + version(broken.unit()) + " failed: " + broken.reason();
+    String why = "build " + version(broken.unit()) + " failed: " + reason;
     LOG.error("Plugin {}: {}; build {} comes back", id, why, version(former));
     Set<HostedPlugin> affected = table.affectedBy(broken);
     takeDown(broken, affected, DrainReason.RELOAD, Duration.ZERO);

@@ -170,6 +170,12 @@ class Pf4jPluginsTest {
   }
 
   @Test
+  void outlivesAnUpdateThatHasLostItsAuthenticator() throws IOException {
+    start(door(LOCK).bytes());
+    assertOutlives(door(LOCK.replace("@Extension", "")).bytes(), "no authenticator any more");
+  }
+
+  @Test
   void findsWhatTheIndexLacks() throws IOException {
     String members =
         """
