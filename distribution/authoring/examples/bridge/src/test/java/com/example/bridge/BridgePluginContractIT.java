@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.natrium.junit.contract.ConfigCase;
 import io.natrium.junit.contract.PluginContractTest;
 import io.natrium.kernel.NatsServer;
+import io.natrium.tcp.TcpPlugin;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -19,7 +20,9 @@ class BridgePluginContractIT extends PluginContractTest {
   }
 
   @Override
-  protected void use(NatsServer server) throws IOException {
+  protected NatsServer.Builder prepare(NatsServer.Builder builder) { return builder.plugin("tcp", new TcpPlugin()).withoutListener(); }
+
+@Override protected void use(NatsServer server) throws IOException {
     try (Socket socket =
         new Socket(
             InetAddress.getLoopbackAddress(),
