@@ -361,7 +361,12 @@ final class SimulatedServer implements SimulatedWorld.Node, Shard.Setting {
     for (long next = 1; next <= messages.lastSequence(); next++) {
       long sequence = next;
       load.accept(sequence);
-      if (store.probe.inspect(() -> messages.readBlocking(sequence, record)) == ReadResult.FOUND) {
+      ReadResult read = store.probe.inspect(() -> messages.readBlocking(sequence, record));
+      // The log reports a load that has failed in the last seconds once, to its next reader.
+      if (read == ReadResult.FAILED) {
+        read = store.probe.inspect(() -> messages.readBlocking(sequence, record));
+      }
+      if (read == ReadResult.FOUND) {
         all.put(sequence, new String(record.message().payload(), UTF_8));
       }
     }

@@ -20,9 +20,12 @@ class BridgePluginContractIT extends PluginContractTest {
   }
 
   @Override
-  protected NatsServer.Builder prepare(NatsServer.Builder builder) { return builder.plugin("tcp", new TcpPlugin()).withoutListener(); }
+  protected NatsServer.Builder prepare(NatsServer.Builder builder) {
+    return builder.plugin("tcp", new TcpPlugin()).withoutListener();
+  }
 
-@Override protected void use(NatsServer server) throws IOException {
+  @Override
+  protected void use(NatsServer server) throws IOException {
     try (Socket socket =
         new Socket(
             InetAddress.getLoopbackAddress(),
