@@ -23,6 +23,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -46,7 +47,7 @@ public final class ServiceBinder {
   private final Accounts accounts;
   private final LoopContext context;
   private final OutboundBuffer gate = new OutboundBuffer(new BlockPool(0), Long.MAX_VALUE);
-  private final Map<Account, List<SubscriptionEntry>> entered = new HashMap<>();
+  private final Map<Account, Map<Binding, SubscriptionEntry>> entered = new HashMap<>();
   private final ReplyExpiry expiry = new ReplyExpiry(this::expireReplies);
   private final List<Loan> loans = new CopyOnWriteArrayList<>();
 
@@ -55,6 +56,29 @@ public final class ServiceBinder {
 
     AccountImport.Service use(String system) {
       return new AccountImport.Service(system, subject, subject, true);
+    }
+  }
+
+  /**
+   * All that the subscription of an import is made of. Generating its methods would slow each
+   * start.
+   */
+  private record Binding(
+      Account to, AccountImport.Service service, AccountExport.Service export, boolean toSystem) {
+    @Override
+    public boolean equals(Object object) {
+      return object instanceof Binding other
+          && to == other.to
+          && toSystem == other.toSystem
+          && service.subject().equals(other.service.subject())
+          && service.to().equals(other.service.to())
+          && service.share() == other.service.share()
+          && Objects.equals(export, other.export);
+    }
+
+    @Override
+    public int hashCode() {
+      return Objects.hash(service.account(), service.subject(), service.to());
     }
   }
 
@@ -89,24 +113,25 @@ public final class ServiceBinder {
   /** Binds the imports of some accounts again. */
   public void bind(Collection<Account> changed) {
     for (Account account : changed) {
-      List<SubscriptionEntry> added = new ArrayList<>();
+      Map<Binding, SubscriptionEntry> added = new HashMap<>();
       account.imports().forEach(one -> bind(account, one, added));
       if (accounts.hasSystem()) {
         bindSystem(account, added);
       }
-      List<SubscriptionEntry> former = entered.put(account, added);
+      Map<Binding, SubscriptionEntry> former = entered.put(account, added);
       if (former != null) {
-        former.forEach(SubscriptionEntry::leave);
+        former.keySet().removeAll(added.keySet());
+        former.values().forEach(SubscriptionEntry::leave);
       }
     }
   }
 
   public void forget(Account account) {
     Optional.ofNullable(entered.remove(account))
-        .ifPresent(imports -> imports.forEach(SubscriptionEntry::leave));
+        .ifPresent(imports -> imports.values().forEach(SubscriptionEntry::leave));
   }
 
-  private void bind(Account account, AccountImport one, List<SubscriptionEntry> added) {
+  private void bind(Account account, AccountImport one, Map<Binding, SubscriptionEntry> added) {
     if (one instanceof AccountImport.Service service) {
       accounts
           .byName(service.account())
@@ -129,7 +154,7 @@ public final class ServiceBinder {
     return covering;
   }
 
-  private void bindSystem(Account account, List<SubscriptionEntry> added) {
+  private void bindSystem(Account account, Map<Binding, SubscriptionEntry> added) {
     Account system = accounts.system();
     for (AccountImport.Service service : systemImports(account, system)) {
       enter(account, system, service, null, added);
@@ -169,7 +194,15 @@ public final class ServiceBinder {
       Account to,
       AccountImport.Service service,
       AccountExport.Service export,
-      List<SubscriptionEntry> added) {
+      Map<Binding, SubscriptionEntry> added) {
+    // An unchanged import keeps its subscription, or a request could match both and cross twice.
+    Binding binding = new Binding(to, service, export, to == accounts.system());
+    SubscriptionEntry known =
+        entered.getOrDefault(account, Map.of()).getOrDefault(binding, added.get(binding));
+    if (known != null) {
+      added.put(binding, known);
+      return;
+    }
     try {
       ServiceImport bound = ServiceImport.of(to, service, export);
       SubscriptionEntry entry =
@@ -177,9 +210,9 @@ public final class ServiceBinder {
               SubscriptionOwner.NONE,
               gate,
               bound.local(),
-              new ServiceImportRoute(account, bound, to == accounts.system(), gate, expiry));
+              new ServiceImportRoute(account, bound, binding.toSystem(), gate, expiry));
       account.index().add(entry);
-      added.add(entry);
+      added.put(binding, entry);
     } catch (TransformException wrong) {
       throw new IllegalArgumentException(
           account.name() + " imports " + service.subject() + ": " + wrong.getMessage(), wrong);
