@@ -9,7 +9,7 @@
     <relativePath>../../../pom.xml</relativePath>
   </parent>
   <artifactId>natrium-migrate</artifactId>
-  <name>Natrium command: migrate</name>
+  <name>Natrium commands: migrate and balance</name>
   <dependencies>
     <dependency>
       <groupId>io.natrium</groupId>
@@ -24,7 +24,7 @@
         <configuration>
           <archive>
             <manifestEntries>
-              <Natrium-Command>migrate io.natrium.tools.migrate.MigrateCommand</Natrium-Command>
+              <Natrium-Command>migrate io.natrium.tools.migrate.MigrateCommand, balance io.natrium.tools.migrate.balance.BalanceCommand</Natrium-Command>
             </manifestEntries>
           </archive>
         </configuration>

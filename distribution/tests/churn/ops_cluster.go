@@ -1,6 +1,8 @@
 package main
 
 import (
+	"bytes"
+	"context"
 	"fmt"
 	"syscall"
 	"time"
@@ -70,6 +72,24 @@ func (t turn) removePeer() error {
 	err := t.changeUnderLoad("STREAM.PEER.REMOVE."+t.name, object{"peer": peer})
 	t.awaitReplicas(2)
 	t.audit()
+	return err
+}
+
+// balance empties a server, and has the command fill it again. That skips the streams which others change meanwhile.
+func (t turn) balance() error {
+	s := pick(t.choices, t.servers...)
+	if err := t.system.api("SERVER.EVACUATE", object{"peer": s.name}, nil); err != nil {
+		return err
+	}
+	ctx, cancel := context.WithTimeout(t.ctx, 3**patience)
+	defer cancel()
+	url := fmt.Sprintf("nats://%s:%[1]s@%s", systemAccount, s.client)
+	command := t.command(ctx, "natrium", "balance", "--apply", "--server", url)
+	output, err := command.CombinedOutput()
+	t.note("  balance: %v\n%s", err, output)
+	if err != nil && (!bytes.Contains(output, []byte("for a new plan")) || trouble.Match(output)) {
+		t.require("run balance", fmt.Errorf("%w: %s", err, output))
+	}
 	return err
 }
 

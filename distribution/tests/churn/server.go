@@ -32,7 +32,7 @@ type server struct {
 }
 
 const serverConfig = `server_name: %s, server_tags: [%s], listen: %s, http: %s
-jetstream { store_dir: %q, max_file: 4GB, max_mem: 128MB, file_shards: %d, domain: %q, scrub_interval: "2s" }
+jetstream { store_dir: %q, max_file: 4GB, max_mem: 128MB, file_shards: %d, domain: %q, scrub_interval: "2s", balance: leaders }
 mqtt { listen: %s, stream_replicas: %d, ack_wait: "2s" }
 plugins { store-s3 { archives { %s %s, %s %s } } }
 log_rate_limit: 50 # each reload is awaited in the log

@@ -6,7 +6,7 @@ for argument; do
   case $argument in
     -user | --user | -pass | --pass | -auth | --auth) secret=1 ;;
     -user=* | --user=* | -pass=* | --pass=* | -auth=* | --auth=* | *://*@*) secret=1 ;;
-    migrate) secret=1 ;;
+    migrate | balance) secret=1 ;;
   esac
 done
 if [ -n "$secret" ]; then
@@ -19,7 +19,7 @@ if [ -n "$secret" ]; then
         -user | --user | -pass | --pass | -auth | --auth) hide=next ;;
         -user=* | --user=* | -pass=* | --pass=* | -auth=* | --auth=*)
           hide=1 prefix=${argument%%=*}= argument=${argument#*=} ;;
-        -*-user=* | -*-password=* | -*-token=* | -*-jwt=* | -*-seed=* | -*-nkey=* | --from=*@* | --to=*@*)
+        -*-user=* | -*-password=* | -*-token=* | -*-jwt=* | -*-seed=* | -*-nkey=* | --from=*@* | --to=*@* | --server=*@*)
           hide=1 prefix=${argument%%=*}= argument=${argument#*=} ;;
         -*=*://*@*) hide=1 prefix=${argument%%=*}= argument=${argument#*=} ;;
         *:*@* | *@*:*) hide=1 ;;

@@ -31,6 +31,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -158,6 +159,21 @@ public final class ClusterPlugin implements ServerPlugin {
   private int boundPort() {
     LinkListener now = listener;
     return now == null ? 0 : now.address().port();
+  }
+
+  /** Lets JetStream hand over its leaders. At a shutdown it has done so already. */
+  @Override
+  public void beforeDrain(DrainReason reason, Duration grace) {
+    if (mesh != null && reason != DrainReason.SHUTDOWN) {
+      mesh.closing()
+          .exceptionally(
+              failure -> {
+                LOG.warn("A plugin has failed to prepare for the end of the routes", failure);
+                return null;
+              })
+          .completeOnTimeout(null, grace.toMillis() / 2, TimeUnit.MILLISECONDS)
+          .join();
+    }
   }
 
   @Override

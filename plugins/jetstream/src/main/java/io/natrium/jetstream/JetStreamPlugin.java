@@ -8,6 +8,7 @@ import io.natrium.jetstream.options.MachineLimits;
 import io.natrium.shared.log.FailureText;
 import io.natrium.shared.log.journal.FileJournals;
 import io.natrium.spi.Registration;
+import io.natrium.spi.link.ClusterGossip;
 import io.natrium.spi.link.LeaderHandover;
 import io.natrium.spi.monitor.HealthCheck;
 import io.natrium.spi.monitor.HealthCheck.Problem;
@@ -78,6 +79,8 @@ public final class JetStreamPlugin implements ServerPlugin {
   private Registration outage = () -> {};
 
   private volatile boolean isEnding;
+  private final RouteWatch routes =
+      new RouteWatch(() -> Optional.ofNullable(isEnding ? null : running));
 
   /** Makes the plugin. */
   public JetStreamPlugin() {}
@@ -89,6 +92,7 @@ public final class JetStreamPlugin implements ServerPlugin {
     declaration.usesAll(JournalProvider.class, this::offer);
     declaration.usesAll(Archives.class, all -> archives = List.copyOf(all));
     declaration.uses(ServerReady.class, false);
+    declaration.uses(ClusterGossip.class, false);
     declaration.provides(LeaderHandover.class);
     KernelServices.declare(declaration);
     declaration.startWithin(LONGEST_START);
@@ -104,6 +108,7 @@ public final class JetStreamPlugin implements ServerPlugin {
     }
     given.whenAvailable(ServerProfile.class, found -> profile = found);
     kernel.follow(given);
+    given.whenAvailable(ClusterGossip.class, routes::follow);
     context = given;
     synchronized (this) {
       isEnding = false; // one object may live several times
@@ -371,6 +376,7 @@ public final class JetStreamPlugin implements ServerPlugin {
 
   @Override
   public synchronized void stop() {
+    routes.follow(Optional.empty());
     isEnding = true;
     RunningJetStream open = running;
     running = null;

@@ -224,6 +224,11 @@ final class RunningJetStream {
     return left;
   }
 
+  /** Makes other servers the leaders, before the routes close. Thread: any. */
+  CompletionStage<?> stepAside() {
+    return cluster.isEmpty() ? CompletableFuture.completedStage(null) : cluster.get().stepAside();
+  }
+
   StoreGuard guard() {
     return streams.guard();
   }

@@ -3,6 +3,8 @@ package io.natrium.spi.link;
 import io.natrium.spi.Registration;
 import io.natrium.spi.Stable;
 import io.natrium.spi.json.JsonObject;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 
 /**
  * What the servers of a cluster tell each other in INFO (RTE-16). The plugin {@code cluster} offers
@@ -22,6 +24,16 @@ public interface ClusterGossip {
 
     /** A server has sent an INFO about something else, see {@link ClusterGossip#tell}. */
     default void heard(JsonObject info) {}
+
+    /**
+     * The routes are about to close, because the plugin is reloaded or unloaded.
+     *
+     * @return they stay open until it completes, for half of the grace at most
+     * @since 1.2
+     */
+    default CompletionStage<?> closing() {
+      return CompletableFuture.completedStage(null);
+    }
   }
 
   /**

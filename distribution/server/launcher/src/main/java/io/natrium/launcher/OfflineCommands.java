@@ -85,8 +85,8 @@ final class OfflineCommands {
       err.println("natrium " + name + ": it needs the plugin jetstream, which this build lacks");
       return OptionalInt.of(FAILED);
     }
-    if (name.equals("migrate")) {
-      err.println("natrium migrate: only the full build has this command");
+    if (name.equals("migrate") || name.equals("balance")) {
+      err.println("natrium " + name + ": only the full build has this command");
       return OptionalInt.of(FAILED);
     }
     return OptionalInt.empty();

@@ -96,6 +96,11 @@ public final class ClusterMesh implements Mesh {
     return gossip;
   }
 
+  /** Completes when other plugins can do without the routes. */
+  public CompletableFuture<Void> closing() {
+    return gossip.closing();
+  }
+
   @Override
   public void whenReady(Runnable then) {
     ready.thenRun(then);

@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /** Lets other plugins add to INFO and hear that of the other servers. Thread: any. */
@@ -62,6 +63,13 @@ final class Gossip implements ClusterGossip {
     if (!table.knows(id) && servers.remove(id) != null) {
       listeners.forEach(listener -> listener.left(id));
     }
+  }
+
+  synchronized CompletableFuture<Void> closing() {
+    return CompletableFuture.allOf(
+        listeners.stream()
+            .map(listener -> listener.closing().toCompletableFuture())
+            .toArray(CompletableFuture[]::new));
   }
 
   synchronized void heard(RouteInfo info) {

@@ -97,7 +97,12 @@ final class ClusterResponder implements Responder {
                         cluster.streams(name), cluster.consumers(name), AccountLimits.UNSET)),
             alone.options(),
             alone.executor());
-    cluster.leaders().serve(AT_LEADER, this::atLeader);
+    cluster
+        .leaders()
+        .serve(
+            AT_LEADER,
+            this::atLeader,
+            fields -> fields.text("subject").contains(".LEADER.STEPDOWN."));
     cluster.calls().serve(AT_SERVER, this::restoreHere);
     cluster
         .calls()

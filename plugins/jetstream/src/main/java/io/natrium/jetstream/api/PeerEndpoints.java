@@ -12,6 +12,7 @@ import io.natrium.jetstream.peer.Peer;
 import io.natrium.spi.json.JsonOut;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
@@ -61,6 +62,9 @@ final class PeerEndpoints {
             0,
             "meta_leader_stepdown",
             call -> success(cluster.leadership().stepDownMeta(wish(call)))),
+        Endpoint.info(
+            "BALANCE.PLAN", 0, "balance_plan", call -> members(cluster.replicaBalancer().plan())),
+        Endpoint.request("BALANCE.MOVE", 0, "balance_move", this::moveReplica),
         Endpoint.request("META.RESCUE", 0, "meta_rescue", this::rescue),
         Endpoint.request("SERVER.REMOVE", 0, "meta_server_remove", this::removeServer),
         Endpoint.request(
@@ -87,6 +91,29 @@ final class PeerEndpoints {
         .list(call.read(fields -> fields.text("server")))
         .thenApply(
             list -> out -> list.members().forEach((name, value) -> out.name(name).tree(value)));
+  }
+
+  private static CompletionStage<Consumer<JsonOut>> members(
+      CompletionStage<Map<String, Object>> answer) {
+    return answer.thenApply(
+        all -> out -> new TreeMap<>(all).forEach((name, value) -> out.name(name).tree(value)));
+  }
+
+  private CompletionStage<Consumer<JsonOut>> moveReplica(ApiCall call) {
+    record Move(StreamId id, String from, String to, boolean begins) {}
+    call.requireBody();
+    Move move =
+        call.read(
+            fields ->
+                new Move(
+                    new StreamId(fields.text("account"), fields.text("stream")),
+                    fields.text("from"),
+                    fields.text("to"),
+                    fields.flag("begin")));
+    ErrorCode.BAD_REQUEST.when(
+        move.from().isEmpty() || move.to().isEmpty() || move.from().equals(move.to()));
+    return members(
+        cluster.replicaBalancer().move(move.id(), move.from(), move.to(), move.begins()));
   }
 
   private record Orphan(String server, StreamId id) {

@@ -45,6 +45,8 @@ enum ReadRule {
       "CONSUMER.PEER.EVACUATE",
       "META.LEADER.STEPDOWN",
       "META.RESCUE",
+      "BALANCE.PLAN",
+      "BALANCE.MOVE",
       "SERVER.REMOVE",
       "SERVER.EVACUATE",
       "ORPHAN.LIST",

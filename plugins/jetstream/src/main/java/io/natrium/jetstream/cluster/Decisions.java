@@ -73,7 +73,7 @@ final class Decisions {
   private CompletionStage<Void> measure(Decision decision, JsonObject arguments) {
     boolean mayCopy =
         switch (decision) {
-          case REPLACE_PEER, MOVE, EVACUATE_SERVER, REMOVE_SERVER -> true;
+          case REPLACE_PEER, MOVE, SHIFT, EVACUATE_SERVER, REMOVE_SERVER -> true;
           case UPDATE -> streams.mayCopy(StreamId.read(arguments), arguments);
           default -> false;
         };
@@ -103,6 +103,7 @@ final class Decisions {
               .orElse(change);
       case REPLACE_PEER -> change.put(peers.replace(supported(id), peer));
       case MOVE -> change.put(peers.move(supported(id), peer, arguments.texts("tags")));
+      case SHIFT -> change.put(peers.shift(supported(id), peer, arguments.text("to")));
       case CANCEL -> change.put(peers.cancel(supported(id)));
       case EVACUATE_SERVER -> peers.evacuate(peer, change);
       case REMOVE_SERVER -> peers.remove(peer, change);

@@ -69,6 +69,8 @@ public final class JetStreamCluster {
   private final DurableRecorder durables;
   private final StreamLeaders leaders;
   private final Leadership leadership;
+  private final BalanceSurvey survey;
+  private final LeaderBalancer balancer;
   private final ClusterUsage usage;
   private final AccountQuotas quotas;
   private final Admission admission;
@@ -81,6 +83,10 @@ public final class JetStreamCluster {
   private Deadline nextBeat = Deadline.PAST;
   private CompletableFuture<?> firstSync = CompletableFuture.completedFuture(null);
   private CompletableFuture<?> handover = CompletableFuture.completedFuture(null);
+
+  /** Until then the server takes no leaders, because its routes are about to close. */
+  private Deadline absence = Deadline.PAST;
+
   private boolean isStarted;
   private boolean isLeaving;
 
@@ -144,7 +150,9 @@ public final class JetStreamCluster {
         new Admission(
             node, reconciler, durables.catchUp(), host, membership.notices(), isServerReady);
     leaders = new StreamLeaders(node, admission::isOpen);
-    leadership = new Leadership(node);
+    survey = new BalanceSurvey(node);
+    balancer = new LeaderBalancer(node, survey);
+    leadership = new Leadership(node, survey);
     usage = new ClusterUsage(node);
     events = new ClusterEvents(node, system, account, reconciler::stalled);
     traffic = new OwnerTraffic(node);
@@ -215,7 +223,7 @@ public final class JetStreamCluster {
         node.local().room(Storage.MEMORY),
         node.local().room(Storage.FILE),
         part,
-        isLeaving || membership.isRetired());
+        isLeaving || !absence.isOver() || membership.isRetired());
   }
 
   private void reassigned(StreamId id) {
@@ -231,6 +239,7 @@ public final class JetStreamCluster {
 
       if (node.state().stream(id).isEmpty()) {
         leaders.forget(id);
+        survey.forget(id);
       }
     }
   }
@@ -246,6 +255,7 @@ public final class JetStreamCluster {
 
       traffic.review();
       decisions.replenish();
+      balancer.review();
       handOverIfLeaving(); // it may have been elected again
     }
     if (isJoining && firstSync.isDone() && !node.meta().leader().isEmpty()) {
@@ -392,6 +402,10 @@ public final class JetStreamCluster {
     return leadership;
   }
 
+  public ReplicaBalancer replicaBalancer() {
+    return new ReplicaBalancer(node, survey, decisions);
+  }
+
   public DurableRecorder durables() {
     return durables;
   }
@@ -420,6 +434,16 @@ public final class JetStreamCluster {
           node.peers().beat();
           handOverIfLeaving();
           return control.await(() -> handover.isDone(), environment.deadline(LONGEST_HANDOVER));
+        });
+  }
+
+  /** Hands over all leaders, before the routes close for a moment. Completes within two seconds. */
+  public CompletionStage<?> stepAside() {
+    return control.begin(
+        () -> {
+          absence = environment.deadline(LONGEST_HANDOVER);
+          node.peers().beat();
+          return control.await(leadership.handOver()::isDone, absence);
         });
   }
 

@@ -38,8 +38,10 @@ public final class Leadership {
   public record Rescue(int before, int after) {}
 
   private final Node node;
+  private final BalanceSurvey balance;
 
-  Leadership(Node node) {
+  Leadership(Node node, BalanceSurvey balance) {
+    this.balance = balance;
     this.node = node;
     node.calls()
         .serve(
@@ -85,7 +87,12 @@ public final class Leadership {
   public CompletionStage<?> stepDown(StreamId id, Placement wish) {
     return node.group(id)
         .filter(group -> group.status().members().size() > 1)
-        .map(group -> transfer(group, wish))
+        .map(
+            group -> {
+              CompletionStage<Void> begun = transfer(group, wish);
+              node.control().execute(() -> balance.pin(id));
+              return begun;
+            })
         .orElseGet(() -> CompletableFuture.completedStage(null));
   }
 
@@ -142,7 +149,14 @@ public final class Leadership {
 
   /** Hands over the streams of one account likewise. */
   public void handOver(String account) {
-    node.control().execute(() -> handOver(groups(account::equals)));
+    node.control()
+        .execute(
+            () -> {
+              node.state().streams(account).stream()
+                  .filter(stream -> stream.peers().contains(node.self()))
+                  .forEach(stream -> balance.pinHere(stream.id()));
+              handOver(groups(account::equals));
+            });
   }
 
   private Stream<ConsensusGroup> groups(Predicate<String> accounts) {

@@ -116,6 +116,19 @@ final class PeerPlanner {
     return stream.towards(target, true, node.environment().epochNanos());
   }
 
+  /** Gives the replica of one server to a certain other one, while no other stream moves. */
+  Assignment shift(Assignment stream, String from, String to) {
+    ErrorCode.CLUSTER_PEER_NOT_MEMBER.when(!stream.peers().contains(from));
+    ErrorCode.STREAM_MOVE_IN_PROGRESS.when(
+        node.state().streams().stream().anyMatch(each -> each.change().isPresent()));
+    List<String> kept = without(from, stream);
+    PeerSelection selection = new Placer(node).only(member(to).id(), kept, stream);
+    return stream.towards(
+        selection.in(stream.holders().cluster(), kept).orElseThrow(selection::failure),
+        true,
+        node.environment().epochNanos());
+  }
+
   Assignment cancel(Assignment stream) {
     Reconfiguration change =
         stream.change().orElseThrow(ErrorCode.STREAM_RECONFIGURE_NOT_IN_PROGRESS::exception);

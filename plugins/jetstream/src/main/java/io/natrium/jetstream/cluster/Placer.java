@@ -114,6 +114,15 @@ final class Placer {
         config);
   }
 
+  /** Prepares the check of one server that would join some replicas of a stream. */
+  PeerSelection only(String peer, List<String> kept, Assignment stream) {
+    return selection(
+        candidates(stream.id(), stream.config()).stream()
+            .filter(each -> kept.contains(each.id()) || each.id().equals(peer) && each.isOnline())
+            .toList(),
+        stream.config());
+  }
+
   private PeerSelection selection(List<Candidate> candidates, StreamConfig config) {
     ClusterSettings settings = node.options().get().cluster();
     return new PeerSelection(candidates, config, settings.uniqueTag(), settings.maxHaAssets());

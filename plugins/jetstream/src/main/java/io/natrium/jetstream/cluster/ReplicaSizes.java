@@ -118,6 +118,13 @@ final class ReplicaSizes {
     return peers.isOnline(peer) && knows(peer) && (size == null || size.created() != created);
   }
 
+  /** The server that has last reported that it leads a stream. */
+  Optional<String> leader(Assignment stream) {
+    return stream.peers().stream()
+        .filter(peer -> reported(peer, stream).filter(Size::leads).isPresent())
+        .findFirst();
+  }
+
   private Optional<Size> reported(String peer, Assignment stream) {
     return Optional.ofNullable(table.rows(peer).get(stream.id()))
         .filter(

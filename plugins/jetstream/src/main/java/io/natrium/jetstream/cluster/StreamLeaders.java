@@ -16,6 +16,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /**
  * Takes calls to the leader of a stream. A caller tries the servers of the stream in turn and
@@ -51,10 +53,22 @@ public final class StreamLeaders {
 
   /** Adds a service that runs only where a majority has just confirmed the leader. */
   public void serve(String name, PeerCalls.Service service) {
+    serve(name, service, any -> false);
+  }
+
+  /** Likewise. A transfer of leadership waits for its calls, except for those that ask for one. */
+  public void serve(String name, PeerCalls.Service service, Predicate<JsonObject> isTransfer) {
     node.calls()
         .serve(
             name,
-            arguments -> confirm(arguments).thenCompose(confirmed -> service.answer(arguments)));
+            arguments -> {
+              Supplier<CompletionStage<Map<String, Object>>> call =
+                  () -> confirm(arguments).thenCompose(confirmed -> service.answer(arguments));
+              return node.group(StreamId.read(arguments))
+                  .filter(group -> !isTransfer.test(arguments))
+                  .map(group -> group.beforeTransfer(call))
+                  .orElseGet(call);
+            });
   }
 
   private CompletionStage<Void> confirm(JsonObject arguments) {

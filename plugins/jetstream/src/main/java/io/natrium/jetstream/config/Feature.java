@@ -18,11 +18,17 @@ public enum Feature {
   /** Records of uploads and pending deletions. No metadata switches them on. */
   ARCHIVE_LEDGER("natrium.archive_ledger", false),
 
+  /** Calls that even out leaders and replicas. No metadata switches them on. */
+  BALANCE("natrium.balance", false),
+
   /** Dates of messages that step back with the clock. No metadata switches them on. */
   CLOCK_STEPS("natrium.clock_steps", false),
 
   /** Consumers that keep the order of each key. */
   ORDER_BY("natrium.order_by", false),
+
+  /** A leader that hands over passes requests on. No metadata switches it on. */
+  RELAY("natrium.relay", false),
 
   /** The scrub compares replicas. No metadata switches it on. */
   REPLICA_CHECKSUMS("natrium.replica_checksums", false),

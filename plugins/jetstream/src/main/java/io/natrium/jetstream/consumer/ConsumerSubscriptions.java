@@ -2,8 +2,8 @@ package io.natrium.jetstream.consumer;
 
 import io.natrium.jetstream.config.ApiError;
 import io.natrium.jetstream.ingest.Receiver;
+import io.natrium.jetstream.shard.Junction;
 import io.natrium.jetstream.shard.Shard;
-import io.natrium.spi.session.InternalClient;
 import io.natrium.spi.session.Message;
 import io.natrium.spi.session.MessageSink;
 import io.natrium.spi.session.Subscription;
@@ -28,6 +28,12 @@ final class ConsumerSubscriptions {
   private final List<Subscription> subscriptions = new ArrayList<>();
   private boolean isAllowed = true;
 
+  /** The subscriptions that outlast the leadership, for the sake of the {@link #relay}. */
+  private final List<Subscription> relayed = new ArrayList<>();
+
+  /** Takes acknowledgements to the next leader; null unless this one has handed over. */
+  private Predicate<Message> relay;
+
   /** The subscription to pull requests during a transfer of leadership, else null. */
   private Subscription parking;
 
@@ -50,16 +56,19 @@ final class ConsumerSubscriptions {
   void open() {
     if (isAllowed && subscriptions.isEmpty()) {
       if (parking == null) {
-        subscribe("$JS.API.CONSUMER.MSG.NEXT." + stream + ".*", traffic::request);
+        subscribe("$JS.API.CONSUMER.MSG.NEXT." + stream + ".*", sink(traffic::request));
       } else {
         subscriptions.add(parking);
         parking = null;
       }
+      MessageSink acks =
+          shard.queues().junction(number).connect(Junction.Kind.ACK, sink(this::acknowledge));
+      MessageSink flowControl = sink(traffic::flowControl);
       // Gateways know the streams of their own domain by the long form.
-      subscribe("$JS.ACK." + outlet.origin() + stream + ".>", traffic::acknowledge);
-      subscribe("$JS.FC." + outlet.origin() + stream + ".>", traffic::flowControl);
-      subscribeShort("$JS.ACK.", DomainMark::inAck, traffic::acknowledge);
-      subscribeShort("$JS.FC.", DomainMark::inFlowControl, traffic::flowControl);
+      subscribe("$JS.ACK." + outlet.origin() + stream + ".>", acks);
+      subscribe("$JS.FC." + outlet.origin() + stream + ".>", flowControl);
+      subscribeShort("$JS.ACK.", DomainMark::inAck, acks);
+      subscribeShort("$JS.FC.", DomainMark::inFlowControl, flowControl);
     }
   }
 
@@ -67,18 +76,37 @@ final class ConsumerSubscriptions {
    * Filters on the publisher's thread. A full or ending shard would answer "no responders" to what
    * is meant for another domain.
    */
-  private void subscribeShort(String prefix, ToIntFunction<Message> marks, Receiver receiver) {
-    MessageSink next = shard.sink(number, new Answered(receiver, traffic));
+  private void subscribeShort(String prefix, ToIntFunction<Message> marks, MessageSink next) {
     int own = outlet.mark();
     MessageSink filter =
         new Filtered(next, message -> form.get().acceptsShort(marks.applyAsInt(message), own));
     subscriptions.add(outlet.outbox().client().subscribe(prefix + stream + ".>", null, filter));
   }
 
-  private void subscribe(String subject, Receiver receiver) {
-    InternalClient client = outlet.outbox().client();
-    subscriptions.add(
-        client.subscribe(subject, null, shard.sink(number, new Answered(receiver, traffic))));
+  private void subscribe(String subject, MessageSink sink) {
+    subscriptions.add(outlet.outbox().client().subscribe(subject, null, sink));
+  }
+
+  private MessageSink sink(Receiver receiver) {
+    return shard.sink(number, new Answered(receiver, traffic));
+  }
+
+  private void acknowledge(Message ack, long now) {
+    if (relay == null || !relay.test(ack)) {
+      traffic.acknowledge(ack, now);
+    }
+  }
+
+  /** Keeps all subscriptions but that of the pull requests until {@link #endRelay}. */
+  void relay(Predicate<Message> toSuccessor) {
+    relay = toSuccessor;
+    while (subscriptions.size() > 1) {
+      relayed.add(subscriptions.remove(1));
+    }
+  }
+
+  void endRelay() {
+    drain(relayed);
   }
 
   private record Filtered(MessageSink next, Predicate<Message> accepts) implements MessageSink {
@@ -123,7 +151,9 @@ final class ConsumerSubscriptions {
   /** Sets whether it may subscribe; only the leader of a replicated stream does. */
   void allow(boolean newAllowed) {
     isAllowed = newAllowed;
-    if (!isAllowed) {
+    if (isAllowed) {
+      relay = null;
+    } else {
       close();
     }
   }
@@ -149,9 +179,13 @@ final class ConsumerSubscriptions {
   }
 
   void close() {
-    for (int i = subscriptions.size() - 1; i >= 0; i--) { // the long forms outlast the short ones
-      outlet.outbox().client().drain(subscriptions.get(i));
+    drain(subscriptions);
+  }
+
+  private void drain(List<Subscription> all) {
+    for (int i = all.size() - 1; i >= 0; i--) { // the long forms outlast the short ones
+      outlet.outbox().client().drain(all.get(i));
     }
-    subscriptions.clear();
+    all.clear();
   }
 }

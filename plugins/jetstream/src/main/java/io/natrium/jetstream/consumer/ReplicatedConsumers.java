@@ -3,6 +3,7 @@ package io.natrium.jetstream.consumer;
 import io.natrium.jetstream.shard.Shard;
 import io.natrium.jetstream.stream.ConsumerReplica;
 import io.natrium.shared.log.Record;
+import io.natrium.spi.session.Message;
 import java.io.IOException;
 import java.util.List;
 import java.util.Set;
@@ -164,6 +165,16 @@ final class ReplicatedConsumers implements ConsumerReplica {
   @Override
   public void withdraw() {
     running.hold();
+  }
+
+  @Override
+  public void relay(Predicate<Message> relay) {
+    subscriptions.relay(relay);
+  }
+
+  @Override
+  public void endRelay() {
+    subscriptions.endRelay();
   }
 
   @Override

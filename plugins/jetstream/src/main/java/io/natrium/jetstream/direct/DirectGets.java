@@ -174,6 +174,9 @@ public final class DirectGets implements Receiver, WaitingGets.Answerer {
 
   /** Answers with what is wrong, which leaves no rest. */
   private Rest status(Message request, String problem) {
+    if (!mayAnswer() && stream.replica() != null && stream.replica().relayGet(request)) {
+      return null;
+    }
     // "Not found" may come from damage to this replica, or from the deletion of the stream.
     reply(answer.status(DirectAnswer.reply(request), mayAnswer() ? problem : NO_RESPONDERS));
     return null;

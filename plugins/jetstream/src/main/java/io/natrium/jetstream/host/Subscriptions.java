@@ -10,6 +10,7 @@ import io.natrium.jetstream.ingest.Outbox;
 import io.natrium.jetstream.ingest.Receiver;
 import io.natrium.jetstream.ingest.StorageUsage;
 import io.natrium.jetstream.options.JetStreamOptions;
+import io.natrium.jetstream.shard.Junction;
 import io.natrium.jetstream.shard.Shard;
 import io.natrium.jetstream.stream.Replica;
 import io.natrium.jetstream.stream.StandbyIntake;
@@ -40,8 +41,12 @@ final class Subscriptions implements StreamTable.Listener {
   private static final int MOST_MESSAGES = 100_000;
   private static final long MOST_BYTES = 128 << 20;
 
-  /** What a stream is subscribed to. Only a mirror has {@code originGets}. */
+  /**
+   * What a stream is subscribed to. Only a mirror has {@code originGets}. The {@code entrance}
+   * takes the publishes that no other replica gets.
+   */
   private record Interest(
+      MessageSink entrance,
       MessageSink publishes,
       MessageSink gets,
       MessageSink originGets,
@@ -129,7 +134,7 @@ final class Subscriptions implements StreamTable.Listener {
     } else if (!stream.lifecycle().isEnding()) {
       shard.sources().paused(stream.copying());
     }
-    accounts.apply(stream.account()).put(shard, stream, interest.publishes(), interest.gets());
+    accounts.apply(stream.account()).put(shard, stream, interest.entrance(), interest.gets());
   }
 
   private static void subscribe(InternalClient client, Stream stream, Interest interest) {
@@ -175,10 +180,16 @@ final class Subscriptions implements StreamTable.Listener {
           stream.account(),
           stream.name());
     }
-    return new Interest(
+    MessageSink entrance =
         shard.entrance(
-            stream, messages > 0 ? messages : MOST_MESSAGES, bytes > 0 ? bytes : MOST_BYTES),
-        shard.readerSink(stream.number(), new DirectGets(stream, shard)),
+            stream, messages > 0 ? messages : MOST_MESSAGES, bytes > 0 ? bytes : MOST_BYTES);
+    Junction junction = shard.queues().junction(stream.number());
+    junction.supportedIf(() -> allows(stream, Feature.RELAY));
+    return new Interest(
+        entrance,
+        shard.replicas() == null ? entrance : junction.connect(Junction.Kind.PUBLISH, entrance),
+        junction.connect(
+            Junction.Kind.GET, shard.readerSink(stream.number(), new DirectGets(stream, shard))),
         stream.config().mirror().isPresent() || stream.config().isRestoring()
             ? originGets(stream)
             : null,

@@ -12,6 +12,7 @@ import io.natrium.jetstream.config.ErrorCode;
 import io.natrium.jetstream.config.StreamConfig;
 import io.natrium.jetstream.config.Versions;
 import io.natrium.jetstream.ingest.Publishing.Outcome;
+import io.natrium.shared.log.Packed;
 import io.natrium.shared.log.Record;
 import io.natrium.shared.log.RecordLog;
 import io.natrium.spi.session.HeaderBlock;
@@ -279,5 +280,28 @@ final class AtomicBatches {
       abandoned.tell(first.id(), "timeout");
     }
     return PublishTarget.NEVER;
+  }
+
+  /** Writes the open batches that fit into so many bytes for the next leader, and ends all. */
+  void handOver(Packed to, long maxBytes) {
+    for (AtomicBatch batch : open.values()) {
+      if (to.position() + batch.bytes() <= maxBytes) {
+        to.put(batch.count());
+        batch.messages().forEach(message -> PackedMessage.write(message, to));
+      }
+    }
+    to.put(0);
+    close();
+  }
+
+  /** Goes on with the batches of the former leader, as far as the limits here allow. */
+  void takeOver(Packed from, long now) {
+    close();
+    for (long count = from.get(); count > 0; count = from.get()) {
+      for (long i = 0; i < count; i++) {
+        Message message = PackedMessage.read(from);
+        take(message, headers.read(message), now, new Answer());
+      }
+    }
   }
 }

@@ -1,5 +1,7 @@
 package io.natrium.jetstream.ingest;
 
+import io.natrium.shared.log.Packed;
+
 /** How far a fast batch has come. Owner: the shard. */
 final class FastBatch {
 
@@ -32,6 +34,27 @@ final class FastBatch {
     allowsGaps = first.allowsGaps();
     mostFlow = first.flow();
     flow = others == 0 ? Math.min(MOST, mostFlow) : 1;
+  }
+
+  /** Reads what {@link #write} gave. */
+  FastBatch(Packed from) {
+    id = from.getText();
+    allowsGaps = from.getFlag();
+    mostFlow = from.getCount(Integer.MAX_VALUE);
+    flow = Math.max(1, from.getCount(MOST));
+    last = from.get();
+    acknowledged = from.get();
+    stored = from.get();
+  }
+
+  void write(Packed to) {
+    to.putText(id);
+    to.putFlag(allowsGaps);
+    to.put(mostFlow);
+    to.put(flow);
+    to.put(last);
+    to.put(acknowledged);
+    to.put(stored);
   }
 
   String id() {

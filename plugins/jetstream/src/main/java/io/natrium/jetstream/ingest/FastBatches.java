@@ -2,12 +2,14 @@ package io.natrium.jetstream.ingest;
 
 import static io.natrium.jetstream.ingest.PublishHeader.REQUIRED_API_LEVEL;
 import static java.nio.charset.StandardCharsets.US_ASCII;
+import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.natrium.jetstream.config.ApiError;
 import io.natrium.jetstream.config.ErrorCode;
 import io.natrium.jetstream.config.StreamConfig;
 import io.natrium.jetstream.config.Versions;
 import io.natrium.jetstream.ingest.Publishing.Outcome;
+import io.natrium.shared.log.Packed;
 import io.natrium.shared.log.Record;
 import io.natrium.shared.log.RecordLog;
 import io.natrium.spi.json.JsonOut;
@@ -270,6 +272,33 @@ final class FastBatches {
     for (FastBatch batch : List.copyOf(open.values())) {
       if (batch.stored() > last) {
         close(batch);
+      }
+    }
+  }
+
+  /** Writes the open batches for the next leader, and ends them. */
+  void handOver(Packed to) {
+    open.values()
+        .forEach(
+            batch -> {
+              to.putFlag(true);
+              batch.write(to);
+            });
+    to.putFlag(false);
+    close();
+  }
+
+  /** Goes on with the batches of the former leader, as far as the limits here allow. */
+  void takeOver(Packed from, long now) {
+    close();
+    while (from.getFlag()) {
+      FastBatch batch = new FastBatch(from);
+      byte[] id = batch.id().getBytes(UTF_8);
+      ByteKey key = new ByteKey(id, 0, id.length);
+      if (!open.containsKey(key) && all.openFast()) {
+        batch.active(now);
+        open.put(key, batch);
+        onDue.accept(now + all.limits().timeoutNanos());
       }
     }
   }

@@ -10,6 +10,7 @@ import io.natrium.jetstream.config.StreamConfig;
 import io.natrium.jetstream.index.Lookup;
 import io.natrium.jetstream.ingest.Publishing.Outcome;
 import io.natrium.jetstream.time.Monotonic;
+import io.natrium.shared.log.Packed;
 import io.natrium.shared.log.Record;
 import io.natrium.shared.log.RecordLog;
 import io.natrium.spi.session.Message;
@@ -303,5 +304,20 @@ public final class Ingest {
   public void close() {
     atomic.close();
     fast.close();
+  }
+
+  /**
+   * Ends the open batches, and writes them for the next leader; atomic ones up to so many bytes.
+   */
+  public void handOverBatches(Packed to, long maxBytes) {
+    fast.handOver(to);
+    atomic.handOver(to, maxBytes);
+  }
+
+  /** Goes on with the batches that the former leader has written. */
+  public void takeOverBatches(Packed from, long now) {
+    fast.takeOver(from, now);
+    atomic.takeOver(from, now);
+    atomic.release();
   }
 }

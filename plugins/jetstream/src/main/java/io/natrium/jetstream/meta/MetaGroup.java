@@ -17,6 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * This server's member of the meta group: how it reads current state, and how the leader changes
@@ -200,16 +201,21 @@ public final class MetaGroup {
    */
   public <T> CompletionStage<T> change(Function<MetaChange, T> decision) {
     Deadline deadline = peers.environment().requestDeadline();
+    Supplier<CompletionStage<T>> attempt =
+        () ->
+            confirmLeadership()
+                .thenCompose(
+                    member -> {
+                      ErrorCode.CLUSTER_NOT_LEADER.when(
+                          deadline.isOver()); // nobody waits for it any more
+                      return commit(member, decision);
+                    });
     CompletionStage<T> next =
         lastChange
             .handle((result, failure) -> null)
-            .thenComposeAsync(ended -> confirmLeadership(), control)
-            .thenCompose(
-                member -> {
-                  ErrorCode.CLUSTER_NOT_LEADER.when(
-                      deadline.isOver()); // nobody waits for it any more
-                  return commit(member, decision);
-                });
+            .thenComposeAsync(
+                ended -> group.map(member -> member.beforeTransfer(attempt)).orElseGet(attempt),
+                control);
     lastChange = next;
     return next;
   }

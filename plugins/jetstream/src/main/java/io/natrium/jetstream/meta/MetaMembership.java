@@ -220,7 +220,7 @@ public final class MetaMembership {
             && !notices.isTold()
             && status.applied() >= status.last();
     if (yields || hasLeft || isExtinct(group.name()) || notices.followsRemovedLeader()) {
-      LOG.info("JetStream joins the meta group anew");
+      LOG.info("JetStream joins the meta group again");
       return Optional.of(meta.abandon());
     }
     noteConflict(rival.filter(peer -> peer.meta().isUsed()).map(Peer::name).orElse(""));
@@ -232,7 +232,7 @@ public final class MetaMembership {
     if (!isTurn) {
       return CompletableFuture.completedStage(null);
     }
-    LOG.warn("JetStream joins the meta group anew, because its member has diverged");
+    LOG.warn("JetStream joins the meta group again, because its member has diverged");
     return meta.abandon();
   }
 

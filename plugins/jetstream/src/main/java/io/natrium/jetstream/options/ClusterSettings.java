@@ -33,6 +33,8 @@ import java.util.stream.Collectors;
  * @param maxPending bytes that may wait for a route, 0 for the default
  * @param allowsUncleanElection whether a group with too few intact members goes on from a damaged
  *     one
+ * @param balancesLeaders whether this server evens out the leaders of streams while it is the meta
+ *     leader
  */
 public record ClusterSettings(
     int expectedServers,
@@ -46,12 +48,15 @@ public record ClusterSettings(
     long metaCompact,
     long metaCompactSize,
     long maxPending,
-    boolean allowsUncleanElection) {
+    boolean allowsUncleanElection,
+    boolean balancesLeaders) {
 
   /** A server that stands alone and sets nothing. */
   public static final ClusterSettings NONE =
-      new ClusterSettings(0, Map.of(), false, false, "", 0, Optional.empty(), 0, 0, 0, 0, true);
+      new ClusterSettings(
+          0, Map.of(), false, false, "", 0, Optional.empty(), 0, 0, 0, 0, true, false);
 
+  private static final String BALANCE = "balance";
   private static final String HEARTBEAT = "raft_heartbeat";
   private static final Duration SHORTEST_HEARTBEAT = Duration.ofMillis(10);
 
@@ -113,7 +118,21 @@ public record ClusterSettings(
         fields.integer("meta_compact").orElse(0),
         fields.size("meta_compact_size").orElse(0),
         peek(root).integer("max_pending").orElse(0),
-        fields.bool("unclean_leader_election").orElse(true));
+        fields.bool("unclean_leader_election").orElse(true),
+        balancesLeaders(fields));
+  }
+
+  /** The parser reads an unquoted {@code off} as a boolean. */
+  private static boolean balancesLeaders(ConfigFields fields) {
+    if (peek(fields.map()).bool(BALANCE).equals(Optional.of(false))) {
+      fields.skip(BALANCE);
+      return false;
+    }
+    String wanted = fields.text(BALANCE).map(ConfigMap::fold).orElse("off");
+    if (!wanted.equals("off") && !wanted.equals("leaders")) {
+      fields.error(BALANCE, "balance must be leaders or off; 'natrium balance' moves replicas");
+    }
+    return wanted.equals("leaders");
   }
 
   /** Says what a server of a cluster lacks. */

@@ -21,7 +21,8 @@ import java.util.stream.Stream;
 /** One choice of servers for one stream (JSC-03 to JSC-07). Belongs to one thread. */
 public final class PeerSelection {
 
-  private static final String OPT_OUT = "!jetstream";
+  /** The tag of a server that wants no more streams. */
+  public static final String OPT_OUT = "!jetstream";
 
   /** Why a server was passed over, in the words and the order of nats-server. */
   private enum Obstacle {

@@ -52,7 +52,7 @@ public final class LocalReplicas implements ShardReplicas {
   }
 
   private StreamReplica replica(Group group) {
-    StreamReplica replica = new StreamReplica(shard, group, listener, host.limits().piece());
+    StreamReplica replica = new StreamReplica(shard, group, listener, host.limits());
     Stream stream = shard.table().find(group.number());
     if (stream != null) {
       replica.attach(stream, shard.table().consumers().replicate(stream.number()));

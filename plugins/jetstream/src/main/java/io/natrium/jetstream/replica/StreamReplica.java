@@ -9,6 +9,7 @@ import io.natrium.jetstream.ingest.Answer;
 import io.natrium.jetstream.ingest.Answers;
 import io.natrium.jetstream.messages.Removal;
 import io.natrium.jetstream.messages.StreamMessages;
+import io.natrium.jetstream.shard.Junction;
 import io.natrium.jetstream.shard.Shard;
 import io.natrium.jetstream.stream.ConsumerReplica;
 import io.natrium.jetstream.stream.IndexPrefetch;
@@ -18,6 +19,7 @@ import io.natrium.jetstream.stream.StreamTable;
 import io.natrium.shared.log.Record;
 import io.natrium.shared.log.RecordType;
 import io.natrium.shared.raft.Group;
+import io.natrium.shared.raft.GroupHost;
 import io.natrium.shared.raft.GroupStatus;
 import io.natrium.shared.raft.PieceSource;
 import io.natrium.shared.raft.ReplicatedState;
@@ -52,7 +54,7 @@ final class StreamReplica implements ReplicatedState, Replica {
     LEADER,
     /** A leader that only deletes consumers, because one of them needs a newer release. */
     OFFLINE,
-    /** A leader that has unsubscribed for a transfer. */
+    /** A leader that has begun a transfer. */
     LEAVING,
     /** A leader that adds no more records. */
     FINISHED
@@ -62,6 +64,7 @@ final class StreamReplica implements ReplicatedState, Replica {
   private final Group group;
   private final Replicas.Listener listener;
   private final int pieceBytes;
+  private final long relayBytes;
 
   /** Its own, so that a group without a majority holds up no acknowledgement of another stream. */
   private Answers answers = new Answers();
@@ -77,15 +80,18 @@ final class StreamReplica implements ReplicatedState, Replica {
   private ConsumerReplica consumers;
   private StreamSnapshot snapshot;
   private IndexPrefetch prefetch;
+  private RelaySender sender;
+  private RelayReceiver receiver;
   private Role role = Role.FOLLOWER;
   private boolean hasHandedOver;
   private long ticketsGiven;
 
-  StreamReplica(Shard shard, Group group, Replicas.Listener listener, int pieceBytes) {
+  StreamReplica(Shard shard, Group group, Replicas.Listener listener, GroupHost.Limits limits) {
     this.shard = shard;
     this.group = group;
     this.listener = listener;
-    this.pieceBytes = pieceBytes;
+    pieceBytes = limits.piece();
+    relayBytes = limits.entry() / 2;
   }
 
   /** Takes the stream, as a follower. */
@@ -94,6 +100,9 @@ final class StreamReplica implements ReplicatedState, Replica {
     consumers = ofStream;
     snapshot = new StreamSnapshot(given, shard.table(), ofStream, shard.log());
     prefetch = new IndexPrefetch(given);
+    sender =
+        new RelaySender(shard, given, group, relayBytes, this::unsubscribe, this::noResponders);
+    receiver = new RelayReceiver(shard, given, group.succession());
     given.replica(this);
     group.account(given.account());
     given.messages().losses().repairBy(group);
@@ -124,7 +133,7 @@ final class StreamReplica implements ReplicatedState, Replica {
 
   @Override
   public boolean takesPublishes() {
-    return role == Role.LEADER || role == Role.FOUNDER;
+    return role == Role.LEADER || role == Role.FOUNDER || sender.isSubscribed();
   }
 
   @Override
@@ -149,6 +158,9 @@ final class StreamReplica implements ReplicatedState, Replica {
       answers.send();
       return isTaken;
     }
+    if (role != Role.LEADER && sender.take(Junction.Kind.PUBLISH, message)) {
+      return true;
+    }
     if (!decides()) {
       turnAway(message);
       return role != Role.FOUNDER;
@@ -162,11 +174,27 @@ final class StreamReplica implements ReplicatedState, Replica {
   }
 
   /**
-   * Tells a publisher to try again, after a transfer. After any other change of leader the new
-   * leader may have got the same publish, so the publisher hears nothing from here.
+   * Tells a publisher to try again, after a transfer without a relay. After any other change of
+   * leader the new leader may have got the same publish, so the publisher hears nothing from here.
    */
   private void turnAway(Message request) {
-    if (hasHandedOver && request.replyLength() > 0 && stream.outbox() != null) {
+    if (hasHandedOver) {
+      noResponders(request);
+    }
+  }
+
+  @Override
+  public boolean relayGet(Message request) {
+    return sender.take(Junction.Kind.GET, request);
+  }
+
+  private void unsubscribe() {
+    consumers.endRelay();
+    shard.table().announce(stream);
+  }
+
+  private void noResponders(Message request) {
+    if (request.replyLength() > 0 && stream.outbox() != null) {
       stream.outbox().send(Message.of(request.reply(), null, NO_RESPONDERS, new byte[0]));
     }
   }
@@ -284,6 +312,8 @@ final class StreamReplica implements ReplicatedState, Replica {
     answers.fail(new Answer().rejected(ErrorCode.STREAM_NOT_FOUND.with()));
     failTickets(ErrorCode.STREAM_NOT_FOUND);
     consumers.deleting();
+    sender.cancel();
+    receiver.reset();
     shard.sources().removed(stream.copying());
   }
 
@@ -297,6 +327,7 @@ final class StreamReplica implements ReplicatedState, Replica {
 
   @Override
   public void lead() {
+    sender.cancel();
     if (shard.table().stopIfUnsupported(stream)) {
       consumers.leadOffline();
       become(Role.OFFLINE);
@@ -305,26 +336,53 @@ final class StreamReplica implements ReplicatedState, Replica {
     stream.rejected();
     hasHandedOver = false;
     role = Role.LEADER;
-    consumers.lead();
-    become(Role.LEADER);
+    receiver.lead(
+        () -> {
+          consumers.lead();
+          become(Role.LEADER);
+        });
   }
 
   @Override
   public void withdraw() {
+    if (role == Role.LEADER) {
+      sender.hold();
+    }
     consumers.withdraw();
     become(role == Role.OFFLINE ? Role.FINISHED : Role.LEAVING);
   }
 
   @Override
   public void finish() {
+    if (sender.isSubscribed()) {
+      consumers.relay(ack -> sender.take(Junction.Kind.ACK, ack));
+    }
     consumers.finish();
-    hasHandedOver = true;
+    hasHandedOver = !sender.isSubscribed();
     become(Role.FINISHED);
+  }
+
+  @Override
+  public void handOver(String successor) {
+    sender.handOver(successor);
+  }
+
+  @Override
+  public void relayed(int term, byte[] body) {
+    if (stream != null) {
+      receiver.take(term, body);
+    }
+  }
+
+  @Override
+  public boolean isRelaying() {
+    return stream != null && (sender.isBusy() || receiver.isMerging());
   }
 
   @Override
   public void redirect() {
     consumers.redirect();
+    sender.elected();
   }
 
   @Override
@@ -335,6 +393,8 @@ final class StreamReplica implements ReplicatedState, Replica {
     leavingByRecord.clear();
     leaving = 0;
     become(Role.FOLLOWER);
+    sender.deposed();
+    receiver.breakOff("the leader has changed again");
     consumers.follow();
     stream.follow();
     failTickets(ErrorCode.CLUSTER_NOT_AVAILABLE);
@@ -348,6 +408,8 @@ final class StreamReplica implements ReplicatedState, Replica {
 
   @Override
   public void dissolved() {
+    sender.cancel();
+    receiver.reset();
     stream.replica(null);
     stream.ids().truncate(stream.messages().lastSequence());
     stream.messages().losses().repairBy(null);

@@ -159,6 +159,11 @@ public final class Parking {
     return own + more <= left && ShardShare.leavesRoom(account.parkedBytes, left);
   }
 
+  /** Whether messages wait for a stalled archive under a key. */
+  public boolean hasStalled(Object key) {
+    return stalled.containsKey(key);
+  }
+
   /** Notes that a holder has requests, until it is removed. */
   public void add(Holder holder) {
     holders.add(holder);

@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.NullMarked;
 
@@ -35,6 +36,8 @@ public final class StreamQueues {
 
   private final Map<Long, StreamQueue> byStream = new ConcurrentHashMap<>();
   private final Map<String, ShardShare> accounts = new HashMap<>();
+  private final Map<Long, Junction> junctions = new HashMap<>();
+  private final AtomicLong roomForTransfers;
   private final Inbox inbox;
   private final RoundRobin roundRobin;
   private final Parking parking;
@@ -44,6 +47,7 @@ public final class StreamQueues {
 
   StreamQueues(ShardLimits limits, HeapMeter meter, WorkMeter work) {
     inbox = new Inbox(limits, meter);
+    roomForTransfers = new AtomicLong(limits.parking());
     roundRobin = new RoundRobin(inbox, work);
     parking = new Parking(limits.parking(), meter, work);
     requests = new WaitingRequests(parking, work);
@@ -74,10 +78,16 @@ public final class StreamQueues {
 
   /** Forgets a stream. What its sinks still get is passed on, so that it is answered. */
   public void remove(Stream stream) {
+    junctions.remove(stream.number());
     StreamQueue queue = byStream.remove(stream.number());
     if (queue != null && --queue.account().streams == 0) {
       accounts.remove(queue.account().name);
     }
+  }
+
+  /** What a stream's subscriptions pass on their way to its queue. */
+  public Junction junction(long stream) {
+    return junctions.computeIfAbsent(stream, any -> new Junction(roomForTransfers));
   }
 
   Parking parking() {

@@ -1,7 +1,9 @@
 package io.natrium.jetstream.stream;
 
 import io.natrium.shared.log.Record;
+import io.natrium.spi.session.Message;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * The consumers of a replicated stream. Every replica keeps what their committed records say, and
@@ -32,6 +34,16 @@ public interface ConsumerReplica {
 
   /** Delivers no more messages, and still takes the acknowledgements that are on their way. */
   void withdraw();
+
+  /**
+   * Stays subscribed to acknowledgements beyond {@link #finish}.
+   *
+   * @param relay is offered each one until the consumers run again, and returns whether it takes it
+   */
+  void relay(Predicate<Message> relay);
+
+  /** Ends the subscriptions that {@link #relay} has kept. */
+  void endRelay();
 
   /** Adds the last records of the consumers and stops them. Pull requests go on waiting. */
   void finish();

@@ -23,6 +23,9 @@ public interface Replica {
 
   boolean takesGets();
 
+  /** Passes a direct get on to the next leader; false unless this replica has just handed over. */
+  boolean relayGet(Message request);
+
   /** Whether any replica answers direct gets, as in nats-server, even if it is behind. */
   boolean sharesGets();
 

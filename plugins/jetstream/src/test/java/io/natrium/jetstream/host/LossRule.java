@@ -180,7 +180,7 @@ final class LossRule {
     return removed.size() - removedBefore.size() > fewestReplicas / 2;
   }
 
-  /** A stream that begins anew has another creation time, and an orphan is listed. */
+  /** A stream that starts over has another creation time, and an orphan is listed. */
   private boolean isReported() {
     return reports.concernStream()
         || !orphans.equals(orphansBefore)

@@ -41,6 +41,27 @@ class ReplicationSimulationTest {
   }
 
   @Test
+  void failsNoRequestInPlannedChangesAndComesToRest() {
+    LongStream.range(FIRST, FIRST + Math.max(1, SEEDS / 25))
+        .forEach(ReplicationSimulationTest::maintain);
+  }
+
+  @Test
+  @Tag("long")
+  void passesAHundredSeedsOfMaintenance() {
+    LongStream.rangeClosed(1, 100).forEach(ReplicationSimulationTest::maintain);
+  }
+
+  private static void maintain(long seed) {
+    SimulatedWorld world = new SimulatedWorld(seed);
+    try (world) {
+      new MaintenanceScenario(world).run();
+    } catch (Error | RuntimeException | IOException e) {
+      throw new AssertionError("seed " + seed + ": " + e + "\n" + world.history(), e);
+    }
+  }
+
+  @Test
   @Tag("long")
   void passesTwoThousandSeeds() {
     runAll(1, 2000);

@@ -120,7 +120,12 @@ final class SimulatedHost extends ReplicaHost implements LocalAccounts {
             .build();
     ConfigMap root =
         ConfigMap.builder(none)
-            .put("jetstream", none, ConfigMap.empty())
+            .put(
+                "jetstream",
+                none,
+                ConfigMap.builder(none)
+                    .put("balance", none, new ConfigText("leaders", none))
+                    .build())
             .put("cluster", none, cluster)
             .build();
     Problems problems = new Problems();

@@ -170,8 +170,19 @@ class SlowReadTest {
   }
 
   @Test
+  void relaysAWaitingGetToItsSuccessor() {
+    foundWithMessages();
+    request(GET + ".s.0", "", "");
+    transferAway();
+    endLoads();
+    assertEquals(List.of("m5"), answers());
+  }
+
+  @Test
   void answersNoGetAfterItHasStoppedLeading() {
     foundWithMessages();
+    server.hasOlderPeers = true; // so nothing is relayed
+
     request(GET + ".s.0", "", "");
     CompletionStage<Long> get =
         server.ask(server.streams.get("S", new AccountStreams.Get(1, "", "", 0), Record::sequence));

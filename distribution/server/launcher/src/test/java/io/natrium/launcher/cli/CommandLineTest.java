@@ -172,7 +172,15 @@ class CommandLineTest {
   @Test
   void helpNamesEverySubcommand() {
     for (String name :
-        List.of("plugin", "store", "import-store", "migrate", "bundle", "cache", "version")) {
+        List.of(
+            "plugin",
+            "store",
+            "import-store",
+            "migrate",
+            "balance",
+            "bundle",
+            "cache",
+            "version")) {
       assertTrue(HelpText.usage().contains("\n    " + name + " "), name);
     }
   }

@@ -3,6 +3,7 @@ package io.natrium.shared.raft;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 
 /**
  * This server's member of a Raft group. Thread: any; no method blocks. The stages complete on the
@@ -38,6 +39,15 @@ public interface ConsensusGroup {
    * Fails during a transfer of leadership, which each further entry would delay.
    */
   CompletionStage<Void> barrier();
+
+  /**
+   * Runs a request that begins with a {@link #barrier}. A transfer of leadership waits for its end,
+   * for up to a heartbeat.
+   */
+  <T> CompletionStage<T> beforeTransfer(Supplier<CompletionStage<T>> request);
+
+  /** Whether a leader on this member's shard has lately handed over because of its disk. */
+  boolean hasBadDisk();
 
   /**
    * Finishes what is in flight and makes another member the leader.

@@ -195,7 +195,7 @@ public final class Group {
     return following;
   }
 
-  Succession succession() {
+  public Succession succession() {
     return succession;
   }
 
@@ -227,6 +227,10 @@ public final class Group {
   /** Names the group in the log. */
   String title() {
     return "group " + name + (state.streamName().isEmpty() ? "" : " of stream " + state.title());
+  }
+
+  boolean hasRequests() {
+    return handle.hasRequests();
   }
 
   boolean isServing() {
@@ -345,6 +349,8 @@ public final class Group {
           sender,
           append,
           annex instanceof Annex.OfLeader given ? given : Annex.OfLeader.OLDER_RELEASE);
+    } else if (message instanceof PeerMessage.Relayed relayed) {
+      state.relayed(relayed.term(), relayed.body());
     } else if (message instanceof Ballot ballot) {
       election.take(sender, ballot, voter);
     } else if (message instanceof PeerMessage.Fetch fetch && fetch.term() == Salvage.TERM) {

@@ -9,6 +9,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -20,6 +21,7 @@ final class GroupHandle implements ConsensusGroup {
 
   private final Group group;
   private final GroupHost host;
+  private final AtomicInteger requests = new AtomicInteger();
   private volatile GroupStatus status =
       new GroupStatus("", false, 0, 0, 0, 0, false, List.of(), MemberState.NEW, "");
 
@@ -69,6 +71,23 @@ final class GroupHandle implements ConsensusGroup {
               ? CompletableFuture.completedStage(null)
               : replicate(leadership, Records.NONE).thenRun(() -> {});
         });
+  }
+
+  @Override
+  public <T> CompletionStage<T> beforeTransfer(Supplier<CompletionStage<T>> request) {
+    requests.incrementAndGet();
+    return CompletableFuture.completedStage(request)
+        .thenCompose(Supplier::get)
+        .whenComplete((result, failure) -> requests.decrementAndGet());
+  }
+
+  boolean hasRequests() {
+    return requests.get() > 0;
+  }
+
+  @Override
+  public boolean hasBadDisk() {
+    return host.hasBadDisk();
   }
 
   private static CompletionStage<Object> replicate(Leadership leadership, byte[] body) {
@@ -177,7 +196,12 @@ final class GroupHandle implements ConsensusGroup {
       running = null;
       done.complete(null);
     }
-    if (transferred == null || group.succession().isPending() && host.now() <= transferEnd) {
+    if (transferred != null && group.is(MemberState.LEADER) && group.leadership().isYielding()) {
+      transferEnd = host.now() + host.timeout();
+    }
+    if (transferred == null
+        || group.state().isRelaying()
+        || group.succession().isPending() && host.now() <= transferEnd) {
       return;
     }
     if (!status.leader().isEmpty() && !status.leader().equals(host.self())) {

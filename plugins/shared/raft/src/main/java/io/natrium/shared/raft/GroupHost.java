@@ -11,6 +11,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
@@ -84,6 +85,9 @@ public final class GroupHost {
   /** Messages up to this size, such as heartbeats and votes, may use twice the backlog. */
   private static final int SMALL = 256;
 
+  /** For so many ns a disk counts as bad after a leader has left it. */
+  private static final long BAD_DISK = TimeUnit.MINUTES.toNanos(10);
+
   private record Timer(Group group, Runnable task) {}
 
   private final PeerExchange exchange;
@@ -106,6 +110,7 @@ public final class GroupHost {
   private long spaceDue;
   private boolean isLowOnSpace;
   private boolean isRestored;
+  private volatile long badDiskUntil;
 
   /**
    * Makes the host of a shard.
@@ -237,6 +242,15 @@ public final class GroupHost {
             "The disk is nearly full. Replicated streams move their leaders or refuse messages");
       }
     }
+  }
+
+  void leftBadDisk() {
+    badDiskUntil = now() + BAD_DISK;
+  }
+
+  /** Thread: any. */
+  boolean hasBadDisk() {
+    return now() < badDiskUntil;
   }
 
   boolean isLowOnSpace() {

@@ -26,6 +26,8 @@ final class Leadership {
     /** Entries that the state does not know of are not applied yet. */
     ELECTED,
     SERVING,
+    /** A transfer is wanted. It waits for API requests in progress, and for the last transfer. */
+    YIELDING,
     /** A transfer has begun; the state deals with the work that it has taken. */
     WITHDRAWN,
     /** The last deliveries have left with their commit; their acks have the time of one more. */
@@ -86,6 +88,9 @@ final class Leadership {
   private CompletableFuture<Object> drained;
   private long transferEnd = Long.MAX_VALUE;
 
+  /** Until then a transfer waits for API requests. */
+  private long requestsEnd;
+
   Leadership(Group group) {
     this.group = group;
     host = group.host();
@@ -110,6 +115,11 @@ final class Leadership {
   /** Whether a transfer has begun, so that new requests belong to the successor. */
   boolean isLeaving() {
     return phase != Phase.ELECTED && phase != Phase.SERVING;
+  }
+
+  /** Whether a transfer waits to begin. */
+  boolean isYielding() {
+    return phase == Phase.YIELDING;
   }
 
   /** When the leader has to step down unless followers answer or a transfer ends. */
@@ -286,6 +296,7 @@ final class Leadership {
         if (isUnreadable) {
           group.election().leftUnreadable();
         }
+        host.leftBadDisk();
         transfer(others.get(host.random().nextInt(others.size())));
       }
     }
@@ -311,8 +322,12 @@ final class Leadership {
       feeds.values().forEach(feed -> feed.tell(first.index())); // the former leader may wait
     }
     if (phase == Phase.SERVING) {
-      changes.run(feeds);
+      if (!group.state().isRelaying()) {
+        changes.run(feeds);
+      }
       followMembers();
+    } else if (phase == Phase.YIELDING) {
+      withdrawIfReady();
     } else if (phase == Phase.WITHDRAWN && drained.isDone()) {
       phase = Phase.DRAINED;
       drain();
@@ -344,6 +359,10 @@ final class Leadership {
         feed.throttle().appended(bytes);
       }
     }
+    runSoon();
+  }
+
+  private void runSoon() {
     if (!isAlarmed) {
       isAlarmed = true;
       host.schedule(group, 1, () -> isAlarmed = false); // the group runs after each timer
@@ -401,6 +420,16 @@ final class Leadership {
       throw new IllegalStateException("No current voter can take over " + group.name());
     }
     Collections.shuffle(successors, host.random()); // spreads the groups of a server that stops
+    phase = Phase.YIELDING;
+    requestsEnd = host.now() + host.heartbeat();
+    withdrawIfReady();
+  }
+
+  private void withdrawIfReady() {
+    if (group.state().isRelaying() || group.hasRequests() && host.now() < requestsEnd) {
+      runSoon();
+      return;
+    }
     phase = Phase.WITHDRAWN;
     transferEnd = host.now() + host.timeout();
     group.state().withdraw();
@@ -419,6 +448,7 @@ final class Leadership {
     for (String peer : successors) {
       if (feeds.get(peer).stored() == log.last().index()) {
         phase = Phase.HANDED_OVER;
+        group.state().handOver(peer);
         group.state().follow();
         group.engine().handOver(peer);
         return;

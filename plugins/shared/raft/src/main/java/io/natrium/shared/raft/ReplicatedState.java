@@ -63,6 +63,20 @@ public interface ReplicatedState {
   /** The second step of a transfer of leadership: adds its last records. */
   default void finish() {}
 
+  /** The last step of a transfer: a peer is about to be asked to begin an election. */
+  default void handOver(String successor) {}
+
+  /** Takes what the leader of a term has sent with {@link Succession#relay}. */
+  default void relayed(int term, byte[] body) {}
+
+  /**
+   * Whether requests still pass from the former leader to its successor. Until then the transfer is
+   * not complete, and the successor changes no members and begins no transfer.
+   */
+  default boolean isRelaying() {
+    return false;
+  }
+
   /** After {@link #finish}: the successor serves or is overdue, so clients may ask again. */
   default void redirect() {}
 

@@ -10,6 +10,7 @@ import io.natrium.shared.raft.PeerMessage.Outcome;
 import io.natrium.shared.raft.PeerMessage.Piece;
 import io.natrium.shared.raft.PeerMessage.Probe;
 import io.natrium.shared.raft.PeerMessage.Receipt;
+import io.natrium.shared.raft.PeerMessage.Relayed;
 import io.natrium.shared.raft.PeerMessage.Slice;
 import io.natrium.shared.raft.PeerMessage.Step;
 import java.util.ArrayList;
@@ -39,6 +40,7 @@ final class WireFormat {
   private static final int PIECE = 6;
   private static final int SLICE = 7;
   private static final int RECEIPT = 8;
+  private static final int RELAYED = 9;
 
   private static final Outcome[] OUTCOMES = Outcome.values();
   private static final Step[] STEPS = Step.values();
@@ -99,6 +101,9 @@ final class WireFormat {
       to.put(receipt.id());
       to.put(receipt.stamp());
       to.put(receipt.next());
+    } else if (message instanceof Relayed relayed) {
+      begin(RELAYED, message, to);
+      to.put(relayed.body());
     }
   }
 
@@ -132,7 +137,7 @@ final class WireFormat {
    * @throws RuntimeException if it is malformed
    */
   static PeerMessage read(Packed from) {
-    int kind = from.getCount(RECEIPT);
+    int kind = from.getCount(RELAYED);
     int term = from.getCount(Integer.MAX_VALUE - 1);
     return switch (kind) {
       case APPEND ->
@@ -169,6 +174,7 @@ final class WireFormat {
               from.getCount(Slices.MAX_BYTES),
               from.getBlock());
       case RECEIPT -> new Receipt(term, from.get(), from.get(), from.getCount(Slices.MAX_BYTES));
+      case RELAYED -> new Relayed(term, from.getBlock());
       default -> throw new IllegalArgumentException("Unknown kind of message: " + kind);
     };
   }

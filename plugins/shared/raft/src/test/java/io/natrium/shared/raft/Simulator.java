@@ -207,11 +207,12 @@ public class Simulator implements Closeable {
   }
 
   public Subscription subscribe(Node node, String subject, MessageSink sink) {
-    return subscribe(node, subject, node::run, sink);
+    return subscribe(node, subject, null, node::run, sink);
   }
 
-  private Subscription subscribe(Node node, String subject, Executor executor, MessageSink sink) {
-    Interest interest = new Interest(node, subject, null, 0, executor, sink);
+  private Subscription subscribe(
+      Node node, String subject, String queue, Executor executor, MessageSink sink) {
+    Interest interest = new Interest(node, subject, queue, 0, executor, sink);
     interests(subject).put(interest, subject.getBytes(UTF_8));
     return interest;
   }
@@ -266,7 +267,10 @@ public class Simulator implements Closeable {
         .forEach(interest -> interest.deliver(message));
   }
 
-  /** Sends a request to one of its subscribers, and returns that; empty for "no responders". */
+  /**
+   * Sends a request to its subscribers, or to one of their queue group. Returns the one that has
+   * subscribed first; empty for "no responders".
+   */
   public Optional<Node> request(Message request) {
     List<Interest> matching = new ArrayList<>();
     interests(request.subject())
@@ -280,9 +284,9 @@ public class Simulator implements Closeable {
     if (matching.isEmpty()) {
       return Optional.empty();
     }
-    Interest chosen = any(matching);
-    after(MILLISECOND, () -> chosen.deliver(request));
-    return Optional.of(chosen.node());
+    List<Interest> chosen = matching.get(0).queue() == null ? matching : List.of(any(matching));
+    chosen.forEach(each -> after(MILLISECOND, () -> each.deliver(request)));
+    return Optional.of(chosen.get(0).node());
   }
 
   /** A client inside a process. */
@@ -296,7 +300,11 @@ public class Simulator implements Closeable {
                 Executor executor = given.length == 3 ? node::run : (Executor) given[2];
                 own.add(
                     subscribe(
-                        node, (String) given[0], executor, (MessageSink) given[given.length - 1]));
+                        node,
+                        (String) given[0],
+                        (String) given[1],
+                        executor,
+                        (MessageSink) given[given.length - 1]));
                 yield own.get(own.size() - 1);
               }
               case "unsubscribe", "drain" -> unsubscribe((Subscription) given[0]);

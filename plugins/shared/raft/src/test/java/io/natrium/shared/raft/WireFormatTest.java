@@ -55,6 +55,7 @@ class WireFormatTest {
     assertBytes("0503 04 08 0101", new Fetch(3, 4, 8, new byte[] {1}));
     assertBytes("0703 04 05 09 08 0101", new PeerMessage.Slice(3, 4, 5, 9, 8, new byte[] {1}));
     assertBytes("0803 04 05 09", new PeerMessage.Receipt(3, 4, 5, 9));
+    assertBytes("0903 0101", new PeerMessage.Relayed(3, new byte[] {1}));
     assertBytes(
         "0603 04 0209 0209 01 02 016101 016200 00",
         new Piece(3, 4, AT, new Entry(AT, MEMBERS, Records.NONE)));
@@ -64,7 +65,7 @@ class WireFormatTest {
   void refusesUnknownKindsLongListsAndShortRecords() {
     for (String hex :
         List.of(
-            "0903",
+            "0a03",
             "0703 04 05 8180808004",
             "0003",
             "0303 05",

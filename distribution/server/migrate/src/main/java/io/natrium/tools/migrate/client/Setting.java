@@ -31,14 +31,19 @@ public enum Setting {
     return field;
   }
 
-  /** Its flag for the side {@code from} or {@code to}. */
+  /** Its flag for the side {@code from} or {@code to}; without a side, that of the CLI. */
   public String flag(String side) {
-    return "--"
-        + side
-        + (this == URL ? "" : '-' + name().toLowerCase(Locale.ROOT).replace('_', '-'));
+    String word = name().toLowerCase(Locale.ROOT).replace('_', '-');
+    if (side.isEmpty()) {
+      return this == URL ? "--server" : "--" + word;
+    }
+    return "--" + side + (this == URL ? "" : '-' + word);
   }
 
   String variable(String side) {
+    if (side.isEmpty()) {
+      return "NATS_" + (this == TLSFIRST ? name() : name().replace("TLS", ""));
+    }
     return "NATRIUM_" + side.toUpperCase(Locale.ROOT) + '_' + name();
   }
 }

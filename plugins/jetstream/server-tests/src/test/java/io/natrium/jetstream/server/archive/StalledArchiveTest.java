@@ -383,11 +383,13 @@ class StalledArchiveTest {
     assertEquals(2, json(get(GET, 2)).object("message").number("seq"));
 
     changeLeader();
-    assertEquals(Set.of(503L), errors(waiting));
     cold.resume();
+    assertEquals("2", json(waiting.get(0)).text("val"));
+    assertEquals("3", json(waiting.get(1)).text("val"));
+    assertEquals(1, sequence(waiting.get(2)));
     Set<Long> errors = errors(api);
     assertTrue(Set.of(0L, 10008L, 10051L).containsAll(errors), errors::toString);
-    assertEquals("2", json(add("s.old", 1)).text("val"));
+    assertEquals("4", json(add("s.old", 1)).text("val"));
   }
 
   private String leader() throws Exception {
