@@ -9,7 +9,6 @@ import java.util.function.Predicate;
 /** Gathers the subscriptions of one match. Owned by one loop and used again. */
 final class MatchCollector {
 
-  private final ByteKey probe = ByteKey.probe();
   private SubscriptionEntry[] entries = new SubscriptionEntry[32];
   private int count;
   private boolean returned;
@@ -27,10 +26,6 @@ final class MatchCollector {
   /** From now on it matches replies that have come back by their gateway prefix. */
   void matchReturnedReplies() {
     returned = true;
-  }
-
-  ByteKey probe() {
-    return probe;
   }
 
   void add(SubscriptionEntry entry) {

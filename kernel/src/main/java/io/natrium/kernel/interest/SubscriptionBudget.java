@@ -17,7 +17,7 @@ public final class SubscriptionBudget {
   /** Bytes of a subscription beside its texts. */
   private static final int ENTRY = 220;
 
-  /** Bytes of the node that each token of a subject with wildcards takes in the index. */
+  /** Bytes of the node that each token of a subject with wildcards may take in the index. */
   private static final int TOKEN = 220;
 
   private final HeapMeter meter;

@@ -12,8 +12,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentMap;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 
@@ -43,7 +41,7 @@ public final class SubscriptionIndex {
   private static final int MAX_MATCH_ATTEMPTS = 4;
 
   private final SubscriptionTable literals = new SubscriptionTable();
-  private final Node root = new Node();
+  private final WildcardNode root = WildcardNode.root();
   private final int[] literalEpochs = new int[LITERAL_EPOCHS];
   private final int[] wildcardEpochs = new int[WILDCARD_EPOCHS];
   private volatile int size;
@@ -125,7 +123,8 @@ public final class SubscriptionIndex {
     entry.home(this);
     byte[] subject = entry.subjectBytes();
     if (Subjects.hasWildcard(subject, 0, subject.length)) {
-      addWildcard(entry, subject);
+      root.add(entry);
+      wildcards = true;
       moveWildcardEpoch(subject);
     } else {
       literals.add(entry);
@@ -153,7 +152,7 @@ public final class SubscriptionIndex {
   /** Shows every subscription. Changes wait meanwhile; matches do not. */
   public synchronized void forEach(Consumer<SubscriptionEntry> visitor) {
     literals.forEach(visitor);
-    root.forEach(visitor);
+    WildcardNode.visit(root, visitor);
   }
 
   /** Removes a subscription. When the call returns, no later match finds it. */
@@ -168,7 +167,7 @@ public final class SubscriptionIndex {
     byte[] subject = entry.subjectBytes();
     boolean removed =
         Subjects.hasWildcard(subject, 0, subject.length)
-            ? removeWildcard(root, entry, subject, 0)
+            ? root.remove(entry)
             : literals.remove(entry);
     // The end of a link has invalidated the results of its own account.
     if (entry.link() == null || entry.isShadow() || !entry.link().ended()) {
@@ -237,53 +236,6 @@ public final class SubscriptionIndex {
     moveAllWildcardEpochs();
   }
 
-  private void addWildcard(SubscriptionEntry entry, byte[] subject) {
-    Node node = root;
-    int start = 0;
-    while (true) {
-      int end = tokenEnd(subject, start, subject.length);
-      boolean last = end == subject.length;
-      if (last && isToken(subject, start, end, '>')) {
-        node.rest = node.rest.with(entry);
-        break;
-      }
-      node = node.childFor(subject, start, end);
-      if (last) {
-        node.here = node.here.with(entry);
-        break;
-      }
-      start = end + 1;
-    }
-    wildcards = true;
-  }
-
-  private boolean removeWildcard(Node node, SubscriptionEntry entry, byte[] subject, int start) {
-    int end = tokenEnd(subject, start, subject.length);
-    boolean last = end == subject.length;
-    if (last && isToken(subject, start, end, '>')) {
-      SubscriptionSet rest = node.rest.without(entry);
-      boolean removed = rest != node.rest;
-      node.rest = rest;
-      return removed;
-    }
-    Node child = node.child(subject, start, end);
-    if (child == null) {
-      return false;
-    }
-    boolean removed;
-    if (last) {
-      SubscriptionSet here = child.here.without(entry);
-      removed = here != child.here;
-      child.here = here;
-    } else {
-      removed = removeWildcard(child, entry, subject, end + 1);
-    }
-    if (child.isEmpty()) {
-      node.drop(subject, start, end);
-    }
-    return removed;
-  }
-
   /** Whether another server has interest in a message, other than for the given queue groups. */
   public boolean isWantedElsewhere(Message message, List<byte[]> except) {
     byte[] buffer = message.buffer();
@@ -319,36 +271,12 @@ public final class SubscriptionIndex {
       long before = inserts;
       literals.collect(bytes, offset, length, hash, into);
       if (wildcards && hasTokensOnly(bytes, offset, length)) {
-        walk(root, bytes, offset, offset + length, into.probe(), into);
+        root.match(bytes, offset, offset, offset + length, into);
       }
       if (insertsAtLastRemoval <= before || (attempt >= MAX_MATCH_ATTEMPTS && into.count() > 0)) {
         return;
       }
       into.clear();
-    }
-  }
-
-  private static void walk(
-      Node node, byte[] bytes, int start, int end, ByteKey probe, MatchCollector into) {
-    into.addAll(node.rest.entries);
-    int tokenEnd = tokenEnd(bytes, start, end);
-    ConcurrentMap<ByteKey, Node> children = node.children;
-    Node literal = children == null ? null : children.get(probe.at(bytes, start, tokenEnd - start));
-    Node any = node.any;
-    if (tokenEnd == end) {
-      if (literal != null) {
-        into.addAll(literal.here.entries);
-      }
-      if (any != null) {
-        into.addAll(any.here.entries);
-      }
-      return;
-    }
-    if (literal != null) {
-      walk(literal, bytes, tokenEnd + 1, end, probe, into);
-    }
-    if (any != null) {
-      walk(any, bytes, tokenEnd + 1, end, probe, into);
     }
   }
 
@@ -383,64 +311,6 @@ public final class SubscriptionIndex {
   private void moveAllWildcardEpochs() {
     for (int slot = 0; slot < WILDCARD_EPOCHS; slot++) {
       INTS.setVolatile(wildcardEpochs, slot, wildcardEpochs[slot] + 1);
-    }
-  }
-
-  /** A token of subjects with wildcards. Written under the lock of the index, read without. */
-  private static final class Node {
-
-    private volatile SubscriptionSet here = SubscriptionSet.EMPTY;
-    private volatile SubscriptionSet rest = SubscriptionSet.EMPTY;
-    private volatile Node any;
-    private volatile ConcurrentMap<ByteKey, Node> children;
-
-    Node child(byte[] bytes, int start, int end) {
-      if (isToken(bytes, start, end, '*')) {
-        return any;
-      }
-      return children == null ? null : children.get(ByteKey.of(bytes, start, end - start));
-    }
-
-    void forEach(Consumer<SubscriptionEntry> visitor) {
-      for (SubscriptionSet set : new SubscriptionSet[] {here, rest}) {
-        for (SubscriptionEntry entry : set.entries) {
-          visitor.accept(entry);
-        }
-      }
-      if (any != null) {
-        any.forEach(visitor);
-      }
-      if (children != null) {
-        children.values().forEach(child -> child.forEach(visitor));
-      }
-    }
-
-    Node childFor(byte[] bytes, int start, int end) {
-      if (isToken(bytes, start, end, '*')) {
-        if (any == null) {
-          any = new Node();
-        }
-        return any;
-      }
-      if (children == null) {
-        children = new ConcurrentHashMap<>(4);
-      }
-      return children.computeIfAbsent(ByteKey.of(bytes, start, end - start), key -> new Node());
-    }
-
-    void drop(byte[] bytes, int start, int end) {
-      if (isToken(bytes, start, end, '*')) {
-        any = null;
-      } else {
-        children.remove(ByteKey.of(bytes, start, end - start));
-        if (children.isEmpty()) {
-          children = null;
-        }
-      }
-    }
-
-    boolean isEmpty() {
-      return here.isEmpty() && rest.isEmpty() && any == null && children == null;
     }
   }
 }

@@ -1,15 +1,15 @@
 package io.natrium.kernel.session;
 
 import io.natrium.kernel.account.Account;
-import io.natrium.kernel.interest.ByteKey;
+import io.natrium.kernel.interest.KeyedTable;
 import io.natrium.kernel.interest.SubscriptionBudget;
 import io.natrium.kernel.interest.SubscriptionEntry;
 import io.natrium.kernel.outbound.OutboundBuffer;
 import io.natrium.kernel.permission.PublishGuard;
 import io.natrium.spi.wire.Quoted;
-import java.util.HashMap;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -23,11 +23,17 @@ final class SessionSubscriptions {
 
   private final OutboundBuffer outbound;
   private final Authorization authorization;
-  private final Map<ByteKey, SubscriptionEntry> bySid = new HashMap<>();
-  private final ByteKey probe = ByteKey.probe();
+  private final BySid bySid = new BySid();
   private final SubscriptionBudget.Share heap;
   private final Shadows shadows;
   private volatile int size;
+
+  private static final class BySid extends KeyedTable<SubscriptionEntry> {
+    @Override
+    protected boolean hasKey(SubscriptionEntry entry, byte[] key, int start, int end) {
+      return Arrays.equals(entry.sid(), 0, entry.sid().length, key, start, end);
+    }
+  }
 
   SessionSubscriptions(
       OutboundBuffer outbound, Authorization authorization, SubscriptionBudget budget) {
@@ -39,7 +45,7 @@ final class SessionSubscriptions {
 
   /** The subscription of a sid, null if there is none or it has ended. */
   SubscriptionEntry get(byte[] bytes, int offset, int length) {
-    SubscriptionEntry entry = bySid.get(probe.at(bytes, offset, length));
+    SubscriptionEntry entry = bySid.get(bytes, offset, offset + length);
     return entry != null && entry.ended() ? null : entry;
   }
 
@@ -58,14 +64,18 @@ final class SessionSubscriptions {
   }
 
   List<SubscriptionEntry> all() {
-    return List.copyOf(bySid.values());
+    List<SubscriptionEntry> all = new ArrayList<>(bySid.size());
+    for (SubscriptionEntry entry : bySid) {
+      all.add(entry);
+    }
+    return all;
   }
 
   /** Adds a subscription; when the call returns, every publish of any loop sees it. */
   void add(SubscriptionEntry entry, Account account) {
     restrict(entry);
     heap.add(entry);
-    heap.remove(bySid.put(ByteKey.of(entry.sid(), 0, entry.sid().length), entry));
+    heap.remove(bySid.set(entry.sid(), 0, entry.sid().length, entry));
     size = bySid.size();
     account.index().add(entry);
     shadows.follow(entry, account);
@@ -85,7 +95,8 @@ final class SessionSubscriptions {
       return;
     }
     leave(entry);
-    if (bySid.remove(ByteKey.of(entry.sid(), 0, entry.sid().length), entry)) {
+    if (bySid.get(entry.sid(), 0, entry.sid().length) == entry) {
+      bySid.set(entry.sid(), 0, entry.sid().length, null);
       heap.remove(entry);
     }
     size = bySid.size();
