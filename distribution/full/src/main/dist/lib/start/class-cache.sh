@@ -22,24 +22,6 @@ $sums
 EOF
 }
 
-# Whether these arguments start a server without JetStream and TLS. A wrong guess only costs time.
-is_core() {
-  while [ $# -gt 0 ]; do
-    case $1 in
-      -js* | --js* | -jetstream* | --jetstream* | -tls* | --tls*) return 1 ;;
-      -c | --c | -config | --config) is_core_file "${2-}" || return 1 ;;
-      -c=* | --c=* | -config=* | --config=*) is_core_file "${1#*=}" || return 1 ;;
-    esac
-    shift
-  done
-}
-
-is_core_file() {
-  [ -f "$1" ] || return 1 # a pipe can be read only once
-  LC_ALL=C grep -qiE -e '^[^#]*(jetstream|tls|include)' -- "$1" 2>/dev/null
-  [ $? -eq 1 ]
-}
-
 # Sets layout to the user's options that decide whether the JVM can use a cache, and variant to a name for
 # them, so that servers that differ in them keep a cache each. Sets sizes to the limits on memory.
 # The training gets these and no others: it must not write the server's logs or run its agents.
@@ -110,7 +92,7 @@ elif [ -n "$cache" ] && [ -r "$cache" ]; then
   # not one that was made before a jar was put in; the launcher makes it anew
   if [ "$best_major" -ge 25 ]; then use=-XX:AOTCache=$cache; else use=-XX:SharedArchiveFile=$cache; fi
   # JDK 25 loads all classes of a cache at once, so there is a smaller one too.
-  if [ -r "${cache%.aot}.core.aot" ] && is_core "$@"; then use=-XX:AOTCache=${cache%.aot}.core.aot; fi
+  case $role in core | command) [ -r "${cache%.aot}.core.aot" ] && use=-XX:AOTCache=${cache%.aot}.core.aot ;; esac
   for jar in "$home"/lib/*.jar; do
     # shellcheck disable=SC3013 # every sh has -nt
     if [ "$jar" -nt "$cache" ]; then use=; fi

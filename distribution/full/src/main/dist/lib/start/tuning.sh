@@ -32,24 +32,6 @@ prefer -Djdk.reflect.useNativeAccessorOnly=true -Dio.netty.jfr.enabled=false
 case $best_major in 17) since=17000012 ;; 21) since=21000004 ;; *) since=23000000 ;; esac
 [ "$best_rank" -ge $since ] && prefer -XX:TrimNativeHeapInterval=10000
 
-if ! is_decided collector; then
-  # The heap begins small, grows as it is needed and shrinks at a collection.
-  prefer -XX:+UseSerialGC -XX:InitialRAMPercentage=0.1 -XX:-ShrinkHeapInSteps -Dnatrium.heap.keeper=true
-  if [ "$best_major" -ge 25 ]; then
-    prefer -XX:MinHeapFreeRatio=10 -XX:MaxHeapFreeRatio=20
-  else
-    # These JDKs collect everything whenever the heap grows, so it grows in large steps.
-    prefer -XX:MinHeapFreeRatio=60 -XX:MaxHeapFreeRatio=70 -XX:MinHeapDeltaBytes=32m
-  fi
-  # A small young generation keeps pauses short: they are spent on what survives, such as a large
-  # configuration that is read again. Messages are not on the heap, except those of a migration.
-  young=16m
-  [ "${1-}" = migrate ] && [ -z "$given_heap$given_initial" ] && young=64m
-  prefer -XX:MaxNewSize=$young
-  to_mib "$given_heap"
-  if [ "$mib" -eq 0 ] || [ "$mib" -ge 100 ]; then prefer -XX:NewSize=$young; fi
-fi
-
 # Half of a start's processor time would go into compiling code of the JDK that only a start runs.
 # So the compilers wait ten times as long as usual, except for io.natrium, io.netty, io.microraft.
 # With less inlining the optimizing compiler takes half the time, and its code is as fast.
@@ -61,6 +43,12 @@ if [ -n "$make" ]; then
   # Every server optimizes at once what the training has optimized, so that is the hottest code only.
   prefer -XX:Tier4InvocationThreshold=300000 -XX:Tier4CompileThreshold=600000
   prefer -XX:Tier4BackEdgeThreshold=1000000
+elif [ "$role" = jetstream ] && ! is_decided CompileThresholdScaling; then
+  # Watches, commits and uploads run much code a few times a second. Interpreted, it holds up other clients.
+  others=4 ours=0.25
+  prefer -XX:Tier3InvocationThreshold=20 -XX:Tier3MinInvocationThreshold=5 -XX:Tier3CompileThreshold=400
+  prefer -XX:Tier0InvokeNotifyFreqLog=4
+  [ "$best_major" -ge 25 ] && prefer -XX:Tier0ProfileDelayFactor=1
 elif [ "$best_major" -ge 25 ]; then
   # What was cold in the training would stay slow for 100 to 250 times as many calls as usual.
   prefer -XX:Tier0ProfileDelayFactor=1 -XX:Tier2ProfileDelayFactor=25

@@ -22,6 +22,13 @@ final class TrainingStreams {
       "max_msg_size":-1,"num_replicas":1,"compression":"none","allow_direct":true,\
       "mirror_direct":false,"consumer_limits":{},"metadata":{"a":"b"}}""";
 
+  private static final String WATCH =
+      """
+      {"stream_name":"KV_B","config":{"deliver_policy":"last_per_subject","ack_policy":"none",\
+      "ack_wait":79200000000000,"max_deliver":1,"filter_subject":"$KV.B.key",\
+      "replay_policy":"instant","flow_control":true,"idle_heartbeat":5000000000,\
+      "deliver_subject":"watch","num_replicas":1,"mem_storage":true}}""";
+
   private final TrainingClient client;
 
   TrainingStreams(TrainingClient client) {
@@ -83,6 +90,7 @@ final class TrainingStreams {
       client.request("$JS.API.DIRECT.GET.S", "{\"seq\":" + i + "}");
       client.request("$JS.API.DIRECT.GET.S.S." + i, "");
       client.request("$JS.API.CONSUMER.MSG.NEXT.S.C", "{\"batch\":1}");
+      watch("W" + i);
       if (i % 10 == 1) {
         client.publishBatches("S.batches");
         client.request("$KV.B.key", "value");
@@ -93,5 +101,11 @@ final class TrainingStreams {
     client.request("$JS.API.STREAM.INFO.S", "");
     client.request("$JS.API.STREAM.PURGE.M", "");
     client.request("$JS.API.STREAM.DELETE.M", "");
+  }
+
+  /** A server sees too few watches to compile their code soon. */
+  private void watch(String name) throws IOException {
+    client.request("$JS.API.CONSUMER.CREATE.KV_B." + name + ".$KV.B.key", WATCH);
+    client.request("$JS.API.CONSUMER.DELETE.KV_B." + name, "");
   }
 }

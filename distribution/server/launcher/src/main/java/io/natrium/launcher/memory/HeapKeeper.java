@@ -12,7 +12,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Collects the heap by a {@link HeapRule}. The serial collector collects the old generation only
  * when the heap may not grow any more, which is at a quarter of the machine's memory: until then
- * what connections leave behind stays, and the pause that ends it takes seconds.
+ * what connections leave behind stays, and the pause that ends it takes seconds. G1 needs no help
+ * while the server works, but does not shrink the heap of an idle one.
  */
 public final class HeapKeeper {
 
@@ -23,6 +24,11 @@ public final class HeapKeeper {
   private static final long RENEWAL_MILLIS = 100;
 
   private static final long COMMAND_HEAP = 512L << 20;
+
+  private static final long LONG_PAUSE_MILLIS = 500;
+
+  /** With less alive, a busy machine is the cause of a long pause. */
+  private static final long LARGE_STATE = 128L << 20;
 
   private final HeapRule rule;
   private final LongSupplier activity;
@@ -38,22 +44,42 @@ public final class HeapKeeper {
 
   /** Begins, if the start script wants it ({@code natrium.heap.keeper}). */
   public static void begin(LongSupplier activity) {
-    begin(MemoryBudget.ofJvm().total(), activity);
+    begin(MemoryBudget.ofJvm().total(), activity, HeapKeeper::stopAndCollect);
   }
 
   /** Begins for a command. No client waits for its collections, so it keeps little garbage. */
   public static void beginForCommand() {
-    begin(COMMAND_HEAP, System::nanoTime);
+    begin(COMMAND_HEAP, System::nanoTime, System::gc);
   }
 
-  private static void begin(long heap, LongSupplier activity) {
-    if (!Boolean.getBoolean("natrium.heap.keeper")) {
+  private static void begin(long heap, LongSupplier activity, Runnable fullCollection) {
+    String mode = System.getProperty("natrium.heap.keeper", "");
+    boolean isOnlyIdle = mode.equals("idle");
+    if (!isOnlyIdle && !Boolean.parseBoolean(mode)) {
       return;
     }
-    HeapKeeper keeper = new HeapKeeper(heap, activity, HeapKeeper::usedHeap, System::gc);
-    Thread thread = new Thread(keeper::keepLooking, "natrium-heap");
+    HeapKeeper keeper =
+        new HeapKeeper(
+            heap, activity, HeapKeeper::usedHeap, isOnlyIdle ? System::gc : fullCollection);
+    Thread thread =
+        new Thread(isOnlyIdle ? keeper::keepLookingForQuiet : keeper::keepLooking, "natrium-heap");
     thread.setDaemon(true);
     thread.start();
+  }
+
+  /**
+   * The start script cannot foresee millions of subscriptions, or a reload that enables JetStream.
+   */
+  private static void stopAndCollect() {
+    long begin = System.nanoTime();
+    System.gc();
+    long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begin);
+    if (millis >= LONG_PAUSE_MILLIS && usedHeap() >= LARGE_STATE) {
+      LOG.warn(
+          "A garbage collection stopped the server for {} ms. With this much state, add -XX:+UseG1GC"
+              + " and -XX:+ExplicitGCInvokesConcurrent to conf/jvm.options",
+          millis);
+    }
   }
 
   private static long usedHeap() {
@@ -82,6 +108,17 @@ public final class HeapKeeper {
           due = System.nanoTime() + INTERVAL_NANOS;
           look();
         }
+      }
+    } catch (InterruptedException end) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private void keepLookingForQuiet() {
+    try {
+      while (true) {
+        TimeUnit.NANOSECONDS.sleep(INTERVAL_NANOS);
+        look();
       }
     } catch (InterruptedException end) {
       Thread.currentThread().interrupt();

@@ -102,4 +102,31 @@ class JvmOptionsTest extends ScriptFixture {
     assertNull(result.startingWith("-Xmx"));
     assertTrue(result.has("-Xss512k") && result.has("variable NATRIUM_OUTBOUND_MIB=32"));
   }
+
+  @ParameterizedTest
+  @CsvSource({
+    "-js, '', '', G1",
+    "-js, '', -Xmx256m, Serial",
+    "-js, '', -XX:MaxRAMPercentage=5.5, Serial",
+    "-js, '', -XX:MaxRAMPercentage=75, G1",
+    "-js, '', -XX:MaxRAM=1g, Serial",
+    "-js, '', -XX:+UseSerialGC, Serial",
+    "-js, '', -XX:-UseG1GC, Serial",
+    "-D, JetStream {}, '', G1",
+    "-D, include more.conf, '', G1",
+    "-D, tls {} # jetstream, '', Serial",
+    "-D, port: 1, '', Serial",
+    "store, jetstream {}, '', Serial"
+  })
+  void choosesTheCollectorByRoleAndHeap(
+      String first, String configuration, String options, String collector) throws Exception {
+    environment.put("NATRIUM_JAVA_OPTS", options);
+    Result result =
+        run(first, "-c", Files.writeString(root.resolve("a.conf"), configuration).toString());
+    assertEquals("", result.error());
+    assertEquals(
+        List.of("-XX:+Use" + collector + "GC"),
+        result.lines().stream().filter(line -> line.matches("-XX:\\+Use.*GC")).toList());
+    assertEquals(collector.equals("G1"), result.has("-XX:+ExplicitGCInvokesConcurrent"));
+  }
 }

@@ -1,0 +1,55 @@
+# shellcheck shell=sh disable=SC2034,SC2154 # the parts of bin/nats-server share variables
+# Adds a garbage collector and its options to tuning, unless the user has chosen one.
+# docs/internals/jvm.md has the reasons.
+
+# Whether the max heap is so large that a full collection could stop the server for long.
+has_large_heap() {
+  to_mib "${given_heap:-${heap#-Xmx}}"
+  if [ "$mib" -eq 0 ]; then
+    percent=25 mib=$((${limit:-0} / 1048576))
+    if [ -z "$limit" ]; then
+      [ -r /proc/meminfo ] || return 0
+      read -r _ mib _ </proc/meminfo
+      mib=$((mib / 1024))
+    fi
+    case $given in *MaxRAM=*) word=${given##*MaxRAM=} && to_mib "${word%% *}" ;; esac
+    case $given in *MaxRAMPercentage=[1-9]*) percent=${given##*MaxRAMPercentage=} ;; esac
+    mib=$((mib * ${percent%%[!0-9]*} / 100))
+  fi
+  [ "$mib" -ge 400 ]
+}
+
+use_g1() {
+  prefer -XX:+UseG1GC -XX:+ExplicitGCInvokesConcurrent -XX:MaxGCPauseMillis=20 -XX:G1MixedGCCountTarget=16
+  prefer -XX:G1HeapRegionSize=2m
+  # The heap follows the live data, not the time spent collecting. Marking starts once a fifth is added.
+  prefer -Xms44m -XX:GCTimeRatio=1 -XX:MinHeapFreeRatio=40 -XX:MaxHeapFreeRatio=45
+  prefer -XX:-G1UseAdaptiveIHOP -XX:InitiatingHeapOccupancyPercent=72 -XX:MaxTenuringThreshold=2
+  prefer -Dnatrium.heap.keeper=idle
+}
+
+use_serial() {
+  # The heap begins small, grows as it is needed and shrinks at a collection.
+  prefer -XX:+UseSerialGC -XX:InitialRAMPercentage=0.1 -XX:-ShrinkHeapInSteps -Dnatrium.heap.keeper=true
+  if [ "$best_major" -ge 25 ]; then
+    prefer -XX:MinHeapFreeRatio=10 -XX:MaxHeapFreeRatio=20
+  else
+    # These JDKs collect everything whenever the heap grows, so it grows in large steps.
+    prefer -XX:MinHeapFreeRatio=60 -XX:MaxHeapFreeRatio=70 -XX:MinHeapDeltaBytes=32m
+  fi
+}
+
+if ! is_decided collector; then
+  if [ "$role" = jetstream ] && ! is_decided UseSerialGC && ! is_decided UseG1GC && has_large_heap; then
+    use_g1
+  else
+    use_serial
+  fi
+  # A small young generation keeps pauses short: they are spent on what survives, such as a large
+  # configuration that is read again. Messages are not on the heap, except those of a migration.
+  young=16m
+  [ "${1-}" = migrate ] && [ -z "$given_heap$given_initial" ] && young=64m
+  prefer -XX:MaxNewSize=$young
+  to_mib "$given_heap"
+  if [ "$mib" -eq 0 ] || [ "$mib" -ge 100 ]; then prefer -XX:NewSize=$young; fi
+fi

@@ -1,0 +1,29 @@
+# shellcheck shell=sh disable=SC2034 # the parts of bin/nats-server share variables
+# Guesses from the arguments what this process will do, for the choice of its JVM options and class cache.
+# Sets role to core, tls, jetstream or command. A wrong guess only costs time or memory.
+
+# An included file may hold anything, and so may a pipe, which can be read only once.
+read_role_file() {
+  if [ -f "$1" ]; then
+    LC_ALL=C grep -qiE -e '^[^#]*(jetstream|tls|include)' -- "$1" 2>/dev/null || return
+    role=tls
+    LC_ALL=C grep -qiE -e '^[^#]*(jetstream|include)' -- "$1" || return
+  fi
+  role=jetstream
+}
+
+read_role() {
+  role=core
+  case ${1--} in [!-]*) role='command'; return ;; esac
+  while [ $# -gt 0 ] && [ $role != jetstream ]; do
+    case $1 in
+      -js* | --js* | -jetstream* | --jetstream*) role=jetstream ;;
+      -tls* | --tls*) role=tls ;;
+      -c | --c | -config | --config) read_role_file "${2-}" ;;
+      -c=* | --c=* | -config=* | --config=*) read_role_file "${1#*=}" ;;
+    esac
+    shift
+  done
+}
+
+read_role "$@"
