@@ -1,5 +1,7 @@
 package io.natrium.monitoring;
 
+import io.natrium.monitoring.metrics.GcPauses;
+import io.natrium.monitoring.metrics.MetricsPage;
 import io.natrium.spi.auth.LoginThrottle;
 import io.natrium.spi.config.TlsOptions;
 import io.natrium.spi.json.JsonOut;
@@ -15,6 +17,7 @@ import io.natrium.spi.plugin.ServerProfile;
 import io.natrium.tcp.api.NettyHost;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -34,6 +37,7 @@ public final class MonitoringPlugin implements ServerPlugin {
   private ConfigHandle<MonitoringOptions> options;
   private volatile Optional<ServerProfile> profile = Optional.empty();
   private volatile HttpListener listener;
+  private volatile GcPauses pauses;
 
   public MonitoringPlugin() {}
 
@@ -64,6 +68,8 @@ public final class MonitoringPlugin implements ServerPlugin {
     int maxDocument = (int) HeapCap.DOCUMENT.of(heap);
     Documents documents = new Documents(context.monitoring(), maxDocument);
     ClientAccess clients = new ClientAccess(options::get, () -> profile);
+    GcPauses counted = new GcPauses();
+    pauses = counted;
     Site site =
         new Site(
             wanted.basePath(),
@@ -74,7 +80,13 @@ public final class MonitoringPlugin implements ServerPlugin {
                 context.executors().pool("login", 1)),
             clients,
             documents,
-            HeapCap.METRICS.of(heap),
+            () ->
+                new MetricsPage(
+                    HeapCap.METRICS.of(heap),
+                    documents::write,
+                    documents::metrics,
+                    tcp::loops,
+                    counted),
             tcp,
             context.executors());
     KeptLogins logins = new KeptLogins(context.executors()::nanoTime);
@@ -93,19 +105,24 @@ public final class MonitoringPlugin implements ServerPlugin {
     }
     context.transports().announce("monitoring", listener.localUrl());
     describe(context.monitoring(), wanted, host, listener.port(), documents);
-    serveDashboard(context, documents, logins);
+    ScheduledExecutorService timer = context.executors().pool("history", 1);
+    serveDashboard(context, timer, documents, logins);
+    timer.schedule(counted::listen, 1, TimeUnit.SECONDS); // at once, it would slow the start down
+
     LOG.info("Starting {} monitor on {}", listener.scheme(), listener.address());
   }
 
   private static void serveDashboard(
-      PluginContext context, Documents documents, KeptLogins logins) {
+      PluginContext context,
+      ScheduledExecutorService timer,
+      Documents documents,
+      KeptLogins logins) {
+    MonitorRequest brief = new MonitorRequest(Map.of("brief", true));
     History history =
-        new History(
-            name -> documents.write(name, MonitorRequest.EMPTY), context.executors().clock());
+        new History(name -> documents.write(name, brief), context.executors().clock());
     context.monitoring().register(history);
     context.monitoring().register(new ConnectionSearch(documents::write));
     long seconds = History.INTERVAL.toSeconds();
-    ScheduledExecutorService timer = context.executors().pool("history", 1);
     // Not at once, which would slow the start down.
     timer.scheduleWithFixedDelay(history::sample, seconds / 2, seconds, TimeUnit.SECONDS);
     timer.scheduleWithFixedDelay(logins::expire, seconds, seconds, TimeUnit.SECONDS);
@@ -141,6 +158,9 @@ public final class MonitoringPlugin implements ServerPlugin {
 
   @Override
   public void stop() {
+    if (pauses != null) {
+      pauses.close();
+    }
     HttpListener open = listener;
     listener = null;
     if (open != null) {

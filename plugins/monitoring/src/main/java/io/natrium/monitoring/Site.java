@@ -12,6 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -41,7 +42,7 @@ final class Site {
   private final Executor forDocuments;
   private final ClientAccess clients;
   private final Documents documents;
-  private final long maxMetrics;
+  private final Supplier<MetricsPage> newMetrics;
   private final Dashboard dashboard = new Dashboard();
   private final NettyHost tcp;
   private MetricsPage metrics; // made when the first asks, since it takes a while
@@ -52,7 +53,7 @@ final class Site {
       LoginCheck login,
       ClientAccess clients,
       Documents documents,
-      long maxMetrics,
+      Supplier<MetricsPage> newMetrics,
       NettyHost tcp,
       PluginExecutors threads) {
     this.root = Path.of("/", basePath).normalize().toString().replace('\\', '/');
@@ -63,7 +64,7 @@ final class Site {
     this.forDocuments = threads.serial("documents");
     this.clients = clients;
     this.documents = documents;
-    this.maxMetrics = maxMetrics;
+    this.newMetrics = newMetrics;
     this.tcp = tcp;
   }
 
@@ -133,7 +134,7 @@ final class Site {
   private Answer metrics(Request request) {
     documents.count('/' + METRICS);
     if (metrics == null) {
-      metrics = new MetricsPage(maxMetrics, documents::write, documents::metrics, tcp::loops);
+      metrics = newMetrics.get();
     }
     MetricsPage.Text text =
         metrics.write(Parameters.read(METRICS, request.query()), request.header("Accept"));

@@ -27,6 +27,10 @@ public record VarzDocument(
   private static final double STANDARD_TLS_SECONDS = 2;
 
   public void write(MonitorRequest request, JsonOut out) {
+    if (request.flag("brief")) {
+      writeBrief(out);
+      return;
+    }
     Instant now = Instant.now();
     ServerView.Settings settings = server.settings();
     Map<String, String> described = parts.descriptions("");
@@ -58,6 +62,21 @@ public record VarzDocument(
     }
     out.endObject();
     described.forEach((field, value) -> out.name(field).raw(value));
+    out.endObject();
+  }
+
+  /** The load alone, for a sampler that runs on idle servers too. It asks no plugin. */
+  private void writeBrief(JsonOut out) {
+    TrafficSnapshot traffic = server.traffic();
+    out.beginObject()
+        .name("mem")
+        .value(ServerStatsDocument.memory())
+        .name("cpu")
+        .value(stats.load());
+    out.name("connections").value(connections.count());
+    out.name("subscriptions").value(accounts.subscriptions());
+    amounts(out, traffic, "in", TrafficSnapshot::messagesIn, TrafficSnapshot::bytesIn);
+    amounts(out, traffic, "out", TrafficSnapshot::messagesOut, TrafficSnapshot::bytesOut);
     out.endObject();
   }
 

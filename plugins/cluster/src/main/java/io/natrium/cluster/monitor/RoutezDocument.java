@@ -13,7 +13,9 @@ import io.natrium.spi.monitor.MonitorEndpoint;
 import io.natrium.spi.monitor.MonitorRequest;
 import io.natrium.spi.plugin.ServerIdentity;
 import java.time.Instant;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 
 /** Writes {@code ROUTEZ}: every connection to other servers of the cluster. */
 public record RoutezDocument(ServerIdentity server, ClusterMesh mesh) implements MonitorEndpoint {
@@ -25,6 +27,10 @@ public record RoutezDocument(ServerIdentity server, ClusterMesh mesh) implements
 
   @Override
   public void answer(MonitorRequest request, JsonOut out) {
+    if (request.flag("brief")) {
+      writeBrief(out);
+      return;
+    }
     boolean detail = request.text("subs").equals("detail") || request.flag("subscriptions_detail");
     boolean list = !detail && (isSet(request) || request.flag("subscriptions"));
     Instant now = Instant.now();
@@ -51,6 +57,20 @@ public record RoutezDocument(ServerIdentity server, ClusterMesh mesh) implements
       out.optional("account", route.account());
       out.name("compression").value(route.compression().text());
       out.endObject();
+    }
+    out.endArray().endObject();
+  }
+
+  /** Only names the other servers, once each, for a sampler that runs on idle servers too. */
+  private void writeBrief(JsonOut out) {
+    Set<String> named = new HashSet<>();
+    out.beginObject().name("routes").beginArray();
+    for (RouteConnection route : mesh.routes()) {
+      if (named.add(route.info().id())) {
+        out.beginObject().name("remote_id").value(route.info().id());
+        out.name("remote_name").value(route.info().name());
+        out.name("ip").value(route.channel().peer().host()).endObject();
+      }
     }
     out.endArray().endObject();
   }

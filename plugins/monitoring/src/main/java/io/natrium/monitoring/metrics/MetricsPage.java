@@ -68,6 +68,7 @@ public final class MetricsPage {
   private final BiFunction<String, MonitorRequest, String> documents;
   private final Supplier<List<Metric>> ofPlugins;
   private final Supplier<List<NettyHost.LoopState>> loops;
+  private final GcPauses pauses;
   private final ExpositionFormats formats = ExpositionFormats.init();
   private final PrometheusRegistry machine = new PrometheusRegistry();
 
@@ -87,7 +88,10 @@ public final class MetricsPage {
       long maxJetStreamBytes,
       BiFunction<String, MonitorRequest, String> documents,
       Supplier<List<Metric>> ofPlugins,
-      Supplier<List<NettyHost.LoopState>> loops) {
+      Supplier<List<NettyHost.LoopState>> loops,
+      GcPauses pauses) {
+    this.pauses = pauses;
+    pauses.listen();
     this.maxJetStreamBytes = maxJetStreamBytes;
     this.documents = documents;
     this.ofPlugins = ofPlugins;
@@ -147,6 +151,7 @@ public final class MetricsPage {
     natrium.journal(varz.object("journal"));
     reportIncomplete(own, varz.text("server_id"));
     own.addTo(all);
+    all.add(pauses.snapshot(varz.text("server_id")));
     machine
         .scrape(name -> !COSTLY.contains(name) && !name.startsWith(AFTER_COLLECTION))
         .forEach(all::add);
