@@ -323,11 +323,6 @@ final class FileShards {
     }
 
     @Override
-    public ScheduledExecutorService workers() {
-      return workers;
-    }
-
-    @Override
     public JournalLog open(Executor owner) throws IOException {
       long whole = JournalLog.Settings.durable().segmentSize();
       long segmentSize = number == META ? MIN_SEGMENT : Math.max(MIN_SEGMENT, whole / sharing);

@@ -18,7 +18,6 @@ import io.natrium.spi.memory.MemoryBudget;
 import io.natrium.spi.session.InternalClient;
 import java.io.IOException;
 import java.util.concurrent.Executor;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
@@ -50,9 +49,6 @@ record ShardSettings(
 
     RecordLog open(Executor owner) throws IOException;
 
-    /** See {@link Shard.Setting#workers}. */
-    ScheduledExecutorService workers();
-
     /** A stream is there; may be told again. */
     void added(Stream stream);
 
@@ -76,11 +72,6 @@ record ShardSettings(
       @Override
       public RecordLog open(Executor owner) throws IOException {
         return log.open(owner);
-      }
-
-      @Override
-      public ScheduledExecutorService workers() {
-        return log.workers();
       }
 
       @Override

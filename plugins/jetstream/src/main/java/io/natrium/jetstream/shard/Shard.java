@@ -28,7 +28,6 @@ import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadFactory;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -78,11 +77,6 @@ public final class Shard implements Executor {
     /** How many file shards share the heap with this one, itself included; 1 in memory. */
     default int fileShards() {
       return 1;
-    }
-
-    /** The threads that run the fsyncs of the log; null if it has none. */
-    default ScheduledExecutorService workers() {
-      return null;
     }
 
     /** Makes the limit for the index entries of sealed messages. */
@@ -162,9 +156,8 @@ public final class Shard implements Executor {
         new StreamQueues(limits, setting.memory().meter(HeapShare.STREAM_QUEUES), readers.meter());
     outboxes = new Outboxes(setting::client);
     clock = setting.clock();
-    inlineFsync =
-        new InlineFsync(setting.workers(), () -> guardedRound(false), () -> queues.waiting() > 0);
-    turn = new Turn(new TurnWork(), threads);
+    turn = new Turn(new TurnWork(), threads, !takesGuests);
+    inlineFsync = new InlineFsync(turn);
     watchdog = new Watchdog(this, () -> round.waits(answers), turn.thread());
   }
 
@@ -438,8 +431,8 @@ public final class Shard implements Executor {
       boolean isMore = guardedRound(isGuest);
       try {
         if (turn.isOpen()) {
-          inlineFsync.endRound(isMore || !tasks.isEmpty());
-          if (!takesGuests) {
+          inlineFsync.endRound(isMore || !tasks.isEmpty() || queues.waiting() > 0);
+          if (!takesGuests && turn.isOpen()) {
             readClock();
             round.synced(now);
           }
@@ -528,9 +521,12 @@ public final class Shard implements Executor {
   }
 
   private void end(long deadline) {
+    if (turn.isStandIn()) { // only the shard's own thread may close the journal
+      inlineFsync.afterwards(() -> execute(() -> end(deadline)));
+      return;
+    }
     boolean awaitsCommit = round.receiveLast(now) && Monotonic.nanos() - deadline < 0;
-    // Only the shard's own thread may close the journal.
-    if (inlineFsync.isStalled() || awaitsCommit) {
+    if (awaitsCommit) {
       execute(() -> end(deadline));
       return;
     }

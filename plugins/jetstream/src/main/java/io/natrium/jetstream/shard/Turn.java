@@ -2,12 +2,15 @@ package io.natrium.jetstream.shard;
 
 import io.natrium.jetstream.time.Monotonic;
 import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * The right to work in a shard, which one thread has at a time: the shard's own, or a guest that
- * found the shard idle. The thread that makes the turn has it until {@link #start}. Thread: any.
+ * The right to work in a shard, which one thread has at a time: the shard's own, a guest that found
+ * the shard idle, or a stand-in while the own thread is in an fsync. The thread that makes the turn
+ * has it until {@link #start}. Thread: any.
  */
 final class Turn {
 
@@ -24,25 +27,48 @@ final class Turn {
     long delay();
   }
 
+  /**
+   * A timer may be so late while the own thread is away. Waking the stand-in each time costs more.
+   */
+  private static final long LOOK_NANOS = 20_000_000;
+
   private final Work work;
   private final Thread thread;
+
+  /** Null where the log never waits for a disk. */
+  private final Thread standIn;
 
   /** How often somebody asked for work since the last round; 0 if nobody has the turn. */
   private final AtomicInteger asked = new AtomicInteger(1);
 
-  private volatile boolean isHanded;
+  /** Whether the turn waits for the own thread or the stand-in to take it. */
+  private final AtomicBoolean isHanded = new AtomicBoolean();
+
+  /** Rises when the own thread leaves and when it returns, so it is odd while that is away. */
+  private final AtomicLong trips = new AtomicLong();
+
+  /** Whether the stand-in wakes up by itself. */
+  private volatile boolean isLooking;
+
+  /** The requests that the own thread's round answers. */
+  private int served;
+
   private volatile boolean isOpen = true;
 
   /** When the thread wakes up by itself, by {@code Monotonic.nanos()}. */
   private volatile long sleepsUntil;
 
-  Turn(Work work, ThreadFactory threads) {
+  Turn(Work work, ThreadFactory threads, boolean hasStandIn) {
     this.work = work;
     thread = threads.newThread(this::live);
+    standIn = hasStandIn ? threads.newThread(this::standIn) : null;
   }
 
   /** Starts the shard's own thread and hands it the turn. */
   void start() {
+    if (standIn != null) {
+      standIn.start();
+    }
     thread.start();
     hand();
   }
@@ -57,10 +83,82 @@ final class Turn {
     return asked.getAndIncrement() == 0;
   }
 
-  /** Hands the turn to the shard's own thread. */
+  /** Hands the turn to the shard's own thread, or to the stand-in while that is away. */
   void hand() {
-    isHanded = true;
-    LockSupport.unpark(thread);
+    isHanded.set(true);
+    LockSupport.unpark(isAway() ? standIn : thread);
+  }
+
+  private boolean isAway() {
+    return trips.get() % 2 == 1;
+  }
+
+  private boolean takeHanded() {
+    return isHanded.get() && isHanded.compareAndSet(true, false);
+  }
+
+  boolean isStandIn() {
+    return Thread.currentThread().equals(standIn);
+  }
+
+  boolean isOwnThread() {
+    return thread.equals(Thread.currentThread());
+  }
+
+  /**
+   * Gives up the turn for a blocking call at the end of a round, and returns with the turn unless
+   * it has been closed. Thread: the own.
+   */
+  void leaveFor(Runnable call) {
+    schedule();
+    trips.incrementAndGet();
+    if (asked.addAndGet(-served) != 0) {
+      hand();
+    } else if (!isLooking) {
+      LockSupport.unpark(standIn);
+    }
+    served = 0;
+    try {
+      call.run();
+    } finally {
+      trips.incrementAndGet();
+      if (!ask()) {
+        while (isOpen && !takeHanded()) {
+          LockSupport.park(this);
+        }
+      }
+    }
+  }
+
+  private void standIn() {
+    long lookedAt = 0;
+    while (isOpen) {
+      if (isAway() && (takeHanded() || (sleepsUntil - Monotonic.nanos() <= 0 && ask()))) {
+        workWhileAway();
+      } else if (isAway() || trips.get() != lookedAt) {
+        lookedAt = trips.get();
+        isLooking = true;
+        LockSupport.parkNanos(this, LOOK_NANOS);
+      } else if (isLooking) {
+        isLooking = false; // and once more, for a trip that has relied on it
+      } else {
+        LockSupport.park(this);
+      }
+    }
+  }
+
+  private void workWhileAway() {
+    while (isOpen && isAway()) {
+      int seen = asked.get();
+      // An own thread that is back waits for the turn, and its request may be among those seen.
+      if (!work.round(false) && isOpen && isAway()) {
+        schedule();
+        if (asked.addAndGet(-seen) == 0) {
+          return;
+        }
+      }
+    }
+    hand();
   }
 
   /** Gives up the turn without a round; hands it on if another thread has asked meanwhile. */
@@ -88,6 +186,7 @@ final class Turn {
   /** Ends the shard's own thread. Called by who has the turn; nobody gets it any more. */
   void close() {
     isOpen = false;
+    LockSupport.unpark(standIn);
     LockSupport.unpark(thread);
   }
 
@@ -101,8 +200,7 @@ final class Turn {
 
   private void live() {
     while (isOpen) {
-      if (isHanded) {
-        isHanded = false;
+      if (takeHanded()) {
         workUntilIdle();
       } else {
         long left = sleepsUntil - Monotonic.nanos();
@@ -119,10 +217,10 @@ final class Turn {
 
   private void workUntilIdle() {
     while (isOpen) {
-      int seen = asked.get();
+      served = asked.get();
       if (!work.round(false) && isOpen) {
         schedule();
-        if (asked.addAndGet(-seen) == 0) {
+        if (asked.addAndGet(-served) == 0) {
           return;
         }
       }

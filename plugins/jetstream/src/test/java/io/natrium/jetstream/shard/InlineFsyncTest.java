@@ -67,8 +67,10 @@ class InlineFsyncTest {
   }
 
   private void open() throws IOException {
-    shard = new Shard(new Setting(), false, task -> own = new Thread(task));
+    shard = new Shard(new Setting(), false, Thread::new);
+    CompletableFuture<Thread> first = CompletableFuture.supplyAsync(Thread::currentThread, shard);
     shard.open();
+    own = first.join();
   }
 
   @AfterEach
@@ -128,7 +130,7 @@ class InlineFsyncTest {
     stalled.succeeds().complete(true);
 
     HeldFsync next = fsyncs.take();
-    assertNotSame(own, next.thread(), "after a stall fsyncs go to the workers");
+    assertNotSame(own, next.thread(), "the own thread applies the first commit meanwhile");
     assertEquals(before + 1, stored());
     assertSame(own, onShard(Thread::currentThread));
     next.succeeds().complete(true);
@@ -211,11 +213,6 @@ class InlineFsyncTest {
     @Override
     public RecordLog open(Executor owner) throws IOException {
       return new JournalLog(directory, new Disk(), JournalLog.Settings.durable(), owner, workers);
-    }
-
-    @Override
-    public ScheduledExecutorService workers() {
-      return workers;
     }
 
     @Override

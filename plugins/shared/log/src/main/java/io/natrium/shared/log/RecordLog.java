@@ -185,7 +185,7 @@ public interface RecordLog extends AutoCloseable {
   void commit();
 
   /**
-   * Commits likewise, but may leave the fsync of a few messages to the caller.
+   * Commits likewise, but may leave the fsync of a few records to the caller.
    *
    * @return null if there is nothing left to do
    */

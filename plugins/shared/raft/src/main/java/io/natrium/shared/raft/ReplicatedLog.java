@@ -1,5 +1,6 @@
 package io.natrium.shared.raft;
 
+import io.natrium.shared.log.DeferredFsync;
 import io.natrium.shared.log.Packed;
 import io.natrium.shared.log.Record;
 import io.natrium.shared.log.RecordLog;
@@ -274,6 +275,12 @@ public final class ReplicatedLog implements RecordLog {
   public void commit() {
     host.run(); // first, so that the followers write while this server does
     journal.commit();
+  }
+
+  @Override
+  public DeferredFsync commitAndDefer() {
+    host.run();
+    return journal.commitAndDefer();
   }
 
   @Override

@@ -152,7 +152,7 @@ public final class GroupCommit {
 
   /** Commits likewise, and returns the fsync if that is left to the caller. */
   public @Nullable DeferredFsync commitAndDefer() {
-    boolean isSmall = open.records.hasMessages() && open.records.count() <= MAX_DEFERRED;
+    boolean isSmall = open.records.count() <= MAX_DEFERRED;
     deferral = isSmall ? Deferral.OFFERED : Deferral.NONE;
     try {
       commit();
