@@ -1,6 +1,7 @@
 package main
 
 import (
+	"errors"
 	"fmt"
 	"math/rand/v2"
 	"slices"
@@ -27,6 +28,7 @@ func readKinds() []readKind {
 		{"get by subject", false, apiGet(bySubject)},
 		{"direct get by sequence", false, directGet(bySequence)},
 		{"direct get by subject", false, directGet(bySubject)},
+		{"watch", false, readWatch},
 	}
 }
 
@@ -86,6 +88,31 @@ func directGet(request func(publish) object) func(*stream, *client, publish) (in
 		e, err := parseEntry(messages[0])
 		return e.sequence, err
 	}
+}
+
+// readWatch reads through a consumer whose creation and deletion wait for no commit.
+func readWatch(s *stream, c *client, p publish) (int, error) {
+	if s.isInterest() || s.isWorkQueue() { // a further consumer would change what the stream keeps
+		return 0, errNoAnswer
+	}
+	watch := fmt.Sprintf("%s.watch%d", s.name, rand.Uint64())
+	config := object{"deliver_policy": "last_per_subject", "filter_subject": p.subject, "ack_policy": "none", "mem_storage": true}
+	if err := c.api("CONSUMER.CREATE."+watch, object{"stream_name": s.name, "config": config}, nil); err != nil {
+		return 0, err
+	}
+	messages, end, failure := c.fetch(apiRequest("CONSUMER.MSG.NEXT."+watch, object{"batch": 1, "no_wait": true}), 1)
+	if err := errors.Join(failure, c.api("CONSUMER.DELETE."+watch, nil, nil)); err != nil {
+		return 0, err
+	}
+	if end != nil {
+		return 0, unlessNoMessage(end)
+	}
+	position, err := messages[0].Metadata()
+	if err != nil {
+		return 0, err
+	}
+	s.record(func() { s.count("watches", 1) })
+	return int(position.Sequence.Stream), nil
 }
 
 func unlessNoMessage(status *nats.Msg) error {

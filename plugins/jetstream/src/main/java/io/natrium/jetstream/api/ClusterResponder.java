@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -97,12 +98,7 @@ final class ClusterResponder implements Responder {
                         cluster.streams(name), cluster.consumers(name), AccountLimits.UNSET)),
             alone.options(),
             alone.executor());
-    cluster
-        .leaders()
-        .serve(
-            AT_LEADER,
-            this::atLeader,
-            fields -> fields.text("subject").contains(".LEADER.STEPDOWN."));
+    cluster.leaders().serve(AT_LEADER, this::atLeader, ClusterResponder::kindOf);
     cluster.calls().serve(AT_SERVER, this::restoreHere);
     cluster
         .calls()
@@ -221,11 +217,23 @@ final class ClusterResponder implements Responder {
   /** Confirms the change of a durable consumer once it would outlive the replicas of its stream. */
   private CompletionStage<Map<String, Object>> atLeader(JsonObject fields) {
     CompletionStage<Map<String, Object>> answer = forwarded(fields, local);
-    String subject = fields.text("subject");
-    return DEFINING.stream().noneMatch(subject::startsWith)
+    return !definesConsumer(fields)
         ? answer
         : answer.thenCompose(
             result -> cluster.durables().recorded(StreamId.read(fields)).thenApply(done -> result));
+  }
+
+  private static StreamLeaders.Kind kindOf(JsonObject fields) {
+    if (definesConsumer(fields)) {
+      return StreamLeaders.Kind.SELF_COMMITTING;
+    }
+    return fields.text("subject").contains(".LEADER.STEPDOWN.")
+        ? StreamLeaders.Kind.TRANSFER
+        : StreamLeaders.Kind.ORDINARY;
+  }
+
+  private static boolean definesConsumer(JsonObject fields) {
+    return DEFINING.stream().anyMatch(fields.text("subject")::startsWith);
   }
 
   /** A deletion is confirmed without a slow server, where the name would still be in use. */
@@ -283,6 +291,9 @@ final class ClusterResponder implements Responder {
    */
   private CompletionStage<Reply> onceReachable(ApiAccount account, Reply reply) {
     List<String> subjects = subscribed(JsonObject.read(reply.response()));
+    if (subjects.isEmpty()) {
+      return CompletableFuture.completedStage(reply);
+    }
     return cluster
         .control()
         .await(

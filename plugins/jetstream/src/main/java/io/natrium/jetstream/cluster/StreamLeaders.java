@@ -16,7 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
-import java.util.function.Predicate;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -42,6 +42,16 @@ public final class StreamLeaders {
     CONFIGURED
   }
 
+  /** How the leader orders a call. */
+  public enum Kind {
+    /** It waits for the entries in flight, and a transfer of leadership waits for it. */
+    ORDINARY,
+    /** It waits for its own record if it needs one, so the lease is enough to begin it. */
+    SELF_COMMITTING,
+    /** It asks for a transfer, which therefore cannot wait for it. */
+    TRANSFER
+  }
+
   private final Node node;
   private final BooleanSupplier isAdmitted;
   private final Map<StreamId, String> guesses = new ConcurrentHashMap<>();
@@ -53,25 +63,27 @@ public final class StreamLeaders {
 
   /** Adds a service that runs only where a majority has just confirmed the leader. */
   public void serve(String name, PeerCalls.Service service) {
-    serve(name, service, any -> false);
+    serve(name, service, any -> Kind.ORDINARY);
   }
 
-  /** Likewise. A transfer of leadership waits for its calls, except for those that ask for one. */
-  public void serve(String name, PeerCalls.Service service, Predicate<JsonObject> isTransfer) {
+  /** Likewise, for calls of several kinds. */
+  public void serve(String name, PeerCalls.Service service, Function<JsonObject, Kind> kinds) {
     node.calls()
         .serve(
             name,
             arguments -> {
+              Kind kind = kinds.apply(arguments);
               Supplier<CompletionStage<Map<String, Object>>> call =
-                  () -> confirm(arguments).thenCompose(confirmed -> service.answer(arguments));
+                  () ->
+                      confirm(arguments, kind).thenCompose(confirmed -> service.answer(arguments));
               return node.group(StreamId.read(arguments))
-                  .filter(group -> !isTransfer.test(arguments))
+                  .filter(group -> kind != Kind.TRANSFER)
                   .map(group -> group.beforeTransfer(call))
                   .orElseGet(call);
             });
   }
 
-  private CompletionStage<Void> confirm(JsonObject arguments) {
+  private CompletionStage<Void> confirm(JsonObject arguments, Kind kind) {
     StreamId id = StreamId.read(arguments);
     Optional<Assignment> assigned = node.state().stream(id);
     if (assigned.isPresent() && !assigned.get().isSupported()) {
@@ -98,6 +110,9 @@ public final class StreamLeaders {
       return CompletableFuture.completedStage(null);
     }
     ErrorCode.CLUSTER_NOT_LEADER.when(!node.leads(id));
+    if (kind == Kind.SELF_COMMITTING && group.get().hasLease()) {
+      return CompletableFuture.completedStage(null);
+    }
     return group
         .get()
         .barrier()

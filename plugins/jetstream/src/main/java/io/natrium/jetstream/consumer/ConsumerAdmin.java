@@ -102,7 +102,7 @@ final class ConsumerAdmin {
     ConsumerState state = new ConsumerState(complete.ackPolicy(), start);
     ScheduledConsumer created =
         consumers.add(name, complete, isOrdered, context.clock().date(), state, now);
-    host.log().writeDefinition(created, now);
+    host.log().writeCreated(created, now);
     if (created.consumer().pausedUntil() > now) {
       context.events().paused(name, complete.pauseUntil(), true);
     }

@@ -1,5 +1,6 @@
 package io.natrium.jetstream.consumer;
 
+import io.natrium.jetstream.consumer.ScheduledConsumer.Recorded;
 import io.natrium.shared.log.Packed;
 import io.natrium.shared.log.Record;
 import io.natrium.shared.log.RecordLog;
@@ -37,6 +38,9 @@ final class ConsumerLog {
   /** For so long a waiting pull request is only in memory; most get their messages before. */
   private static final long PULL_DELAY = 10_000_000;
 
+  /** For so long a new watch is only in memory. One that just reads what is there ends before. */
+  private static final long WATCH_DELAY = 20_000_000;
+
   private record Waiting(long number, List<Waiter> waiters) {}
 
   private record Deletion(long number, ScheduledConsumer consumer) {}
@@ -54,6 +58,9 @@ final class ConsumerLog {
 
   /** Number of the last record that will be applied; those of a checkpoint are not. */
   private long expected;
+
+  /** Number of the last record for which the answer to a request has to wait. */
+  private long promised;
 
   private long applied;
   private long due = NEVER;
@@ -97,6 +104,18 @@ final class ConsumerLog {
   /** Number of the last record. */
   long written() {
     return written;
+  }
+
+  /** Rises with each record that a request must not be confirmed before. */
+  long promised() {
+    return promised;
+  }
+
+  /** Whether a consumer of a name is gone, and could still come back. */
+  boolean isDeleting(long stream, String name) {
+    return deletions.stream()
+        .map(Deletion::consumer)
+        .anyMatch(each -> each.stream() == stream && each.name().equals(name));
   }
 
   /** Something may have happened to a consumer. */
@@ -181,7 +200,7 @@ final class ConsumerLog {
     for (ScheduledConsumer each : changed) {
       each.changed = false;
       Progress progress = each.consumer().state().progress();
-      if (each.incomplete) {
+      if (each.recorded != Recorded.FULLY) {
         writeAll(each, now);
       } else {
         // Even if a checkpoint has it all already: somebody may wait for this record.
@@ -218,6 +237,16 @@ final class ConsumerLog {
     expected = last;
   }
 
+  /** Adds a record of a new consumer, now or soon. */
+  void writeCreated(ScheduledConsumer each, long now) {
+    if (each.isReplaceable()) {
+      each.recorded = Recorded.NOT_YET;
+      writeBy(each, now + WATCH_DELAY);
+    } else {
+      writeDefinition(each, now);
+    }
+  }
+
   /** Adds a record of a consumer that is new or has another configuration. */
   void writeDefinition(ScheduledConsumer each, long now) {
     writeAll(each, now);
@@ -235,12 +264,13 @@ final class ConsumerLog {
   void writeAll(ScheduledConsumer each, long now) {
     if (each.isStored()) {
       writeLostDeletions(now);
-      each.incomplete = false;
+      each.recorded = Recorded.FULLY;
       Consumer consumer = each.consumer();
       consumer.recordPulls();
       packed.clear();
       ConsumerRecord.write(each.json(), consumer.created(), consumer.state(), packed);
       add(RecordType.CONSUMER, each, packed, now);
+      promised = written;
     }
   }
 
@@ -260,12 +290,16 @@ final class ConsumerLog {
 
   /** Adds a record that says that a consumer is gone. */
   void writeDeleted(ScheduledConsumer each, long now) {
-    if (each.isStored()) {
-      each.incomplete = false;
+    if (each.recorded == Recorded.NOT_YET) {
+      changed.remove(each); // it stays marked, so nothing adds it again
+      due = changed.isEmpty() && due != 0 && lostDeletions.isEmpty() ? NEVER : due;
+    } else if (each.isStored()) {
+      each.recorded = Recorded.FULLY;
       each.consumer().state().progress().clear();
       packed.clear();
       add(RecordType.CONSUMER_DELETED, each, packed, now);
       deletions.add(new Deletion(written, each));
+      promised = each.isReplaceable() ? promised : written;
     }
   }
 
@@ -300,7 +334,7 @@ final class ConsumerLog {
       lostDeletions.add(deletions.poll().consumer());
     }
     for (ScheduledConsumer each : all) {
-      each.incomplete = true;
+      each.recorded = Recorded.PARTLY;
       each.definedBy = each.definedBy > stored ? Long.MAX_VALUE : each.definedBy;
       if (!each.changed && each.isStored()) {
         each.changed = true;

@@ -152,9 +152,9 @@ public final class ConsumerRequests implements AccountConsumers {
   private static <T> BiFunction<StreamConsumers, Long, CompletionStage<T>> storing(
       BiFunction<StreamConsumers, Long, T> body) {
     return (on, now) -> {
-      long before = on.host().log().written();
+      long before = on.host().log().promised();
       T result = body.apply(on, now);
-      if (on.host().log().written() == before) {
+      if (on.host().log().promised() == before) {
         return CompletableFuture.completedStage(result); // only in memory, or no change
       }
       return whenStored(on.host().log(), result);
@@ -318,12 +318,24 @@ public final class ConsumerRequests implements AccountConsumers {
       return atOffline(stream, place -> deleteOffline(place, name))
           .thenCompose(Function.identity());
     }
-    return change(
-        stream,
-        (on, now) -> {
-          on.delete(name, now);
-          return null;
-        });
+    return read(stream, (on, now) -> delete(on, name, now)).thenCompose(Function.identity());
+  }
+
+  private static CompletionStage<Void> delete(StreamConsumers on, String name, long now) {
+    ConsumerLog log = on.host().log();
+    if (!on.has(name) && log.isDeleting(on.host().number(), name)) {
+      // "Not found" would confirm the earlier deletion too soon.
+      return whenStored(log, name)
+          .thenRun(
+              () -> {
+                throw ErrorCode.CONSUMER_NOT_FOUND.exception();
+              });
+    }
+    long before = log.promised();
+    on.delete(name, now);
+    return log.promised() == before
+        ? CompletableFuture.completedStage(null)
+        : whenStored(log, null);
   }
 
   @Override

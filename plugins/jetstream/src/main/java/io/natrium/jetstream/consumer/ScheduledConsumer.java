@@ -1,6 +1,9 @@
 package io.natrium.jetstream.consumer;
 
+import io.natrium.jetstream.config.AckPolicy;
 import io.natrium.jetstream.config.ConsumerConfig;
+import io.natrium.jetstream.config.DeliverPolicy;
+import io.natrium.jetstream.config.Retention;
 import io.natrium.jetstream.index.Cursor;
 import io.natrium.jetstream.index.Lookup;
 import io.natrium.jetstream.index.ReadQueue;
@@ -24,6 +27,15 @@ final class ScheduledConsumer extends ConsumerSchedule.Entry {
 
   /** Bytes of heap that a consumer takes beside its configuration. */
   private static final int OVERHEAD = 1500;
+
+  /** How much of a consumer the log has. Unless it is all, the next record has the whole state. */
+  enum Recorded {
+    /** Its first record is put off. */
+    NOT_YET,
+    FULLY,
+    /** Its last records were rejected. */
+    PARTLY
+  }
 
   private final ConsumerHost host;
   private final Consumer consumer;
@@ -55,8 +67,8 @@ final class ScheduledConsumer extends ConsumerSchedule.Entry {
   /** Whether it is in the list of those with something to write. */
   boolean changed;
 
-  /** Whether its last records are lost, so that all of it is to be written. */
-  boolean incomplete;
+  /** What the log has of it. */
+  Recorded recorded = Recorded.FULLY;
 
   /** The number of the record with its configuration; the max if that record was rejected. */
   long definedBy;
@@ -186,6 +198,22 @@ final class ScheduledConsumer extends ConsumerSchedule.Entry {
   private boolean commitsDeliveries() {
     return isStored()
         && (consumer.expectsAcks() || config().maxDeliver() > 0 && !config().memStorage());
+  }
+
+  /**
+   * Whether its creation and deletion are confirmed without a commit, as for watches and ordered
+   * consumers. If the next leader lacks it, its client creates it again and misses nothing. That
+   * does not hold if it keeps messages in the stream, or starts at whatever is new by then.
+   */
+  boolean isReplaceable() {
+    ConsumerConfig config = config();
+    return host.isReplicated()
+        && isLimited()
+        && config.durableName().isEmpty()
+        && config.memStorage()
+        && config.ackPolicy() == AckPolicy.NONE
+        && config.deliverPolicy() != DeliverPolicy.NEW
+        && host.config().retention() == Retention.LIMITS;
   }
 
   /** A client sent something that it has taken. */

@@ -40,6 +40,9 @@ public interface ConsensusGroup {
    */
   CompletionStage<Void> barrier();
 
+  /** Whether this member leads at this moment, and has not begun to transfer the leadership. */
+  boolean hasLease();
+
   /**
    * Runs a request that begins with a {@link #barrier}. A transfer of leadership waits for its end,
    * for up to a heartbeat.

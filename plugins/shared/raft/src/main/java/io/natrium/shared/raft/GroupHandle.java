@@ -38,6 +38,9 @@ final class GroupHandle implements ConsensusGroup {
 
   private long transferEnd;
 
+  /** Until when this member serves for sure; 0 if it does not. */
+  private volatile long leaseEnd;
+
   GroupHandle(Group group) {
     this.group = group;
     host = group.host();
@@ -88,6 +91,11 @@ final class GroupHandle implements ConsensusGroup {
   @Override
   public boolean hasBadDisk() {
     return host.hasBadDisk();
+  }
+
+  @Override
+  public boolean hasLease() {
+    return host.now() < leaseEnd;
   }
 
   private static CompletionStage<Object> replicate(Leadership leadership, byte[] body) {
@@ -239,6 +247,8 @@ final class GroupHandle implements ConsensusGroup {
   void refresh() {
     GroupLog log = group.log();
     long now = host.now();
+    leaseEnd =
+        group.isServing() && !group.leadership().isLeaving() ? group.leadership().deadline() : 0;
     List<GroupStatus.Member> members = new ArrayList<>(log.members().all().size());
     for (String peer : log.members().all()) {
       members.add(member(peer, now));

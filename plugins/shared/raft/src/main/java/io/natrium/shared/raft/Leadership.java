@@ -421,6 +421,8 @@ final class Leadership {
     }
     Collections.shuffle(successors, host.random()); // spreads the groups of a server that stops
     phase = Phase.YIELDING;
+    group.publishStatus(); // before the requests are counted, so that no more begin on the lease
+
     requestsEnd = host.now() + host.heartbeat();
     withdrawIfReady();
   }
