@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
 
 /**
  * A bucket of S3. There is no default endpoint, so the server contacts only what the operator has
- * named. Immutable.
+ * named or asked for. Immutable.
  *
  * @param url what the key of an object follows
  * @param prefix what all keys begin with; empty, or with a slash at the end
@@ -74,14 +74,19 @@ record Bucket(
     if (fields.has("ca_file") && "http".equals(endpoint.getScheme())) {
       fields.error("ca_file", "ca_file needs an endpoint with https");
     }
+    AwsVariables variables = new AwsVariables(environment);
+    String standard = isAmazon ? "" : "us-east-1";
+    // Another vendor's server may reject the region of the machine.
+    boolean usesAws = isAmazon || fields.text("credentials").orElse("").equals("aws");
+    String region = required(fields, "region", usesAws ? variables.region(standard) : standard);
     return new Bucket(
         url,
-        required(fields, "region", isAmazon ? "" : "us-east-1"),
+        region,
         prefix.isEmpty() ? "" : prefix + "/",
         fields.text("ca_file").orElse(""),
         ProxyOption.read(fields, "proxy").orElseGet(ProxyOption::jvm),
         timeout,
-        Login.read(fields, environment),
+        Login.read(fields, variables, region),
         ServerEncryption.read(fields));
   }
 
@@ -95,7 +100,11 @@ record Bucket(
 
   /** Leaves a default port out, as the header Host does that the signature covers. */
   static URI endpoint(ConfigFields fields, String key) {
-    String text = fields.text(key).orElse("");
+    return endpoint(fields, key, key, fields.text(key).orElse(""));
+  }
+
+  /** Reports a wrong {@code text} at {@code key}, as the value of {@code name}. */
+  static URI endpoint(ConfigFields fields, String key, String name, String text) {
     Matcher url = ENDPOINT.matcher(text);
     if (url.matches()) {
       try {
@@ -106,7 +115,7 @@ record Bucket(
       }
     }
     fields.error(
-        key, key + " is a URL without a user or query, such as \"https://s3.example.com:9000\"");
+        key, name + " is a URL without a user or query, such as \"https://s3.example.com:9000\"");
     return URI.create("invalid:/");
   }
 

@@ -3,7 +3,7 @@ package io.natrium.s3;
 import com.github.davidmoten.aws.lw.client.Credentials;
 import io.natrium.spi.config.ConfigFields;
 import java.time.Duration;
-import java.util.Map;
+import java.time.InstantSource;
 
 /** What the configuration says about credentials. Immutable. */
 sealed interface Login {
@@ -27,47 +27,59 @@ sealed interface Login {
   }
 
   /** A role that a token in a file lets the server assume. */
-  record Role(String stsEndpoint, String arn, String tokenFile) implements Login {
+  record Role(String stsEndpoint, String arn, String tokenFile, String session) implements Login {
     @Override
     public Identity identity(Http http, Duration timeout) {
-      return new WebIdentity(this, http, timeout);
+      return new RenewedIdentity(
+          "STS", new WebIdentity(this, http, timeout), InstantSource.system());
+    }
+  }
+
+  /** The role of a pod or an ECS task. The token and its file may be empty. */
+  record Container(String url, String token, String tokenFile) implements Login {
+    @Override
+    public Identity identity(Http http, Duration timeout) {
+      return new RenewedIdentity(
+          "the container's agent",
+          () -> new CredentialAgent(http.requests(), timeout).ofContainer(this),
+          InstantSource.system());
+    }
+
+    @Override
+    public String toString() {
+      return "container";
+    }
+  }
+
+  /** The role of an EC2 instance. */
+  record Instance(String endpoint) implements Login {
+    @Override
+    public Identity identity(Http http, Duration timeout) {
+      return new RenewedIdentity(
+          "the instance metadata",
+          () -> new CredentialAgent(http.requests(), timeout).ofInstance(this),
+          InstantSource.system());
     }
   }
 
   /** Reads the keys of a bucket's block, and the variables of AWS for those that it lacks. */
-  static Login read(ConfigFields fields, Map<String, String> environment) {
+  static Login read(ConfigFields fields, AwsVariables variables, String region) {
     String kind =
         fields.text("credentials").orElse(fields.has("access_key") ? "keys" : "environment");
-    switch (kind) {
-      case "keys" -> {
-        return new Keys(
-            Bucket.required(fields, "access_key", ""),
-            Bucket.required(fields, "secret_key", ""),
-            fields.text("session_token").orElse(""));
-      }
-      case "web_identity" -> {
-        return new Role(
-            Bucket.endpoint(fields, "sts_endpoint").toString(),
-            Bucket.required(fields, "role_arn", environment.getOrDefault("AWS_ROLE_ARN", "")),
-            Bucket.required(
-                fields, "token_file", environment.getOrDefault("AWS_WEB_IDENTITY_TOKEN_FILE", "")));
-      }
+    return switch (kind) {
+      case "keys" ->
+          new Keys(
+              Bucket.required(fields, "access_key", ""),
+              Bucket.required(fields, "secret_key", ""),
+              fields.text("session_token").orElse(""));
+      case "environment" -> variables.keys(fields);
+      case "web_identity" ->
+          variables.role(fields, Bucket.endpoint(fields, "sts_endpoint").toString());
+      case "aws" -> variables.login(fields, region);
       default -> {
-        Keys keys =
-            new Keys(
-                environment.getOrDefault("AWS_ACCESS_KEY_ID", ""),
-                environment.getOrDefault("AWS_SECRET_ACCESS_KEY", ""),
-                environment.getOrDefault("AWS_SESSION_TOKEN", ""));
-        if (!kind.equals("environment")) {
-          fields.error("credentials", "credentials is keys, environment or web_identity");
-        } else if (keys.accessKey.isEmpty() || keys.secretKey.isEmpty()) {
-          fields.error(
-              "credentials",
-              "set access_key and secret_key, or the variables AWS_ACCESS_KEY_ID and"
-                  + " AWS_SECRET_ACCESS_KEY, or credentials: web_identity");
-        }
-        return keys;
+        fields.error("credentials", "credentials is keys, environment, web_identity or aws");
+        yield new Keys("", "", "");
       }
-    }
+    };
   }
 }

@@ -29,6 +29,8 @@ final class S3Conditions implements ConditionalWrites {
   /** Begins a tag that is made from the text, for lack of an ETag. No ETag has a space. */
   private static final String NO_ETAG = "text ";
 
+  private static final String WRONG_ETAG = "0".repeat(32);
+
   private enum Outcome {
     STORED,
     PRECONDITION_FAILED,
@@ -52,6 +54,7 @@ final class S3Conditions implements ConditionalWrites {
   private final S3Client client;
   private final Requests requests;
   private final Set<String> unsupportedHeaders = ConcurrentHashMap.newKeySet();
+  private final Set<String> probedHeaders = ConcurrentHashMap.newKeySet();
   private final AtomicBoolean hasWarned = new AtomicBoolean();
   private volatile Quoting quoting = Quoting.QUOTED;
 
@@ -116,6 +119,7 @@ final class S3Conditions implements ConditionalWrites {
     if (!unsupportedHeaders.contains(header)) {
       Optional<ResponseInputStream> rejection = client.tryPut(name, content, Map.of(header, value));
       if (rejection.isEmpty()) {
+        probe(name, content, header);
         return Outcome.STORED;
       } else if (!isNotImplemented(rejection.get())) {
         return outcomeOf(rejection.get());
@@ -125,6 +129,28 @@ final class S3Conditions implements ConditionalWrites {
     // Only now is it clear that the server did not mean another header, such as that of encryption.
     unsupportedHeaders.add(header);
     return Outcome.STORED;
+  }
+
+  /**
+   * Some servers accept a condition and ignore it, so the first write under each header is repeated
+   * with a condition that must fail. That needs no other object, and no more rights.
+   */
+  private void probe(String name, byte[] content, String header) {
+    if (hasWarned.get() || !probedHeaders.add(header)) {
+      return;
+    }
+    String unmet = header.equals(IF_MATCH) ? quoting.format(WRONG_ETAG) : "*";
+    try {
+      Optional<ResponseInputStream> rejection = client.tryPut(name, content, Map.of(header, unmet));
+      if (rejection.isEmpty()) {
+        warn("ignores " + header);
+      } else if (outcomeOf(rejection.get()) != Outcome.PRECONDITION_FAILED) {
+        probedHeaders.remove(header);
+      }
+    } catch (IOException | RuntimeException e) {
+      LOG.debug("store-s3 probes {} again at the next write: {}", header, Refusal.describe(e));
+      probedHeaders.remove(header);
+    }
   }
 
   private static boolean isNotImplemented(ResponseInputStream rejection) {
@@ -144,6 +170,10 @@ final class S3Conditions implements ConditionalWrites {
 
   private void putAnyway(String name, byte[] content, String fault) throws IOException {
     client.put(name, content);
+    warn(fault);
+  }
+
+  private void warn(String fault) {
     if (!hasWarned.getAndSet(true)) {
       LOG.warn("store-s3 writes without a condition, because the S3 server {}", fault);
     }

@@ -54,6 +54,7 @@ class S3FaultTest {
   private final BlockingQueue<HttpHandler> answers = new LinkedBlockingQueue<>();
   private final List<String> requests = new CopyOnWriteArrayList<>();
   private final List<Headers> uploads = new CopyOnWriteArrayList<>();
+  private volatile boolean rejectsProbes = true;
   private HttpServer server;
   private String endpoint;
   private ArchiveStore store;
@@ -65,6 +66,11 @@ class S3FaultTest {
         "/",
         exchange -> {
           String body = new String(exchange.getRequestBody().readAllBytes(), UTF_8);
+          String condition = exchange.getRequestHeaders().getFirst("If-Match");
+          if (rejectsProbes && String.valueOf(condition).contains("0".repeat(32))) {
+            send(exchange, 412, 0, "");
+            return;
+          }
           String token = exchange.getRequestHeaders().getFirst("x-amz-security-token");
           requests.add(exchange.getRequestURI() + " " + token + " " + body);
           if (exchange.getRequestMethod().equals("PUT")) {
@@ -321,6 +327,27 @@ class S3FaultTest {
       assertEquals(List.of("-", "-", "-", "*"), sent("If-None-Match"));
       log.await("does not implement If-Match");
       assertEquals(1, log.lines().stream().filter(line -> line.contains("store-s3")).count());
+    }
+  }
+
+  @Test
+  void probesEachConditionUntilItKnowsWhetherThatIsIgnored(@TempDir Path folder) throws Exception {
+    rejectsProbes = false;
+    try (LogLines log = new LogLines(folder)) {
+      stored();
+      error(412, "PreconditionFailed");
+      assertTrue(await(replace(Optional.empty())));
+      stored();
+      assertTrue(await(replace(Optional.empty())));
+      stored();
+      error(403, "AccessDenied");
+      assertTrue(await(replace(OLD)));
+      stored();
+      stored();
+      assertTrue(await(replace(OLD)));
+
+      log.await("ignores If-Match");
+      assertEquals(List.of("*", "*", "*", "-", "-", "-", "-"), sent("If-None-Match"));
     }
   }
 

@@ -41,6 +41,11 @@ public final class ProxyOption {
     return new ProxyOption(Mode.ENVIRONMENT_THEN_JVM, Optional.empty());
   }
 
+  /** For requests that must not leave the machine. */
+  public static ProxyOption none() {
+    return new ProxyOption(Mode.NONE, Optional.empty());
+  }
+
   /** Reads a key of a block; empty if it is absent, or wrong and reported. */
   public static Optional<ProxyOption> read(ConfigFields fields, String key) {
     try {
@@ -61,7 +66,7 @@ public final class ProxyOption {
       return new ProxyOption(Mode.ENVIRONMENT, Optional.empty());
     }
     if (text.equalsIgnoreCase("none")) {
-      return new ProxyOption(Mode.NONE, Optional.empty());
+      return none();
     }
     Url url = checked(Url.parse(text));
     if (url.path().length() > 1 || !url.query().isEmpty()) {

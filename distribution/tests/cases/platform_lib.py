@@ -1,0 +1,66 @@
+"""What the cases platform_* share: a server that is configured as by the Helm chart, and its limits. Not a case."""
+
+from __future__ import annotations
+
+import atexit
+import os
+import re
+import subprocess
+import sys
+import tempfile
+import threading
+import time
+from contextlib import closing, suppress
+from http.client import HTTPConnection
+from pathlib import Path
+from typing import Any
+
+import peer
+from cluster_lib import port
+
+
+class Pod(peer.Server):
+    """The chart's single server with JetStream. It may have refused to start: see is_up."""
+
+    def __init__(self, volume: str, jetstream: str = "", size: str = "10Gi", until: str = "Server is ready", **options: Any) -> None:
+        self.http = port()
+        super().__init__(f'server_name: "nats-0"\nlisten: "127.0.0.1:@PORT@"\nhttp: "127.0.0.1:{self.http}"\n'
+                         f'jetstream {{ store_dir: "{volume}", max_file_store: {size}, max_memory_store: 0\n{jetstream}\n}}\n', ready=False, **options)
+        atexit.register(self.kill)
+        self.is_up = self.wait_for(until, 60)
+
+    def page(self, path: str) -> tuple[int, str]:
+        with closing(HTTPConnection("127.0.0.1", self.http, timeout=30)) as connection:
+            connection.request("GET", path)
+            response = connection.getresponse()
+            return response.status, response.read().decode()
+
+
+def unshare(*kinds: str) -> None:
+    """Runs the case again in namespaces of its own. With "net", it can reach nothing but its own servers."""
+    if "CASE_IS_UNSHARED" not in os.environ:
+        command = ["unshare", "--map-root-user", *("--" + kind for kind in kinds), sys.executable, "-B", *sys.argv]
+        sys.exit(subprocess.call(command, env={**os.environ, "CASE_IS_UNSHARED": "1"}))
+    if "net" in kinds:
+        subprocess.run(["ip", "link", "set", "lo", "up"], check=True)
+
+
+class Limit:
+    """Tells later servers of a container's memory limit, and follows the memory that the kernel could not reclaim."""
+
+    def __init__(self, mib: int) -> None:
+        self.mib, self.peak = mib, 0
+        os.environ["NATRIUM_CGROUP_ROOT"] = folder = tempfile.mkdtemp()
+        Path(folder, "memory.max").write_text(f"{mib << 20}\n")
+
+    def watch(self, server: Any) -> None:
+        def follow() -> None:
+            with suppress(OSError):  # the server has ended
+                while found := re.search(r"RssAnon:\s+(\d+)", Path(f"/proc/{server.process.pid}/status").read_text()):
+                    self.peak = max(self.peak, int(found[1]) >> 10)
+                    time.sleep(0.02)
+
+        threading.Thread(target=follow, daemon=True).start()
+
+    def is_warned_of(self, server: peer.Server) -> bool:
+        return f"this container has {self.mib} MiB" in server.log()
