@@ -82,6 +82,7 @@ final class Parameters {
                   flag("details"),
                   flag("consumers"),
                   flag("archives"),
+                  flag("disk"),
                   text("account"),
                   text("stream"),
                   text("consumer"))),

@@ -48,6 +48,7 @@ public record StoreDisk(Path folder) implements HealthCheck {
     LOG.info("  Max Memory:  {} MB", limits.maxMemory() / MIB);
     LOG.info("  Max Storage: {} MB", limits.maxStorage() / MIB);
     space().ifPresent(space -> LOG.info("  Disk:        {} MB free", space.free() / MIB));
+    shortage().ifPresent(problem -> LOG.warn("JetStream is short of space: {}", problem.text()));
   }
 
   /** Writes the field {@code disk}, if the disk tells its size. */
@@ -60,16 +61,18 @@ public record StoreDisk(Path folder) implements HealthCheck {
             });
   }
 
+  /** Only on request: workers can drain a full server only if it passes its probes. */
   @Override
   public Optional<Problem> problem(MonitorRequest request) {
-    if (request.flag("js-enabled-only") || request.flag("js-server-only")) {
-      return Optional.empty();
-    }
+    return request.flag("disk") ? shortage() : Optional.empty();
+  }
+
+  private Optional<Problem> shortage() {
     return space()
         .filter(space -> space.free() < LEAST_FREE)
         .map(
             space ->
                 new Problem("the disk of " + folder + " has " + space.free() / MIB + " MB left")
-                    .remedy("free space or enlarge the disk; until then publishes are rejected"));
+                    .remedy("free space or enlarge the disk; a full one rejects publishes"));
   }
 }

@@ -11,7 +11,7 @@ record AlertMetrics(Gauges gauges, Labels server) {
 
   /** The options of {@code HEALTHZ} that add the checks which must not fail a probe. */
   static final Map<String, Object> HEALTH_OPTIONS =
-      Map.of("details", true, "archives", true, "leaf-remotes-connected", true);
+      Map.of("details", true, "archives", true, "disk", true, "leaf-remotes-connected", true);
 
   private static final String EXPIRY = "tls_cert_not_after";
 

@@ -65,7 +65,7 @@ class Live extends Store {
     this.#derive();
     repeat(() => this.#look(), () => 2000);
     repeat(async () => {
-      this.health = await read('healthz?details=true&consumers=true').catch(() => null);
+      this.health = await read('healthz?details=true&consumers=true&disk=true').catch(() => null);
       this.tell();
     }, () => 6000);
   }
