@@ -2,6 +2,7 @@ package io.natrium.jetstream;
 
 import io.natrium.jetstream.config.Storage;
 import io.natrium.jetstream.config.StoredConfig;
+import io.natrium.jetstream.migration.ForeignStore;
 import io.natrium.jetstream.options.JetStreamOptions;
 import io.natrium.jetstream.options.JetStreamSection;
 import io.natrium.jetstream.options.MachineLimits;
@@ -290,11 +291,17 @@ public final class JetStreamPlugin implements ServerPlugin {
 
   private void switchOn() throws IOException {
     journals = chosenJournals().orElseThrow(() -> new IOException(missingJournal()));
+    boolean isTemporary = temporary != null && store.startsWith(temporary.root());
+    Optional<ForeignStore> foreign =
+        ForeignStore.admit(store, options, isTemporary, claim.isPresent());
     MachineLimits bounded =
         new MachineLimits(() -> options, store, context.executors().memory().total());
     running =
         new RunningJetStream(
             context, () -> profile.orElseThrow(), bounded, store, journals, this::archive, kernel);
+    if (foreign.isPresent()) {
+      running.compareWith(foreign.get(), context);
+    }
   }
 
   /**

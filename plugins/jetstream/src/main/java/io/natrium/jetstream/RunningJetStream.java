@@ -13,7 +13,7 @@ import io.natrium.jetstream.declared.DeclaredStream;
 import io.natrium.jetstream.declared.Provisioning;
 import io.natrium.jetstream.host.StreamHost;
 import io.natrium.jetstream.meta.StreamId;
-import io.natrium.jetstream.migration.ImportCommand;
+import io.natrium.jetstream.migration.ForeignStore;
 import io.natrium.jetstream.options.EntitledAccounts;
 import io.natrium.jetstream.options.JetStreamOptions;
 import io.natrium.jetstream.peer.Peer;
@@ -35,7 +35,6 @@ import io.natrium.spi.plugin.ServerProfile;
 import io.natrium.spi.store.Archives;
 import io.natrium.spi.store.JournalProvider;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -156,13 +155,8 @@ final class RunningJetStream {
     services.add(api.serve(context, disk));
   }
 
-  private void logStart(Path directory, JetStreamOptions options) throws IOException {
+  private void logStart(Path directory, JetStreamOptions options) {
     LOG.info("JetStream keeps streams in {}", directory);
-    if (!Files.exists(directory) && ImportCommand.findsStreams(directory.getParent())) {
-      LOG.warn(
-          "The streams of nats-server are not served. To take them over, stop this server and run: natrium import-store {}",
-          directory.toAbsolutePath().getParent().getParent());
-    }
     warnOfSmallHeap(options.limits().maxMemory());
     if (options.encryption().isOn()) {
       LOG.info("Streams in files are encrypted with {}", options.encryption());
@@ -171,6 +165,17 @@ final class RunningJetStream {
       LOG.info(
           "Acknowledged messages may be lost with the power for {}, as sync_interval says",
           GoDuration.format(options.syncInterval()));
+    }
+  }
+
+  /** Warns of the streams of nats-server that this server does not continue. Blocks. */
+  void compareWith(ForeignStore foreign, PluginContext context) {
+    if (cluster.isEmpty()) {
+      ForeignStoreCheck.alone(foreign, streams);
+    } else {
+      services.add(
+          ForeignStoreCheck.inCluster(
+              foreign, cluster.get().meta(), context.executors().pool("foreign-store", 1)));
     }
   }
 

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.natrium.jetstream.config.OrphanConfig;
@@ -174,6 +175,56 @@ class FixtureStoresTest {
     assertRecorded();
   }
 
+  private void assertRefused(String keys, String remedy) {
+    String text = assertThrows(RuntimeException.class, () -> server.start(keys)).getMessage();
+    assertTrue(text.contains(remedy), text);
+    assertFalse(Files.exists(server.store().resolve("STORE")));
+  }
+
+  @Test
+  void startsBesideTheStreamsOfNatsServerOnlyOnRequest() throws IOException {
+    unpack("nats-server-2.15");
+    assertRefused("", "nats_server_store: import");
+    Files.createDirectory(server.store());
+    assertRefused("", "$G > S");
+    assertRefused("nats_server_store: maybe", "refuse, ignore or import");
+    assertRefused("nats_server_store: import, max_file_store: 0", "max_file_store");
+    assertRefused("nats_server_store: import, key: secret", "natrium migrate");
+
+    server.start("nats_server_store: ignore").api("STREAM.CREATE.S", "{'name':'S'}");
+    assertEquals(1, server.ask("S", "new").number("seq"));
+    assertEquals("new", server.start("nats_server_store: import").payload("S", 1));
+    assertEquals("new", server.start("").payload("S", 1));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {STREAM + "meta.key", "jetstream/$SYS/_js_/_meta_/tav.idx"})
+  void importsNoEncryptedOrClusteredStoreAtAStart(String sign) throws IOException {
+    unpack("nats-server-2.15");
+    Files.createDirectories(directory.resolve(sign).getParent());
+    Files.createFile(directory.resolve(sign));
+    assertRefused("nats_server_store: import", "natrium migrate");
+  }
+
+  @Test
+  void importsAtTheFirstStartThatSucceeds() throws IOException {
+    unpack("nats-server-2.14");
+    Path block = directory.resolve(STREAM + "msgs/1.blk");
+    byte[] whole = Files.readAllBytes(block);
+    Files.write(block, Arrays.copyOf(whole, whole.length / 2));
+    assertRefused("nats_server_store: import", "--skip-damaged");
+    Files.write(block, whole);
+    Path interrupted = directory.resolve("jetstream/.natrium-import");
+    Files.createDirectories(interrupted.resolve("natrium.new"));
+
+    server.start("nats_server_store: import");
+
+    assertRecorded();
+    assertFalse(Files.exists(interrupted));
+    assertEquals(101, server.ask("s.new", "new").number("seq"));
+    assertEquals("new", server.start("nats_server_store: import").payload("S", 101));
+  }
+
   @Test
   void importsADamagedStoreOnlyOnRequest() throws IOException {
     unpack("nats-server-2.15");
@@ -230,7 +281,7 @@ class FixtureStoresTest {
   void restoresOneFormatAndWritesTheOther(String fixture, String file, String other)
       throws Exception {
     unpack(fixture);
-    server.start("backup_format: " + other);
+    server.start("nats_server_store: ignore, backup_format: " + other);
     byte[] recorded = Files.readAllBytes(directory.resolve("backup").resolve(file));
     assertEquals(
         10062,

@@ -1,12 +1,15 @@
 package io.natrium.jetstream.migration;
 
+import io.natrium.jetstream.blocks.PartLimit;
 import io.natrium.jetstream.blocks.StreamFiles;
+import io.natrium.spi.memory.MemoryBudget;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
 import java.nio.file.FileVisitOption;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -45,6 +48,33 @@ record StreamFolder(Path path) {
     }
   }
 
+  /** Whether the folder {@code jetstream} has Raft groups, which are in the system account. */
+  static boolean isOfCluster(Path root) throws IOException {
+    return folders(root).stream().anyMatch(account -> Files.exists(account.resolve("_js_/_meta_")));
+  }
+
+  boolean isEncrypted() {
+    return Files.exists(path.resolve("meta.key"));
+  }
+
+  Instant created() throws IOException {
+    Path meta = path.resolve(StreamFiles.META);
+    PartLimit limit = PartLimit.forHeap(MemoryBudget.ofJvm().total());
+    limit.check(Files.size(meta));
+    StreamFiles files =
+        new StreamFiles(
+            limit,
+            damage -> {
+              throw new IOException(damage);
+            });
+    files.survey(StreamFiles.META, Files.readAllBytes(meta));
+    return files.createdAt();
+  }
+
+  String name() {
+    return nameBelow(path.getParent(), path);
+  }
+
   String account() {
     Path account = path.getParent().getParent();
     return nameBelow(account.getParent(), account);
@@ -73,6 +103,6 @@ record StreamFolder(Path path) {
 
   @Override
   public String toString() {
-    return account() + " > " + nameBelow(path.getParent(), path);
+    return account() + " > " + name();
   }
 }

@@ -44,7 +44,7 @@ final class StreamImport {
 
   /** The first step. False if the stream has to be left out. */
   boolean readConfig() throws IOException {
-    if (paths.containsKey("meta.key")) {
+    if (folder.isEncrypted()) {
       throw new IOException("it is encrypted; move it with nats stream backup and restore");
     }
     if (Files.exists(folder.path().resolve("__new_msgs__"))) {

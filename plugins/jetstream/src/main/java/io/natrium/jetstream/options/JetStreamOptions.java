@@ -11,6 +11,7 @@ import java.util.List;
  *
  * @param enabled whether the server has JetStream
  * @param storeDir directory of streams in files, empty for the server's {@code store_dir}
+ * @param foreignStore what to do with streams of nats-server in that directory
  * @param journal kind of journal for streams in files, empty for the default
  * @param fileShards how many shards take new streams in files
  * @param syncInterval how long acknowledged messages may wait until they are on stable storage,
@@ -32,6 +33,7 @@ import java.util.List;
 public record JetStreamOptions(
     boolean enabled,
     String storeDir,
+    ForeignStorePolicy foreignStore,
     String journal,
     int fileShards,
     Duration syncInterval,
@@ -62,6 +64,7 @@ public record JetStreamOptions(
     return new JetStreamOptions(
         enabled,
         "",
+        ForeignStorePolicy.REFUSE,
         "",
         1,
         Duration.ZERO,
@@ -84,6 +87,7 @@ public record JetStreamOptions(
     return new JetStreamOptions(
         enabled,
         storeDir,
+        foreignStore,
         journal,
         fileShards,
         syncInterval,

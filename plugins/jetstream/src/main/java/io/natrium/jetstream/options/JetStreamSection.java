@@ -89,6 +89,7 @@ public final class JetStreamSection implements ConfigSection<JetStreamOptions> {
         new JetStreamOptions(
             fields.bool("enable", "enabled").orElse(true),
             fields.text("store", "store_dir", "storedir").orElse(""),
+            foreignStore(fields),
             fields.text("journal").orElse(""),
             fileShards(fields, standard.fileShards()),
             syncInterval(fields),
@@ -177,6 +178,18 @@ public final class JetStreamSection implements ConfigSection<JetStreamOptions> {
       return standard;
     }
     return (int) count;
+  }
+
+  private static ForeignStorePolicy foreignStore(ConfigFields fields) {
+    return switch (ConfigMap.fold(fields.text("nats_server_store").orElse("refuse"))) {
+      case "refuse" -> ForeignStorePolicy.REFUSE;
+      case "ignore" -> ForeignStorePolicy.IGNORE;
+      case "import" -> ForeignStorePolicy.IMPORT;
+      default -> {
+        fields.error("nats_server_store", "nats_server_store is refuse, ignore or import");
+        yield ForeignStorePolicy.REFUSE;
+      }
+    };
   }
 
   private static boolean tarBackups(ConfigFields fields) {
