@@ -32,6 +32,22 @@ tests:
     promql_expr_test:
       - {expr: *firing, eval_time: 5m, exp_samples: [{labels: '{alertname="NatriumServerDown"}', value: 1}]}
 
+  - name: the only pod loses its address, and with it its target
+    interval: 1m
+    input_series:
+      - {series: 'up{job="shop/bus-natrium", instance="bus-0"}', values: 1 stale _x29 1}
+      - {series: 'gnatsd_varz_server_name{job="shop/bus-natrium", instance="bus-0", value="bus-0"}', values: 1 stale _x29 1}
+    promql_expr_test:
+      - {expr: *firing, eval_time: 1m, exp_samples: []}
+      - {expr: *firing, eval_time: 2m, exp_samples: [{labels: '{alertname="NatriumServerDown"}', value: 1}]}
+      - {expr: *firing, eval_time: 31m, exp_samples: []}
+    alert_rule_test:
+      - alertname: NatriumServerDown
+        eval_time: 30m
+        exp_alerts:
+          - exp_labels: {job: shop/bus-natrium, severity: critical}
+            exp_annotations: {summary: Every server of shop/bus-natrium is down, runbook_url: "docs/operations/troubleshooting.md#natriumserverdown"}
+
   - name: a member that is not scraped
     interval: 1m
     input_series:

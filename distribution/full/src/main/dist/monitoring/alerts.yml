@@ -29,7 +29,7 @@ groups:
           summary: 'JetStream of {{ $labels.job }} has no meta leader'
           runbook_url: docs/operations/troubleshooting.md#natriumquorumlost
 
-      # A known server, a target that has never answered, or a member that service discovery has dropped.
+      # A known server, a target that has never answered, or a member or a whole job that service discovery has dropped.
       - alert: NatriumServerDown
         expr: |
           (
@@ -40,12 +40,13 @@ groups:
               unless on (job, server_name) instance:natrium_server:info
               unless on (job) (up == 0 unless on (job, instance) instance:natrium_server:info)
             )
+            or (max by (job) (last_over_time(instance:natrium_server:info[1d])) unless on (job) up)
           )
           unless on (job) ALERTS{alertname="NatriumQuorumLost", alertstate="firing"}
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: 'Server {{ or $labels.server_name $labels.instance }} is down'
+          summary: '{{ with or $labels.server_name $labels.instance }}Server {{ . }}{{ else }}Every server of {{ $labels.job }}{{ end }} is down'
           runbook_url: docs/operations/troubleshooting.md#natriumserverdown
 
       - alert: NatriumClusterSplit

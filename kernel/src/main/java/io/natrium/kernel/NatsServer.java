@@ -313,7 +313,8 @@ public final class NatsServer implements AutoCloseable {
     }
 
     /**
-     * Adds the plugin jars of a directory. This alone needs PF4J on the class path.
+     * Adds the plugin jars of a directory, or a single jar, which is not watched. This alone needs
+     * PF4J on the class path.
      *
      * @throws ServerStartException if PF4J is missing
      */

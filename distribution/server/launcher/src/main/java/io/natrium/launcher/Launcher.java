@@ -107,7 +107,10 @@ final class Launcher {
           OptionalInt.of(new BundleCommand(home, plugins.all(), out, err).run(arguments));
       default ->
           new OfflineCommands(
-                  plugins.all(), home == null ? null : home.resolve("optional"), out, err)
+                  OptionalPlugins.addTo(plugins.all()),
+                  home == null ? null : home.resolve("optional"),
+                  out,
+                  err)
               .run(command.name(), arguments);
     };
   }
@@ -225,7 +228,8 @@ final class Launcher {
   }
 
   private List<Path> plugins(CommandLine commandLine) throws UsageException {
-    return PluginDirectories.of(commandLine.pluginsDirectory(), this::warn).all();
+    return OptionalPlugins.addTo(
+        PluginDirectories.of(commandLine.pluginsDirectory(), this::warn).all());
   }
 
   private void warn(String text) {

@@ -40,7 +40,7 @@ final class OfflineCommands {
   /**
    * Makes the search.
    *
-   * @param directories the plugins directories
+   * @param directories the plugins directories, and single jars
    * @param optional the jars that the edge build offers for its class path, or null
    */
   OfflineCommands(List<Path> directories, Path optional, PrintStream out, PrintStream err) {
@@ -120,6 +120,8 @@ final class OfflineCommands {
         try (Stream<Path> all = Files.list(folder)) {
           all.filter(path -> path.toString().endsWith(".jar")).sorted().forEach(jars::add);
         }
+      } else if (folder.toString().endsWith(".jar")) {
+        jars.add(folder);
       }
     }
     return jars;

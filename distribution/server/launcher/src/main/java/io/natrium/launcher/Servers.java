@@ -29,7 +29,7 @@ class Servers {
       builder.configFile(Path.of(configFile));
     }
     for (Path directory : plugins) {
-      if (Files.isDirectory(directory)) {
+      if (Files.exists(directory)) {
         builder.pluginsDirectory(directory);
         builder.watchPlugins(!"false".equals(System.getProperty(WATCH)));
       }

@@ -26,7 +26,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Plugins from the jars and zips of a directory. Owner: the thread that runs the host's operations.
+ * Plugins from the jars and zips of a directory, or from one jar. Owner: the thread that runs the
+ * host's operations.
  *
  * <p>A jar is copied to a private place, checked there, and loaded from there by a class loader
  * that shows the platform, the SPI, slf4j and what the plugins it depends on export. Where nothing
@@ -38,6 +39,7 @@ public final class JarPluginSource implements PluginSource {
   private static final Logger LOG = LoggerFactory.getLogger(JarPluginSource.class);
 
   private final Path directory;
+  private final boolean isOneJar;
   private final VersionRanges versions = new VersionRanges(new DefaultVersionManager());
   private final JarInspection inspection = new JarInspection(versions);
   private final String signers = System.getProperty(JarSigners.PROPERTY);
@@ -45,6 +47,7 @@ public final class JarPluginSource implements PluginSource {
 
   public JarPluginSource(Path directory) {
     this.directory = directory.toAbsolutePath().normalize();
+    isOneJar = directory.toString().endsWith(".jar") && Files.isRegularFile(directory);
   }
 
   /** The jars and plugin zips of a directory by name. */
@@ -114,13 +117,13 @@ public final class JarPluginSource implements PluginSource {
   public Found discover() {
     List<PluginUnit> units = new ArrayList<>();
     List<Refusal> refused = new ArrayList<>();
-    if (!Files.isDirectory(directory)) {
+    if (!isOneJar && !Files.isDirectory(directory)) {
       return new Found(units, refused);
     }
     try {
-      checkNotWritableByAll(directory);
+      checkNotWritableByAll(isOneJar ? directory.getParent() : directory);
       List<Path> ignored = new ArrayList<>();
-      for (Path jar : jars(directory, ignored)) {
+      for (Path jar : isOneJar ? List.of(directory) : jars(directory, ignored)) {
         try {
           units.add(read(jar, false));
         } catch (PluginRefused e) {
@@ -213,7 +216,7 @@ public final class JarPluginSource implements PluginSource {
 
   @Override
   public Optional<Path> directory() {
-    return Optional.of(directory);
+    return isOneJar ? Optional.empty() : Optional.of(directory);
   }
 
   @Override

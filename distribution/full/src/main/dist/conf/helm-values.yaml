@@ -1,0 +1,64 @@
+# Values for the chart nats/nats: three servers with JetStream. See docs/operations/kubernetes.md.
+config:
+  cluster:
+    enabled: true
+    replicas: 3
+  jetstream:
+    enabled: true
+    fileStore:
+      pvc:
+        size: 10Gi
+      # The chart's default is the size of the volume, with which the disk fills first.
+      maxSize: 9Gi
+    merge:
+      balance: leaders
+      # NACK and Terraform would take each change of natrium.waits_for for drift.
+      waits_for_in_config: false
+
+container:
+  image:
+    # Replace this with the image in your registry.
+    fullImageName: localhost/natrium
+  env:
+    # Any of auth-oidc, opentelemetry, quotas and store-s3, separated by commas.
+    NATRIUM_PLUGINS: ""
+  # The heap and the buffers follow from the memory limit.
+  resources:
+    requests: {cpu: "2", memory: 2Gi}
+    limits: {memory: 2Gi}
+
+podTemplate:
+  topologySpreadConstraints:
+    kubernetes.io/hostname: {maxSkew: 1, whenUnsatisfiable: ScheduleAnyway}
+  merge:
+    spec:
+      securityContext:
+        runAsNonRoot: true
+        runAsUser: 1000
+        runAsGroup: 1000
+        fsGroup: 1000
+        fsGroupChangePolicy: OnRootMismatch
+
+# The chart's own PodMonitor scrapes the exporter, which lacks the metrics of monitoring/alerts.yml.
+extraResources:
+  - apiVersion: monitoring.coreos.com/v1
+    kind: PodMonitor
+    metadata:
+      # It becomes part of the job's name, in which the alerts look for "natrium".
+      name:
+        $tplYaml: '{{ include "nats.fullname" $ }}-natrium'
+      namespace:
+        $tplYaml: '{{ include "nats.namespace" $ | quote }}'
+      labels:
+        $tplYaml: '{{ include "nats.labels" $ }}'
+    spec:
+      selector:
+        matchLabels:
+          $tplYaml: '{{ include "nats.selectorLabels" $ }}'
+      podMetricsEndpoints:
+        - port: monitor
+          path: /metrics
+          interval: 15s
+          relabelings:
+            # A pod keeps its name through a restart, but not its address.
+            - {sourceLabels: [__meta_kubernetes_pod_name], targetLabel: instance}
