@@ -33,7 +33,8 @@ with Server(CONFIG, exe=str(read_only), env={"NATRIUM_PLUGINS": "store-s3, quota
     subject = f"$SYS.REQ.SERVER.{admin.info['server_id']}."
     ids = {each["id"] for each in admin.ask(subject + "PLUGINZ")["data"]["plugins"]}
     check("only the named plugins are added", {"store-s3", "quotas"} <= ids and "auth-oidc" not in ids, ids)
-    check("the configuration reloads", server.reload())
+    answer = admin.ask(subject + "PLUGIN.RELOAD", {"id": "store-s3"})
+    check("such a plugin and the configuration reload", "error" not in answer and server.reload(), answer.get("error", ""))
 with Server(CONFIG, env={"NATRIUM_PLUGINS": "s3"}, ready=False) as server:
     check("a wrong ID ends the start", server.process.wait(60) != 0 and "store-s3" in server.log(), server.log())
 done()

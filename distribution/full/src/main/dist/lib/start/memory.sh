@@ -38,12 +38,18 @@ fi
 
 heap='' direct=''
 if [ -n "$limit" ]; then
-  # half for the heap, a quarter for buffers, the rest for the JVM itself and the page cache
   mib=$((limit / 1048576))
+  export NATRIUM_CONTAINER_MIB=$mib # JetStream warns of its own minimum
   [ $mib -lt 96 ] &&
     echo "${0##*/}: this container has $mib MiB of memory; give it 96 MiB, or the server may be killed" >&2
   heap=-Xmx$((mib > 48 ? mib / 2 : 24))m
-  direct=-XX:MaxDirectMemorySize=$((mib > 64 ? mib / 4 : 16))m
+  # Buffers get what the heap and the JVM itself leave of 90 %, up to a quarter. The heap does not give
+  # way, because a store may need all of it to open. G1, which large heaps get, has tables of its own.
+  jvm=$((mib < 800 ? 104 : 144 + mib / 50))
+  buffers=$((mib * 2 / 5 - jvm))
+  [ $buffers -lt 48 ] && buffers=48
+  [ $buffers -gt $((mib / 4)) ] && buffers=$((mib > 64 ? mib / 4 : 16))
+  direct=-XX:MaxDirectMemorySize=${buffers}m
 fi
 for option in $file_defaults; do
   case $option in

@@ -157,6 +157,7 @@ final class RunningJetStream {
 
   private void logStart(Path directory, JetStreamOptions options) {
     LOG.info("JetStream keeps streams in {}", directory);
+    ContainerMemory.warning(cluster.isPresent()).ifPresent(LOG::warn);
     warnOfSmallHeap(options.limits().maxMemory());
     if (options.encryption().isOn()) {
       LOG.info("Streams in files are encrypted with {}", options.encryption());

@@ -273,12 +273,21 @@ class StartScriptTest extends ScriptFixture {
 
     Files.writeString(cgroups.resolve("memory.max"), "536870912\n");
     assertTrue(run().has("-Xmx256m"));
-    assertTrue(run().has("-XX:MaxDirectMemorySize=128m"));
+    assertTrue(run().has("-XX:MaxDirectMemorySize=100m"));
 
     Files.createDirectories(home.resolve("conf"));
     Files.writeString(home.resolve("conf/jvm.options"), "# -XX:MaxDirectMemorySize=1m\n-Xmx99m\n");
     assertEquals(null, run().startingWith("-Xmx"));
-    assertTrue(run().has("-XX:MaxDirectMemorySize=128m"));
+    assertTrue(run().has("-XX:MaxDirectMemorySize=100m"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"32, 16", "96, 24", "256, 48", "384, 49", "1024, 245", "4096, 1024"})
+  void leavesRoomForTheJvmItself(long limit, int buffers) throws Exception {
+    useJdk("25.0.3");
+    environment.put("NATRIUM_CGROUP_ROOT", root.toString());
+    Files.writeString(root.resolve("memory.max"), (limit << 20) + "\n");
+    assertTrue(run().has("-XX:MaxDirectMemorySize=" + buffers + "m"));
   }
 
   @Test
