@@ -80,20 +80,19 @@ func newDeployment(executable string) (*deployment, error) {
 
 func (d *deployment) path(name string) string { return filepath.Join(d.directory, name) }
 
-// install copies the installation, and adds the plugin for archives or that for OIDC.
+// install copies the installation.
 func (d *deployment) install(home string) error {
 	if output, err := exec.Command("cp", "-RL", home+"/.", d.path("natrium")).CombinedOutput(); err != nil {
 		return fmt.Errorf("copying %s: %w: %s", home, err, output)
 	}
-	plugin := "store-s3"
+	return nil
+}
+
+func optionalPlugin() string {
 	if *loginsFlag == "oidc" {
-		plugin = "auth-oidc"
+		return "auth-oidc"
 	}
-	jars, err := filepath.Glob(d.path("natrium/optional-plugins/*" + plugin + "*.jar"))
-	if err != nil || len(jars) != 1 {
-		return errors.Join(fmt.Errorf("%s lacks the optional plugin %s", home, plugin), err)
-	}
-	return os.Rename(jars[0], d.path("natrium/plugins/"+filepath.Base(jars[0])))
+	return "store-s3"
 }
 
 func (d *deployment) anyServer() *server { return d.servers[rand.IntN(len(d.servers))] }

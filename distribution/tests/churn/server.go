@@ -32,7 +32,7 @@ type server struct {
 }
 
 const serverConfig = `server_name: %s, server_tags: [%s], listen: %s, http: %s
-jetstream { store_dir: %q, max_file: 4GB, max_mem: 128MB, file_shards: %d, domain: %q, scrub_interval: "2s", balance: leaders }
+jetstream { store_dir: %q, nats_server_store: ignore, max_file: 4GB, max_mem: 128MB, file_shards: %d, domain: %q, scrub_interval: "2s", balance: leaders }
 mqtt { listen: %s, stream_replicas: %d, ack_wait: "2s" }
 plugins { store-s3 { archives { %s %s, %s %s } } }
 log_rate_limit: 50 # each reload is awaited in the log
@@ -74,7 +74,7 @@ func (s *server) config() []byte {
 
 func (d *deployment) command(ctx context.Context, program string, arguments ...string) *exec.Cmd {
 	command := exec.CommandContext(ctx, d.path("natrium/bin/"+program), arguments...)
-	command.Env = append(os.Environ(), "NATRIUM_CACHE=off", "TMPDIR="+d.directory,
+	command.Env = append(os.Environ(), "NATRIUM_CACHE=off", "TMPDIR="+d.directory, "NATRIUM_PLUGINS="+optionalPlugin(),
 		"NATRIUM_JAVA_OPTS="+javaOptions+os.Getenv("NATRIUM_JAVA_OPTS"))
 	command.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
 	return command
@@ -83,6 +83,10 @@ func (d *deployment) command(ctx context.Context, program string, arguments ...s
 func (s *server) start() error {
 	d := s.deployment
 	if err := os.WriteFile(d.path(s.tag+".conf"), s.config(), 0o644); err != nil {
+		return err
+	}
+	// With a stream of nats-server in it, each start and plugin reload compares the two stores.
+	if err := os.MkdirAll(d.path(s.name+".store/jetstream/"+idleAccount+"/streams/LEFT"), 0o755); err != nil {
 		return err
 	}
 	before, err := s.log()
