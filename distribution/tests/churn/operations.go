@@ -94,8 +94,8 @@ func availableOperations() []operation {
 			{"server-remove", 1, wholeServer, nil, turn.replaceServer},
 		}...)
 	}
-	if *replicas == 2 && !isSupercluster() { // so that a server is free to take over
-		all = append(all, operation{"balance", 4, wholeServer, nil, turn.balance})
+	if isCluster() && *replicas == 1 && !isSupercluster() { // so that a server is free to take over
+		all = append(all, operation{"balance", 2, wholeServer, nil, turn.balance})
 	}
 	if *replicas > 1 && !isSupercluster() {
 		all = append(all, operation{"old-disk", 1, wholeServer, nil, turn.returnOldDisk})

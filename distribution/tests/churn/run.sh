@@ -40,7 +40,7 @@ case $campaign in
       "-servers 3 -seed 17 -seeds 4 -sample 6 -turns 10 -replicas 1"
       "-servers 1 -seeds 10 -sample 8 -turns 30 -ops $clocks"
       "-servers 3 -seeds 10 -sample 6 -turns 30 -ops $clocks,stepdown"
-      "-servers 3 -replicas 2 -seeds 4 -sample 6 -ops balance,delete,restore,purge"
+      "-servers 3 -replicas 1 -seeds 4 -sample 6 -ops balance,delete,restore,purge"
       "-servers 1 -queues -seeds 5 -sample 6"
       "-servers 3 -queues -seeds 5 -sample 4 -turns 10"
       "-servers 5 -seeds 20 -sample 3 -turns 4"

@@ -174,7 +174,10 @@ public final class DirectGets implements Receiver, WaitingGets.Answerer {
 
   /** Answers with what is wrong, which leaves no rest. */
   private Rest status(Message request, String problem) {
-    if (!mayAnswer() && stream.replica() != null && stream.replica().relayGet(request)) {
+    if (!mayAnswer()
+        && stream.lifecycle().servesClients()
+        && stream.replica() != null
+        && stream.replica().relayGet(request)) {
       return null;
     }
     // "Not found" may come from damage to this replica, or from the deletion of the stream.

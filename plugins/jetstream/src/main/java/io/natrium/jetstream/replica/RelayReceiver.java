@@ -190,6 +190,15 @@ final class RelayReceiver {
     }
   }
 
+  /** The replica is being deleted. Late copies must still get no second answer. */
+  void deleting() {
+    if (state == State.MERGING) {
+      end(false);
+    } else if (state == State.WAITING) {
+      reset();
+    }
+  }
+
   private void warn(String why) {
     LOG.warn(
         "Stream '{} > {}' may have missed requests to its former leader: {}",

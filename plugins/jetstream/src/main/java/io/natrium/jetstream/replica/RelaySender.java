@@ -228,6 +228,17 @@ final class RelaySender {
     }
   }
 
+  /** The replica is being deleted. What is left in its queue is the successor's to answer. */
+  void deleting() {
+    deposed();
+    if (state == State.FORWARDING) {
+      become(State.DRAINING);
+    }
+    if (state == State.DRAINING) {
+      end(false);
+    }
+  }
+
   /** Ends the relay at once. */
   void cancel() {
     if (state == State.FORWARDING || state == State.DRAINING) {

@@ -153,14 +153,15 @@ final class StreamReplica implements ReplicatedState, Replica {
 
   @Override
   public boolean publish(Message message, long now) {
+    if (role != Role.LEADER && sender.take(Junction.Kind.PUBLISH, message)) {
+      return true;
+    }
     if (stream.lifecycle().isEnding()) {
       boolean isTaken = stream.publish(message, now, answers);
       answers.send();
       return isTaken;
     }
-    if (role != Role.LEADER && sender.take(Junction.Kind.PUBLISH, message)) {
-      return true;
-    }
+
     if (!decides()) {
       turnAway(message);
       return role != Role.FOUNDER;
@@ -312,8 +313,8 @@ final class StreamReplica implements ReplicatedState, Replica {
     answers.fail(new Answer().rejected(ErrorCode.STREAM_NOT_FOUND.with()));
     failTickets(ErrorCode.STREAM_NOT_FOUND);
     consumers.deleting();
-    sender.cancel();
-    receiver.reset();
+    sender.deleting();
+    receiver.deleting();
     shard.sources().removed(stream.copying());
   }
 
