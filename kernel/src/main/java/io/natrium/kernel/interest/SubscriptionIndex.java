@@ -271,7 +271,7 @@ public final class SubscriptionIndex {
       long before = inserts;
       literals.collect(bytes, offset, length, hash, into);
       if (wildcards && hasTokensOnly(bytes, offset, length)) {
-        root.match(bytes, offset, offset, offset + length, into);
+        root.match(bytes, offset, offset + length, into);
       }
       if (insertsAtLastRemoval <= before || (attempt >= MAX_MATCH_ATTEMPTS && into.count() > 0)) {
         return;

@@ -3,7 +3,6 @@ package io.natrium.kernel.interest;
 import static io.natrium.spi.subject.Subjects.isToken;
 import static io.natrium.spi.subject.Subjects.tokenEnd;
 
-import io.natrium.spi.subject.Subjects;
 import java.util.Arrays;
 import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
@@ -139,7 +138,7 @@ final class WildcardNode extends KeyedTable<Object> {
    *
    * @param at where its token behind this node begins; beyond the end if there is none
    */
-  void match(byte[] bytes, int start, int at, int end, MatchCollector into) {
+  void match(byte[] bytes, int at, int end, MatchCollector into) {
     if (at > end) {
       into.addAll(here.entries);
       return;
@@ -149,12 +148,34 @@ final class WildcardNode extends KeyedTable<Object> {
     for (int i = 0; i < 2; i++) {
       Object child = i == 0 ? get(bytes, at, tokenEnd) : any;
       if (child instanceof WildcardNode node) {
-        node.match(bytes, start, tokenEnd + 1, end, into);
+        node.match(bytes, tokenEnd + 1, end, into);
       } else if (child instanceof SubscriptionEntry only
-          && Subjects.matches(only.subjectBytes(), bytes, start, end - start)) {
+          && matchesRest(
+              only.subjectBytes(), next + (i == 0 ? tokenEnd - at : 1), bytes, tokenEnd, end)) {
         into.add(only);
       }
     }
+  }
+
+  /** Compares a pattern with a subject, each from the end of a token on. */
+  private static boolean matchesRest(
+      byte[] pattern, int patternFrom, byte[] bytes, int from, int end) {
+    int own = patternFrom;
+    int at = from;
+    while (own < pattern.length && at < end) {
+      if (isToken(pattern, own + 1, pattern.length, '>')) {
+        return true;
+      }
+      int ownEnd = tokenEnd(pattern, own + 1, pattern.length);
+      int tokenEnd = tokenEnd(bytes, at + 1, end);
+      if (!isToken(pattern, own + 1, ownEnd, '*')
+          && !Arrays.equals(pattern, own, ownEnd, bytes, at, tokenEnd)) {
+        return false;
+      }
+      own = ownEnd;
+      at = tokenEnd;
+    }
+    return own == pattern.length && at == end;
   }
 
   /** Shows the subscriptions of a child, and all below it. */

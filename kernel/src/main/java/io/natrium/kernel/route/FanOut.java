@@ -134,7 +134,9 @@ public final class FanOut {
     if (runMatch != null || row.isOver(receiver)) {
       endRun();
     }
-    runPublisher = publisher;
+    if (runPublisher != publisher) { // saves the write barrier
+      runPublisher = publisher;
+    }
     return row.add(receiver, message, reply, replyOffset, replyLength);
   }
 

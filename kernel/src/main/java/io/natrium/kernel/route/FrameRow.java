@@ -69,7 +69,9 @@ final class FrameRow {
     if (frames.length - length < most) {
       frames = Arrays.copyOf(frames, Math.max(SMALLEST, 2 * (length + most)));
     }
-    target = receiver;
+    if (count == 0) {
+      target = receiver;
+    }
     int verb = headers > 0 ? 0 : 1;
     int at = put(VERB, verb, VERB.length - verb, length);
     at = putWord(message.buffer(), message.subjectOffset(), message.subjectLength(), at);

@@ -69,7 +69,9 @@ public final class Publication {
 
   /** Sets the origin of this message and the following ones. */
   public void origin(Origin made) {
-    origin = made;
+    if (origin != made) { // saves the write barrier
+      origin = made;
+    }
   }
 
   /** True if the origin of the message does not reach its subject. */

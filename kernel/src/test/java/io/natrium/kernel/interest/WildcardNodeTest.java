@@ -35,7 +35,7 @@ class WildcardNodeTest {
   private Set<SubscriptionEntry> match(String subject) {
     byte[] padded = ("PUB " + subject + ".x").getBytes(UTF_8);
     MatchCollector found = new MatchCollector();
-    root.match(padded, 4, 4, padded.length - 2, found);
+    root.match(padded, 4, padded.length - 2, found);
     // Set.of refuses a subscription that was found twice.
     return Set.of(
         IntStream.range(0, found.count()).mapToObj(found::get).toArray(SubscriptionEntry[]::new));

@@ -60,7 +60,9 @@ public final class Message {
 
   /** Points the flyweight at an array and clears reply and headers. */
   public Message wrap(byte[] bytes) {
-    buffer = bytes;
+    if (buffer != bytes) { // under G1, storing a reference in an old object costs a memory fence
+      buffer = bytes;
+    }
     replyOffset = 0;
     replyLength = 0;
     headerOffset = 0;

@@ -223,17 +223,17 @@ public final class Subjects {
 
   /** True if no token is empty. */
   public static boolean hasTokensOnly(byte[] bytes, int offset, int length) {
-    boolean empty = true;
-    for (int at = offset; at < offset + length; at++) {
-      if (bytes[at] != '.') {
-        empty = false;
-      } else if (empty) {
+    int last = offset + length - 1;
+    if (length <= 0 || bytes[offset] == '.' || bytes[last] == '.') {
+      return false;
+    }
+    // Of two dots in a row, one is at an odd place.
+    for (int at = offset + 1; at < last; at += 2) {
+      if (bytes[at] == '.' && (bytes[at - 1] == '.' || bytes[at + 1] == '.')) {
         return false;
-      } else {
-        empty = true;
       }
     }
-    return !empty;
+    return true;
   }
 
   /** Where the token that begins at a place ends. */

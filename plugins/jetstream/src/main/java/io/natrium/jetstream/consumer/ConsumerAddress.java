@@ -71,7 +71,9 @@ final class ConsumerAddress {
   }
 
   private void split(Message message) {
-    bytes = message.buffer();
+    if (bytes != message.buffer()) { // saves the write barrier
+      bytes = message.buffer();
+    }
     start = message.subjectOffset();
     int end = start + message.subjectLength();
     count = 0;

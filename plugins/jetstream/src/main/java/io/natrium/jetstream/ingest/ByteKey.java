@@ -20,7 +20,9 @@ public final class ByteKey {
 
   /** Points the key at other bytes, to ask with. */
   public ByteKey set(byte[] newBytes, int newFrom, int newTo) {
-    bytes = newBytes;
+    if (bytes != newBytes) { // saves the write barrier
+      bytes = newBytes;
+    }
     from = newFrom;
     to = newTo;
     hash = 1;

@@ -27,7 +27,9 @@ public final class Record {
    * @param newTime nanoseconds since 1970
    */
   public Record set(RecordType newType, long newStream, long newSequence, long newTime) {
-    type = newType;
+    if (type != newType) { // saves the write barrier
+      type = newType;
+    }
     stream = newStream;
     sequence = newSequence;
     time = newTime;

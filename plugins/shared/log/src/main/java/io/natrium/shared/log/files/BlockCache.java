@@ -86,6 +86,17 @@ public final class BlockCache {
   }
 
   /**
+   * Touches a block and then its table. Doing so for each message would make them swap places
+   * twice.
+   */
+  public void touch(Entry first, Entry second) {
+    if (head.older != second || second.older != first) {
+      touch(first);
+      touch(second);
+    }
+  }
+
+  /**
    * Points a message that lies in an entry at a copy, which lasts until the next call. Streams and
    * consumers keep their flyweights, and each would keep an array alive that the cache has given
    * up.

@@ -225,8 +225,7 @@ final class ChunkReads {
       readOf(chunk, ordinal).run().run();
     }
     Block block = cached(chunk, ordinal);
-    cache.touch(block);
-    cache.touch(block.of);
+    cache.touch(block, block.of);
     if (!block.messages.read(ordinal, found)) {
       throw new CorruptRecordException("A block of the file " + chunk.file + " is damaged");
     }
