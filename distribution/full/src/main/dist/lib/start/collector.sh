@@ -20,12 +20,16 @@ has_large_heap() {
 }
 
 use_g1() {
-  prefer -XX:+UseG1GC -XX:+ExplicitGCInvokesConcurrent -XX:MaxGCPauseMillis=20 -XX:G1MixedGCCountTarget=16
-  prefer -XX:G1HeapRegionSize=2m
-  # The heap follows the live data, not the time spent collecting. Marking starts once a fifth is added.
-  prefer -Xms44m -XX:GCTimeRatio=1 -XX:MinHeapFreeRatio=40 -XX:MaxHeapFreeRatio=45
-  prefer -XX:-G1UseAdaptiveIHOP -XX:InitiatingHeapOccupancyPercent=72 -XX:MaxTenuringThreshold=2
-  prefer -Dnatrium.heap.keeper=idle
+  prefer -XX:+UseG1GC -XX:+ExplicitGCInvokesConcurrent -XX:MaxGCPauseMillis=30 -XX:G1HeapRegionSize=2m
+  # The rest relies on a small young generation, and on a launcher that can start the marking.
+  for word in NewSize DisableExplicitGC ExplicitGCInvokesConcurrent Dnatrium.heap.keeper; do
+    is_decided $word && return
+  done
+  # The heap follows the live data, not the time spent collecting.
+  prefer -Xms40m -XX:GCTimeRatio=1 -XX:MinHeapFreeRatio=5 -XX:MaxHeapFreeRatio=30 -XX:MaxTenuringThreshold=2
+  prefer -XX:-G1UseAdaptiveIHOP -XX:InitiatingHeapOccupancyPercent=100 -Dnatrium.heap.keeper=concurrent
+  tuning="$tuning -XX:+UnlockExperimentalVMOptions"
+  prefer -XX:G1OldCSetRegionThresholdPercent=60 -XX:G1MixedGCCountTarget=16
 }
 
 use_serial() {

@@ -12,8 +12,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Collects the heap by a {@link HeapRule}. The serial collector collects the old generation only
  * when the heap may not grow any more, which is at a quarter of the machine's memory: until then
- * what connections leave behind stays, and the pause that ends it takes seconds. G1 needs no help
- * while the server works, but does not shrink the heap of an idle one.
+ * what connections leave behind stays, and the pause that ends it takes seconds. G1 sizes its heap
+ * while the garbage is still in it, so by itself it lets more of it gather each time.
  */
 public final class HeapKeeper {
 
@@ -22,6 +22,11 @@ public final class HeapKeeper {
 
   /** How soon a sentinel is replaced while the JVM collects, in case that it was promoted. */
   private static final long RENEWAL_MILLIS = 100;
+
+  /** A heap that changes by less between two polls is polled less often. */
+  private static final long STILL_BYTES = 1 << 20;
+
+  private static final long IDLE_POLL_MILLIS = 500;
 
   private static final long COMMAND_HEAP = 512L << 20;
 
@@ -36,7 +41,11 @@ public final class HeapKeeper {
   private final Runnable collection;
 
   HeapKeeper(long heap, LongSupplier activity, LongSupplier used, Runnable collection) {
-    rule = new HeapRule(heap);
+    this(new HeapRule(heap), activity, used, collection);
+  }
+
+  HeapKeeper(HeapRule rule, LongSupplier activity, LongSupplier used, Runnable collection) {
+    this.rule = rule;
     this.activity = activity;
     this.used = used;
     this.collection = collection;
@@ -54,15 +63,17 @@ public final class HeapKeeper {
 
   private static void begin(long heap, LongSupplier activity, Runnable fullCollection) {
     String mode = System.getProperty("natrium.heap.keeper", "");
-    boolean isOnlyIdle = mode.equals("idle");
-    if (!isOnlyIdle && !Boolean.parseBoolean(mode)) {
+    Runnable work;
+    if (mode.equals("concurrent")) {
+      work =
+          new HeapKeeper(HeapRule.concurrent(heap), activity, HeapKeeper::usedHeap, System::gc)
+              ::keepPolling;
+    } else if (Boolean.parseBoolean(mode)) {
+      work = new HeapKeeper(heap, activity, HeapKeeper::usedHeap, fullCollection)::keepLooking;
+    } else {
       return;
     }
-    HeapKeeper keeper =
-        new HeapKeeper(
-            heap, activity, HeapKeeper::usedHeap, isOnlyIdle ? System::gc : fullCollection);
-    Thread thread =
-        new Thread(isOnlyIdle ? keeper::keepLookingForQuiet : keeper::keepLooking, "natrium-heap");
+    Thread thread = new Thread(work, "natrium-heap");
     thread.setDaemon(true);
     thread.start();
   }
@@ -114,11 +125,20 @@ public final class HeapKeeper {
     }
   }
 
-  private void keepLookingForQuiet() {
+  /** For G1, which under load may promote a sentinel instead of clearing it. */
+  void keepPolling() {
+    long due = System.nanoTime() + INTERVAL_NANOS;
+    long former = 0;
     try {
       while (true) {
-        TimeUnit.NANOSECONDS.sleep(INTERVAL_NANOS);
-        look();
+        long now = used.getAsLong();
+        Thread.sleep(Math.abs(now - former) < STILL_BYTES ? IDLE_POLL_MILLIS : RENEWAL_MILLIS);
+        former = now;
+        lookAfterCollection();
+        if (System.nanoTime() - due >= 0) {
+          due = System.nanoTime() + INTERVAL_NANOS;
+          look();
+        }
       }
     } catch (InterruptedException end) {
       Thread.currentThread().interrupt();

@@ -1,9 +1,11 @@
 package io.natrium.launcher.memory;
 
+import java.util.function.LongUnaryOperator;
+
 /**
  * Says when the heap is to be collected. A quiet server is, once, when there is something to gain;
- * a busy one when its heap has doubled, so that the work of collecting is in proportion to the
- * garbage. Owned by one thread.
+ * a busy one when its heap has grown by a factor, so that the work of collecting is in proportion
+ * to the garbage. Owned by one thread.
  */
 final class HeapRule {
 
@@ -24,14 +26,24 @@ final class HeapRule {
 
   private static final long MAX_GARBAGE = 256L << 20;
 
-  private final long garbage;
+  /** The bytes by which the heap may grow, given those that are alive. */
+  private final LongUnaryOperator allowance;
 
   private long activity;
   private long least = Long.MAX_VALUE;
   private int quiet;
 
   HeapRule(long heap) {
-    garbage = Math.max(MIN_GARBAGE, Math.min(MAX_GARBAGE, heap / 8));
+    this(live -> Math.max(live, Math.max(MIN_GARBAGE, Math.min(MAX_GARBAGE, heap / 8))));
+  }
+
+  private HeapRule(LongUnaryOperator allowance) {
+    this.allowance = allowance;
+  }
+
+  /** For collections that stop nobody. They come sooner, and must end before the heap is full. */
+  static HeapRule concurrent(long heap) {
+    return new HeapRule(live -> Math.max(MIN_GARBAGE, Math.min(live / 2, (heap - live) / 3)));
   }
 
   /**
@@ -53,7 +65,7 @@ final class HeapRule {
    */
   boolean hasOutgrown(long used) {
     least = Math.min(least, used);
-    return used - least >= Math.max(garbage, least);
+    return used - least >= allowance.applyAsLong(least);
   }
 
   /** Notes what was left after a collection. */

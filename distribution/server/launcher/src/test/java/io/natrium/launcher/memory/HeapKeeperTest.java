@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -143,5 +144,19 @@ class HeapKeeperTest {
     used = 60;
     lookWhileQuiet(HeapRule.PATIENCE);
     assertEquals(1, collections);
+  }
+
+  @Test
+  void shouldStartAConcurrentCollectionEarlierTheFullerTheHeapIs() {
+    Map.of(10, 42, 200, 300, 700, 800)
+        .forEach(
+            (alive, due) -> {
+              HeapRule rule = HeapRule.concurrent(1000 * MIB);
+              rule.collected(
+                  (alive + 90) * MIB); // marking frees little; the next young collections do
+              assertFalse(rule.hasOutgrown(alive * MIB));
+              assertFalse(rule.hasOutgrown((due - 1) * MIB));
+              assertTrue(rule.hasOutgrown(due * MIB));
+            });
   }
 }

@@ -129,4 +129,12 @@ class JvmOptionsTest extends ScriptFixture {
         result.lines().stream().filter(line -> line.matches("-XX:\\+Use.*GC")).toList());
     assertEquals(collector.equals("G1"), result.has("-XX:+ExplicitGCInvokesConcurrent"));
   }
+
+  @ParameterizedTest
+  @CsvSource({"-Xmn1g", "-XX:+DisableExplicitGC", "-Dnatrium.heap.keeper=false"})
+  void leavesTheMarkingToG1IfTheLauncherCannotStartIt(String option) throws Exception {
+    assertNotNull(run("-js").startingWith("-XX:InitiatingHeap"));
+    environment.put("JAVA_TOOL_OPTIONS", option);
+    assertNull(run("-js").startingWith("-XX:InitiatingHeap"));
+  }
 }
