@@ -28,8 +28,9 @@ use_g1() {
   # The heap follows the live data, not the time spent collecting.
   prefer -Xms40m -XX:GCTimeRatio=1 -XX:MinHeapFreeRatio=5 -XX:MaxHeapFreeRatio=30 -XX:MaxTenuringThreshold=2
   prefer -XX:-G1UseAdaptiveIHOP -XX:InitiatingHeapOccupancyPercent=100 -Dnatrium.heap.keeper=concurrent
+  # Old garbage goes as fast as the pauses allow, which G1 works out only if the young size may vary.
   tuning="$tuning -XX:+UnlockExperimentalVMOptions"
-  prefer -XX:G1OldCSetRegionThresholdPercent=60 -XX:G1MixedGCCountTarget=16
+  prefer -XX:NewSize=14m -XX:G1OldCSetRegionThresholdPercent=60 -XX:G1MixedGCCountTarget=16
 }
 
 use_serial() {
@@ -41,19 +42,19 @@ use_serial() {
     # These JDKs collect everything whenever the heap grows, so it grows in large steps.
     prefer -XX:MinHeapFreeRatio=60 -XX:MaxHeapFreeRatio=70 -XX:MinHeapDeltaBytes=32m
   fi
+  to_mib "$given_heap"
+  if [ "$mib" -eq 0 ] || [ "$mib" -ge 100 ]; then prefer -XX:NewSize=$young; fi
 }
 
 if ! is_decided collector; then
-  if [ "$role" = jetstream ] && ! is_decided UseSerialGC && ! is_decided UseG1GC && has_large_heap; then
-    use_g1
-  else
-    use_serial
-  fi
   # A small young generation keeps pauses short: they are spent on what survives, such as a large
   # configuration that is read again. Messages are not on the heap, except those of a migration.
   young=16m
   [ "${1-}" = migrate ] && [ -z "$given_heap$given_initial" ] && young=64m
   prefer -XX:MaxNewSize=$young
-  to_mib "$given_heap"
-  if [ "$mib" -eq 0 ] || [ "$mib" -ge 100 ]; then prefer -XX:NewSize=$young; fi
+  if [ "$role" = jetstream ] && ! is_decided UseSerialGC && ! is_decided UseG1GC && has_large_heap; then
+    use_g1
+  else
+    use_serial
+  fi
 fi

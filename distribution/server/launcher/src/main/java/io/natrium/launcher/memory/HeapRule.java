@@ -26,6 +26,9 @@ final class HeapRule {
 
   private static final long MAX_GARBAGE = 256L << 20;
 
+  /** More than the young generation, which a poll may find full or empty. */
+  private static final long MIN_CONCURRENT_GARBAGE = 24L << 20;
+
   /** The bytes by which the heap may grow, given those that are alive. */
   private final LongUnaryOperator allowance;
 
@@ -43,7 +46,8 @@ final class HeapRule {
 
   /** For collections that stop nobody. They come sooner, and must end before the heap is full. */
   static HeapRule concurrent(long heap) {
-    return new HeapRule(live -> Math.max(MIN_GARBAGE, Math.min(live / 2, (heap - live) / 3)));
+    return new HeapRule(
+        live -> Math.max(MIN_CONCURRENT_GARBAGE, Math.min(live / 2, (heap - live) / 3)));
   }
 
   /**
@@ -59,7 +63,7 @@ final class HeapRule {
   }
 
   /**
-   * Looks after a young collection, when little but the old generation is in use.
+   * Looks after a young collection; for a concurrent rule, at any time.
    *
    * @return whether to collect now; what is in use then is given to {@link #collected}
    */

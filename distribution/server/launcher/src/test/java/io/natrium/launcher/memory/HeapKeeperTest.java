@@ -148,7 +148,7 @@ class HeapKeeperTest {
 
   @Test
   void shouldStartAConcurrentCollectionEarlierTheFullerTheHeapIs() {
-    Map.of(10, 42, 200, 300, 700, 800)
+    Map.of(10, 34, 200, 300, 700, 800)
         .forEach(
             (alive, due) -> {
               HeapRule rule = HeapRule.concurrent(1000 * MIB);
