@@ -212,6 +212,9 @@ final class RelayReceiver {
     if (state != State.IDLE) {
       takeHeld();
       junction.open();
+      if (junction.takeDoubt()) {
+        warn("equal publishes without a reply subject or a Nats-Msg-Id cannot be told apart");
+      }
       junction.flush();
       become(State.IDLE);
     }

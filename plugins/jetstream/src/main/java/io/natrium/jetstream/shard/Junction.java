@@ -103,6 +103,9 @@ public final class Junction {
   /** How many direct copies of relayed messages have yet to come, by fingerprint. */
   private Map<Long, Integer> expected = new HashMap<>();
 
+  /** Publishes that were taken for copies, and may have been equal messages of their own. */
+  private int doubts;
+
   /** Takes the bytes that all transfers of the shard may still hold. */
   Junction(AtomicLong room) {
     this.room = room;
@@ -151,6 +154,7 @@ public final class Junction {
   private synchronized void direct(Kind kind, MessageSink sink, Message message) {
     long fingerprint = Fingerprint.of(message);
     if (expected.containsKey(fingerprint)) {
+      doubtIf(state == State.FILTERING || expected.get(fingerprint) > 1, kind, message);
       if (expected.compute(fingerprint, (same, count) -> count == 1 ? null : count - 1) == null) {
         release(ENTRY_BYTES);
       }
@@ -163,6 +167,18 @@ public final class Junction {
       endMerge(false);
       sink.onMessage(message);
     }
+  }
+
+  /** A reply subject tells publishes apart, and a repeated acknowledgement changes nothing. */
+  private void doubtIf(boolean isLateOrRepeated, Kind kind, Message message) {
+    doubts += isLateOrRepeated && kind == Kind.PUBLISH && message.replyLength() == 0 ? 1 : 0;
+  }
+
+  /** Whether a publish may have been mistaken for a copy since the last call. */
+  public synchronized boolean takeDoubt() {
+    boolean any = doubts > 0;
+    doubts = 0;
+    return any;
   }
 
   private static long size(Message message) {
@@ -187,6 +203,7 @@ public final class Junction {
     long fingerprint = Fingerprint.of(message);
     ArrayDeque<Waiting> copies = byFingerprint.get(fingerprint);
     if (copies != null) {
+      doubtIf(copies.size() > 1, kind, message);
       Waiting copy = copies.remove();
       waiting.remove(copy);
       release(size(copy.message));

@@ -99,4 +99,16 @@ class JunctionTest {
     assertFalse(junction.endMerge(true));
     assertEquals("abcdefghij", passed.toString());
   }
+
+  @ParameterizedTest
+  @CsvSource({"abc,bc,d,false", "aaa,aa,'',true", "a,'',a,true"})
+  void saysWhenAPublishMayHaveBeenTakenForACopy(
+      String first, String both, String last, boolean isInDoubt) {
+    relayed(first);
+    direct(both);
+    junction.endMerge(true);
+    direct(last);
+    assertEquals(isInDoubt, junction.takeDoubt());
+    assertFalse(junction.takeDoubt());
+  }
 }
