@@ -20,13 +20,13 @@ has_large_heap() {
 }
 
 use_g1() {
-  prefer -XX:+UseG1GC -XX:+ExplicitGCInvokesConcurrent -XX:MaxGCPauseMillis=30 -XX:G1HeapRegionSize=2m
+  prefer -XX:+UseG1GC -XX:+ExplicitGCInvokesConcurrent -XX:MaxGCPauseMillis=30 -XX:G1HeapRegionSize=2m -XX:MaxTenuringThreshold=2
   # The rest relies on a small young generation, and on a launcher that can start the marking.
   for word in NewSize DisableExplicitGC ExplicitGCInvokesConcurrent Dnatrium.heap.keeper; do
     is_decided $word && return
   done
   # The heap follows the live data, not the time spent collecting.
-  prefer -Xms40m -XX:GCTimeRatio=1 -XX:MinHeapFreeRatio=5 -XX:MaxHeapFreeRatio=30 -XX:MaxTenuringThreshold=2
+  prefer -Xms40m -XX:GCTimeRatio=1 -XX:MinHeapFreeRatio=5 -XX:MaxHeapFreeRatio=30
   prefer -XX:-G1UseAdaptiveIHOP -XX:InitiatingHeapOccupancyPercent=100 -Dnatrium.heap.keeper=concurrent
   # Old garbage goes as fast as the pauses allow, which G1 works out only if the young size may vary.
   tuning="$tuning -XX:+UnlockExperimentalVMOptions"

@@ -15,7 +15,8 @@ import org.slf4j.LoggerFactory;
  * Proves that the classes of an unloaded plugin are collected: looks at a weak reference to its
  * class loader once a second, on a thread of low priority that exists only while there is something
  * to look at. A server may not collect classes for hours, so a collection is asked for halfway, and
- * once more when the limit is over. What is held even then is told, and watched until it is let go.
+ * a few more when the limit is over. What is held even then is told, and watched until it is let
+ * go.
  *
  * <p>Thread: any.
  */
@@ -23,8 +24,11 @@ final class LoaderWatch implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(LoaderWatch.class);
 
-  /** How many collections are asked for before a loader counts as held. */
-  private static final int COLLECTIONS = 2;
+  /**
+   * How many collections are asked for before a loader counts as held. A concurrent one takes young
+   * objects, and code that has run lately, for alive.
+   */
+  private static final int COLLECTIONS = 6;
 
   private final Duration limit;
   private final Duration interval;
