@@ -7,7 +7,8 @@ read_role_file() {
   if [ -f "$1" ]; then
     LC_ALL=C grep -qiE -e '^[^#]*(jetstream|tls|include)' -- "$1" 2>/dev/null || return
     role=tls
-    LC_ALL=C grep -qiE -e '^[^#]*(jetstream|include)' -- "$1" || return
+    LC_ALL=C grep -aiE -e '^[^#]*(jetstream|include)' -- "$1" |
+      LC_ALL=C grep -qviE -e '^[^a-z]*jetstream[^a-z]*(disabled?|false|off)[^a-z]*$' || return
   fi
   role=jetstream
 }

@@ -39,6 +39,7 @@ public final class HeapKeeper {
   private final LongSupplier activity;
   private final LongSupplier used;
   private final Runnable collection;
+  private long due = System.nanoTime() + INTERVAL_NANOS;
 
   HeapKeeper(long heap, LongSupplier activity, LongSupplier used, Runnable collection) {
     this(new HeapRule(heap), activity, used, collection);
@@ -104,7 +105,7 @@ public final class HeapKeeper {
    */
   void keepLooking() {
     ReferenceQueue<Object> cleared = new ReferenceQueue<>();
-    long due = System.nanoTime() + INTERVAL_NANOS;
+
     boolean hasCollected = false;
     try {
       while (true) {
@@ -115,10 +116,7 @@ public final class HeapKeeper {
         if (hasCollected) {
           lookAfterCollection();
         }
-        if (System.nanoTime() - due >= 0) {
-          due = System.nanoTime() + INTERVAL_NANOS;
-          look();
-        }
+        lookIfDue();
       }
     } catch (InterruptedException end) {
       Thread.currentThread().interrupt();
@@ -127,7 +125,7 @@ public final class HeapKeeper {
 
   /** For G1, which under load may promote a sentinel instead of clearing it. */
   void keepPolling() {
-    long due = System.nanoTime() + INTERVAL_NANOS;
+
     long former = 0;
     try {
       while (true) {
@@ -135,13 +133,17 @@ public final class HeapKeeper {
         Thread.sleep(Math.abs(now - former) < STILL_BYTES ? IDLE_POLL_MILLIS : RENEWAL_MILLIS);
         former = now;
         lookAfterCollection();
-        if (System.nanoTime() - due >= 0) {
-          due = System.nanoTime() + INTERVAL_NANOS;
-          look();
-        }
+        lookIfDue();
       }
     } catch (InterruptedException end) {
       Thread.currentThread().interrupt();
+    }
+  }
+
+  private void lookIfDue() {
+    if (System.nanoTime() - due >= 0) {
+      due = System.nanoTime() + INTERVAL_NANOS;
+      look();
     }
   }
 

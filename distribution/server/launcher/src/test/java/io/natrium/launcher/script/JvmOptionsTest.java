@@ -116,6 +116,7 @@ class JvmOptionsTest extends ScriptFixture {
     "-D, include more.conf, '', G1",
     "-D, tls {} # jetstream, '', Serial",
     "-D, port: 1, '', Serial",
+    "-D, jetstream: disabled, '', Serial",
     "store, jetstream {}, '', Serial"
   })
   void choosesTheCollectorByRoleAndHeap(
