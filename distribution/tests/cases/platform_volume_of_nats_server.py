@@ -36,6 +36,13 @@ for sequence in (6, 7):
         check(f"after a killed import, the stream continues at {sequence}", js.ask("ORDERS", "new").get("seq") == sequence)
         check("all is there, without a warning", js.state("VIDEOS")["messages"] == 3000 and "Streams of nats-server" not in pod.log())
 
+check("the import has left the files of nats-server unchanged", digests(volume) == before)
+with Pod(volume, exe=os.environ.get("NATS_REFERENCE", "nats-server")) as old:
+    Worker(old, None).ask("ORDERS", "after a rollback")
+before = digests(volume)
+with Pod(volume, IMPORT) as pod:
+    check("what nats-server has stored since is named", 'newest messages may be missing: "$G > ORDERS".' in pod.log(), pod.log()[-420:])
+
 shutil.rmtree(volume + "/jetstream/natrium")
 with Pod(volume, IGNORE) as pod:
     check("an ignored store is named", MISSING + '"$G > ORDERS", "$G > VIDEOS"' in pod.log())

@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.FileTime;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -141,16 +142,42 @@ public final class ForeignStore {
   public void compare(Function<StreamId, Optional<Instant>> created) {
     List<StreamFolder> missing = new ArrayList<>();
     List<StreamFolder> recreated = new ArrayList<>();
+    List<StreamFolder> changed = new ArrayList<>();
     for (StreamFolder folder : streams) {
       Optional<Instant> ours = created.apply(new StreamId(folder.account(), folder.name()));
       if (ours.isEmpty()) {
         missing.add(folder);
       } else if (!wasCreatedAt(folder, ours.get())) {
         recreated.add(folder);
+      } else if (hasNewerBlocks(folder)) {
+        changed.add(folder);
       }
     }
     warn("are not served", missing);
     warn("were created again, so their messages may be missing", recreated);
+    warn("were written to after the import, so their newest messages may be missing", changed);
+  }
+
+  /**
+   * As after a rollback to nats-server. The import writes the file {@code STORE}, which rarely
+   * changes.
+   */
+  private boolean hasNewerBlocks(StreamFolder folder) {
+    try {
+      FileTime imported = Files.getLastModifiedTime(store.resolve("STORE"));
+      for (Path file : folder.files().values()) {
+        if (file.toString().endsWith(".blk")
+            && Files.getLastModifiedTime(file).compareTo(imported) > 0) {
+          return true;
+        }
+      }
+    } catch (IOException e) {
+      LOG.warn(
+          "The files of {} cannot be compared with their import: {}",
+          Quoted.of(folder.toString()),
+          e.toString());
+    }
+    return false;
   }
 
   private static boolean wasCreatedAt(StreamFolder folder, Instant time) {
