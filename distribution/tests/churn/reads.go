@@ -96,7 +96,7 @@ func readWatch(s *stream, c *client, p publish) (int, error) {
 		return 0, errNoAnswer
 	}
 	watch := fmt.Sprintf("%s.watch%d", s.name, rand.Uint64())
-	config := object{"deliver_policy": "last_per_subject", "filter_subject": p.subject, "ack_policy": "none", "mem_storage": true}
+	config := object{"deliver_policy": "by_start_sequence", "opt_start_seq": p.sequence, "ack_policy": "none", "mem_storage": true}
 	if err := c.api("CONSUMER.CREATE."+watch, object{"stream_name": s.name, "config": config}, nil); err != nil {
 		return 0, err
 	}

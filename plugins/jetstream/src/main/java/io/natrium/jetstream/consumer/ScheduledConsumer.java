@@ -2,7 +2,6 @@ package io.natrium.jetstream.consumer;
 
 import io.natrium.jetstream.config.AckPolicy;
 import io.natrium.jetstream.config.ConsumerConfig;
-import io.natrium.jetstream.config.DeliverPolicy;
 import io.natrium.jetstream.config.Retention;
 import io.natrium.jetstream.index.Cursor;
 import io.natrium.jetstream.index.Lookup;
@@ -203,16 +202,24 @@ final class ScheduledConsumer extends ConsumerSchedule.Entry {
   /**
    * Whether its creation and deletion are confirmed without a commit, as for watches and ordered
    * consumers. If the next leader lacks it, its client creates it again and misses nothing. That
-   * does not hold if it keeps messages in the stream, or starts at whatever is new by then.
+   * does not hold if it keeps messages in the stream, or would start further on the second time.
    */
   boolean isReplaceable() {
     ConsumerConfig config = config();
+    boolean keepsItsStart =
+        switch (config.deliverPolicy()) {
+          case NEW, LAST -> false;
+          // A subscriber gets the last values at once, and resumes behind them.
+          case LAST_PER_SUBJECT ->
+              consumer.subscribers() != null || host.config().maxMsgsPerSubject() == 1;
+          default -> true;
+        };
     return host.isReplicated()
         && isLimited()
         && config.durableName().isEmpty()
         && config.memStorage()
         && config.ackPolicy() == AckPolicy.NONE
-        && config.deliverPolicy() != DeliverPolicy.NEW
+        && keepsItsStart
         && host.config().retention() == Retention.LIMITS;
   }
 

@@ -17,6 +17,7 @@ import io.natrium.shared.raft.ConsensusGroup;
 import io.natrium.shared.raft.GroupHost;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.AutoClose;
@@ -36,6 +37,7 @@ class WatchFailoverTest {
           .deliverSubject("mine")
           .ackPolicy(AckPolicy.NONE)
           .maxDeliver(1)
+          .deliverPolicy(DeliverPolicy.LAST_PER_SUBJECT)
           .memStorage(true);
   private SimulatedCluster cluster;
 
@@ -131,11 +133,14 @@ class WatchFailoverTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"interest", "new", "durable", "file", "acks"})
+  @ValueSource(strings = {"interest", "new", "last", "pulled lasts", "durable", "file", "acks"})
   void consumerThatNoClientCouldReplaceWaitsForItsCommit(String difference) {
     start(difference.equals("interest") ? Retention.INTEREST : Retention.LIMITS);
     watch
-        .deliverPolicy(difference.equals("new") ? DeliverPolicy.NEW : DeliverPolicy.ALL)
+        .deliverPolicy(
+            Map.of("new", DeliverPolicy.NEW, "last", DeliverPolicy.LAST)
+                .getOrDefault(difference, DeliverPolicy.LAST_PER_SUBJECT))
+        .deliverSubject(difference.equals("pulled lasts") ? "" : "mine")
         .durableName(difference.equals("durable") ? "W" : "")
         .memStorage(!difference.equals("file"))
         .ackPolicy(difference.equals("acks") ? AckPolicy.EXPLICIT : AckPolicy.NONE);
