@@ -4,9 +4,11 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 
 /**
@@ -19,6 +21,10 @@ record Devices(int count, int subscriptions, boolean stored) {
   private static final int WAVE = 100;
 
   private static final int ROOM = 512;
+  private static final int RECONNECTS = 40;
+
+  /** Brokers slow down a client that comes back before they have seen it go. */
+  private static final long PAUSE_NANOS = 300_000_000;
 
   /** Measures the memory of the broker while all are connected. */
   Map<String, Long> stayConnected(Broker broker) throws IOException {
@@ -38,20 +44,30 @@ record Devices(int count, int subscriptions, boolean stored) {
     }
   }
 
-  /** Measures how long it takes until all are back that lost their connections together. */
+  /**
+   * Measures how long it takes until all are back that lost their connections together: the first
+   * time, and the median of the later half of many more.
+   */
   Map<String, Long> reconnect(Broker broker) throws IOException {
     stayConnected(broker);
-    double cpu = broker.process().cpuSeconds();
-    long begun = System.nanoTime();
-    List<Device> back = connected(broker, 0, count);
-    Map<String, Long> figures =
-        Map.of(
-            "all_in_ms",
-            millisSince(begun),
-            "cpu_ms",
-            Math.round((broker.process().cpuSeconds() - cpu) * 1000));
-    close(back);
-    return figures;
+    long[] millis = new long[RECONNECTS];
+    double cpu = 0;
+    for (int i = 0; i < RECONNECTS; i++) {
+      cpu = i == RECONNECTS / 2 ? broker.process().cpuSeconds() : cpu;
+      long begun = System.nanoTime();
+      List<Device> back = connected(broker, 0, count);
+      millis[i] = millisSince(begun);
+      close(back);
+      LockSupport.parkNanos(PAUSE_NANOS);
+    }
+    Arrays.sort(millis, RECONNECTS / 2, RECONNECTS);
+    return Map.of(
+        "all_in_ms",
+        millis[0],
+        "warm_ms",
+        millis[RECONNECTS * 3 / 4],
+        "warm_cpu_ms",
+        Math.round((broker.process().cpuSeconds() - cpu) * 1000 / (RECONNECTS / 2)));
   }
 
   /** All subscribe and leave, get a message while they are away, and come back for it. */

@@ -5,19 +5,27 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.natrium.mqtt.codec.ReasonCode;
+import io.natrium.mqtt.session.ServerProbe;
+import io.natrium.mqtt.session.SessionRecord;
+import io.natrium.mqtt.session.StoredSession;
 import io.natrium.mqtt.stream.Requests;
+import io.natrium.mqtt.stream.StreamApi;
+import io.natrium.mqtt.stream.StreamException;
 import io.natrium.spi.json.JsonObject;
 import io.natrium.spi.json.JsonOut;
 import io.natrium.spi.session.InternalClient;
 import io.natrium.spi.session.Message;
 import io.natrium.spi.wire.Quoted;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.LongAdder;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,8 +42,14 @@ public final class ClientIdentifiers {
   private static final Logger LOG = LoggerFactory.getLogger(ClientIdentifiers.class);
   private static final String ALL_SERVERS = "all";
 
-  /** A server that takes longer loses the session without its consent. */
+  /** A server that is silent for longer loses the session without its consent. */
   private static final Duration HANDOVER = Duration.ofSeconds(2);
+
+  /** The time for a server that answers, but has to wait for a stream to store the end. */
+  private static final Duration SLOW_HANDOVER = Duration.ofSeconds(10);
+
+  /** Connections that may wait for one identifier. */
+  private static final int MAX_WAITING = 64;
 
   /** After so many takeovers in a row, each connection with the identifier waits. */
   private static final int FLAPPING = 3;
@@ -44,7 +58,7 @@ public final class ClientIdentifiers {
 
   private final InternalClient client;
   private final Requests requests;
-  private final Wills wills;
+  private final StreamApi api;
   private final Executor thread;
   private final String server;
   private final Map<String, Occupant> occupants = new ConcurrentHashMap<>();
@@ -53,16 +67,17 @@ public final class ClientIdentifiers {
           .expireAfterWrite(PENALTY.multipliedBy(3))
           .executor(Runnable::run)
           .build();
+  private final Map<String, Integer> waiting = new ConcurrentHashMap<>();
   private final LongAdder takeovers = new LongAdder();
   private final ConnectOrder order = new ConnectOrder();
   private volatile String prefix;
 
   ClientIdentifiers(
-      InternalClient client, Requests requests, Wills wills, String server, Executor thread) {
+      InternalClient client, Requests requests, StreamApi api, String server, Executor thread) {
 
     this.client = client;
     this.requests = requests;
-    this.wills = wills;
+    this.api = api;
     this.server = server;
     this.thread = thread;
   }
@@ -75,6 +90,15 @@ public final class ClientIdentifiers {
     prefix = "$MQTT.takeover." + requests.domain().token();
     client.subscribe(prefix + server, null, thread, this::onHandover);
     client.subscribe(prefix + ALL_SERVERS, null, thread, this::onAnnounced);
+  }
+
+  /**
+   * Goes on handing over sessions, although the kernel has ended the subscriptions for the drain.
+   */
+  void listenWhileDraining() {
+    if (prefix != null) {
+      client.subscribe(prefix + server, null, thread, this::onHandover);
+    }
   }
 
   /** The place of a new connection among those of all servers. */
@@ -95,19 +119,39 @@ public final class ClientIdentifiers {
    *     one of another user, and still connected
    */
   public CompletionStage<Void> occupy(String clientId, Occupant newcomer) {
+    return occupy(clientId, newcomer, ReasonCode.SESSION_TAKEN_OVER);
+  }
+
+  CompletionStage<Void> occupy(String clientId, Occupant newcomer, int reason) {
     while (true) {
       Occupant former = occupants.putIfAbsent(clientId, newcomer);
       if (former == null) {
         return CompletableFuture.completedStage(null);
       }
-      if (!yields(former, newcomer.user())) {
+      if (reason == ReasonCode.SESSION_TAKEN_OVER && !yields(former, newcomer.user())) {
         return CompletableFuture.failedStage(
             new SecurityException("the client identifier is in use by another user"));
       }
+      if (waiting.getOrDefault(clientId, 0) >= MAX_WAITING) {
+        return CompletableFuture.failedStage(
+            new TimeoutException("the former connection has not stored its end"));
+      }
       if (occupants.replace(clientId, former, newcomer)) {
-        return former.evict(ReasonCode.SESSION_TAKEN_OVER);
+        waiting.merge(clientId, 1, Integer::sum);
+        return former
+            .evict(reason)
+            .thenRun(() -> waiting.compute(clientId, (id, count) -> count == 1 ? null : count - 1));
       }
     }
+  }
+
+  /** Who has an identifier at this server, null for nobody. */
+  public Occupant occupant(String clientId) {
+    return occupants.get(clientId);
+  }
+
+  Collection<Occupant> occupants() {
+    return occupants.values();
   }
 
   boolean occupyIfFree(String clientId, Occupant newcomer) {
@@ -122,9 +166,7 @@ public final class ClientIdentifiers {
 
   /** Whether a record names another server that this one can reach. */
   public boolean isOtherRunning(String holder) {
-    return !holder.isEmpty()
-        && !holder.equals(server)
-        && client.hasLiteralInterest(prefix + holder);
+    return isOther(holder) && client.hasLiteralInterest(prefix + holder);
   }
 
   /** Counts a connection that was closed for another one. */
@@ -135,20 +177,80 @@ public final class ClientIdentifiers {
     }
   }
 
+  /** Whether another server answers in time. It hands over the identifier that no client has. */
+  CompletionStage<Boolean> ping(String holder) {
+    return ask(holder, "{}".getBytes(UTF_8), HANDOVER);
+  }
+
   /** Asks another server for a session; completes when it has let go, or does not answer. */
   public CompletionStage<?> takeFrom(String holder, String clientId, Occupant newcomer) {
-    return requests
-        .send(prefix + holder, null, claim(clientId, newcomer, false), HANDOVER)
-        .exceptionally(
+    return takeFrom(holder, claim(clientId, newcomer, false));
+  }
+
+  private CompletionStage<?> takeFrom(String holder, byte[] claim) {
+    CompletionStage<Boolean> running = ping(holder);
+    return ask(holder, claim, HANDOVER)
+        .thenCombine(running, (free, runs) -> !free && runs)
+        .thenCompose(
+            slow ->
+                slow ? ask(holder, claim, SLOW_HANDOVER) : CompletableFuture.completedStage(false));
+  }
+
+  /**
+   * Has other servers close a client for an operator, and waits for the one that holds its session.
+   */
+  CompletionStage<?> expel(String clientId, Optional<StoredSession> session) {
+    JsonOut out =
+        new JsonOut().beginObject().name("id").value(clientId).name("server").value(server);
+    out.optional("user", session.map(it -> it.owner().user()).orElse(""))
+        .name("since")
+        .value(order.next().number());
+    byte[] claim = out.optional("anew", true).optional("expel", true).endObject().bytes();
+    String holder = session.map(StoredSession::server).orElse("");
+    if (isOther(holder)) {
+      return takeFrom(holder, claim);
+    }
+    client.publish(prefix + ALL_SERVERS, claim);
+    return CompletableFuture.completedStage(null);
+  }
+
+  /** Whether a record names another server. */
+  public boolean isOther(String holder) {
+    return !holder.isEmpty() && !holder.equals(server);
+  }
+
+  /** Leaves word for a server that has not let go of a session; see {@link ServerProbe}. */
+  public CompletionStage<?> warnHolder(SessionRecord record, StoredSession session) {
+    if (!isOther(session.server()) || isOwn(session.server()) || session.presence().claim() == 0) {
+      return CompletableFuture.completedStage(null);
+    }
+    return new ServerProbe(api, session.server())
+        .ask(record.sequence())
+        .exceptionallyCompose(
             failure -> {
-              LOG.debug("The former server of an MQTT session is gone: {}", failure.getMessage());
-              return null;
+              LOG.debug("Unable to probe the former server of an MQTT session", failure);
+              // A full account has no room for a probe, and needs its sessions to come back.
+              return StreamException.isRefusal(failure)
+                  ? CompletableFuture.completedStage(0L)
+                  : CompletableFuture.failedStage(failure);
+            });
+  }
+
+  private CompletionStage<Boolean> ask(String holder, byte[] claim, Duration timeout) {
+    return requests
+        .send(prefix + holder, null, claim, timeout)
+        .handle(
+            (answer, failure) -> {
+              if (failure != null) {
+                LOG.debug("A server with MQTT sessions does not answer: {}", failure.getMessage());
+              }
+              return failure == null;
             });
   }
 
   /** Tells all servers that a client is in, with a new session or with its former one. */
   public void announce(String clientId, Occupant newcomer, boolean anew) {
-    wills.onReturn(clientId, anew);
+
     client.publish(prefix + ALL_SERVERS, claim(clientId, newcomer, anew));
   }
 
@@ -179,7 +281,7 @@ public final class ClientIdentifiers {
     order.heard(claim.number("since"));
     boolean late = own != null && own.ticket().follows(claim.number("since"));
     if (!late && !claim.text("server").equals(server)) {
-      evict(own, claim).thenRun(() -> wills.onReturn(id, claim.flag("anew")));
+      evict(own, claim);
     }
   }
 
@@ -188,6 +290,9 @@ public final class ClientIdentifiers {
   }
 
   private static CompletionStage<Void> evict(Occupant own, JsonObject claim) {
+    if (own != null && claim.flag("expel")) {
+      return own.evict(ReasonCode.ADMINISTRATIVE_ACTION);
+    }
     return own != null && yields(own, claim.text("user"))
         ? own.evict(ReasonCode.SESSION_TAKEN_OVER)
         : CompletableFuture.completedStage(null);

@@ -4,19 +4,26 @@ import io.natrium.mqtt.codec.ReasonCode;
 import io.natrium.mqtt.message.Sender;
 import io.natrium.mqtt.options.MqttOptions;
 import io.natrium.mqtt.retained.RetainedMessages;
+import io.natrium.mqtt.session.ServerProbe;
+import io.natrium.mqtt.session.SessionRecord;
+import io.natrium.mqtt.session.StoredSession;
 import io.natrium.mqtt.stream.ApplicationStreams;
 import io.natrium.mqtt.stream.LoopPublisher;
 import io.natrium.mqtt.stream.MqttStreams;
 import io.natrium.mqtt.stream.Requests;
 import io.natrium.mqtt.stream.StreamApi;
+import io.natrium.mqtt.will.WillHeap;
+import io.natrium.mqtt.will.Wills;
 import io.natrium.spi.memory.HeapMeter;
 import io.natrium.spi.session.InternalClient;
 import io.natrium.spi.session.Sessions;
 import io.natrium.spi.subject.AccountHash;
 import io.natrium.spi.transport.IoLoop;
+import io.natrium.spi.wire.Quoted;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -25,10 +32,16 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** What the MQTT clients of one account share. Thread: any. */
 public final class MqttAccount {
+  private static final Logger LOG = LoggerFactory.getLogger(MqttAccount.class);
   private static final String ADVISORY = "$JS.EVENT.ADVISORY.STREAM.";
+
+  /** For how long a server that stops tries again to store the ends of its connections. */
+  private static final Duration CLOSING = Duration.ofSeconds(1);
 
   private final String name;
   private final InternalClient client;
@@ -43,6 +56,8 @@ public final class MqttAccount {
   private final SharedGroups groups;
   private final ClientIdentifiers identifiers;
   private final OrphanedSessions orphans;
+  private final SessionWatch watch;
+  private volatile boolean open = true;
   private final Map<IoLoop, LoopPublisher> publishers = new ConcurrentHashMap<>();
   private final AtomicReference<CompletableFuture<String>> ready = new AtomicReference<>();
 
@@ -69,9 +84,14 @@ public final class MqttAccount {
     retained = new RetainedMessages(onBehalf, api, server, thread);
     applicationStreams = new ApplicationStreams(api);
     groups = new SharedGroups(api, options);
-    wills = new Wills(client, onBehalf, api, retained, willsHeap, thread);
-    identifiers = new ClientIdentifiers(onBehalf, requests, wills, server, thread);
-    orphans = new OrphanedSessions(this, options, thread);
+    wills = new Wills(client, onBehalf, api, retained, new WillHeap(willsHeap), server, thread);
+    identifiers = new ClientIdentifiers(onBehalf, requests, api, server, thread);
+    watch = new SessionWatch(onBehalf, api, thread);
+    SessionHolders holders = new SessionHolders(api, identifiers, watch, server, thread);
+    orphans = new OrphanedSessions(this, watch, holders, thread);
+    watch.add(holders);
+    watch.add(orphans);
+    watch.add(new TakenSessions(identifiers, new ServerProbe(api, server), thread));
     for (String event : List.of("CREATED.", "UPDATED.", "DELETED.", "RESTORE_COMPLETE.")) {
       String prefix = ADVISORY + event;
       client.subscribe(
@@ -98,10 +118,109 @@ public final class MqttAccount {
     if (event.equals("DELETED.") && MqttStreams.isOwn(stream)) {
       checkStreamsAgain();
       retained.close();
+      if (stream.equals(MqttStreams.SESSIONS)) {
+        stopWatching();
+      }
       identifiers.evictAll(ReasonCode.UNSPECIFIED_ERROR);
-    } else {
+    } else if (ready.get() != null || identifiers.size() > 0) {
       applicationStreams.onChanged(stream);
     }
+  }
+
+  /** Follows the sessions if the account has their streams. Thread: the plugin's. */
+  void watch() {
+    if (!isWatched()) {
+      api.findSessions()
+          .whenCompleteAsync(
+              (found, failure) -> {
+                if (failure == null) {
+                  startWatching();
+                } else {
+                  LOG.debug(
+                      "Found no MQTT sessions in account {}: {}",
+                      Quoted.of(name),
+                      failure.getMessage());
+                }
+              },
+              thread);
+    }
+  }
+
+  private void startWatching() {
+    if (open) {
+      identifiers.listen();
+      watch.start();
+    }
+  }
+
+  private void stopWatching() {
+    watch.stop();
+    orphans.forget();
+  }
+
+  boolean isWatched() {
+    return watch.isRunning();
+  }
+
+  /** False once the account is gone or the plugin stops. */
+  boolean isOpen() {
+    return open;
+  }
+
+  /** The name of the account. */
+  public String name() {
+    return name;
+  }
+
+  /** The sessions that no connection holds. */
+  public OrphanedSessions orphans() {
+    return orphans;
+  }
+
+  /** Reads a stored session of a watched account, and changes nothing. */
+  public CompletionStage<Optional<StoredSession>> findSession(String clientId) {
+    return new SessionRecord(api, AccountHash.of(clientId))
+        .peek()
+        .thenApply(found -> found.filter(session -> session.clientId().equals(clientId)));
+  }
+
+  /**
+   * Closes a client of a watched account at any server, publishes its will and deletes its session.
+   *
+   * @return whether it had a stored session, or a connection to this server
+   */
+  public CompletionStage<Boolean> deleteSession(String clientId) {
+    boolean connected = identifiers.occupant(clientId) != null;
+    Caretaker caretaker = new Caretaker();
+    CompletionStage<Boolean> deleted =
+        identifiers
+            .occupy(clientId, caretaker, ReasonCode.ADMINISTRATIVE_ACTION)
+            .thenCompose(free -> findSession(clientId))
+            .thenCompose(
+                found ->
+                    identifiers
+                        .expel(clientId, found)
+                        .thenCompose(gone -> deleteRecord(clientId))
+                        .thenApply(done -> connected || found.isPresent()));
+    return caretaker.leaveAfter(deleted, identifiers, clientId);
+  }
+
+  private CompletionStage<Boolean> deleteRecord(String clientId) {
+    SessionRecord record = new SessionRecord(api, AccountHash.of(clientId));
+    return record
+        .load("", options.get().sessions())
+        .thenCompose(
+            found ->
+                found
+                    .filter(session -> session.clientId().equals(clientId))
+                    .map(
+                        session ->
+                            identifiers
+                                .warnHolder(record, session)
+                                .thenCompose(warned -> wills.publishNow(record, session))
+                                .thenCompose(published -> record.delete(session))
+                                .thenApply(deleted -> true))
+                    .orElseGet(() -> CompletableFuture.completedStage(false)));
   }
 
   /** A client of the account that lives inside the server. */
@@ -166,8 +285,7 @@ public final class MqttAccount {
             thread)
         .thenApplyAsync(
             home -> {
-              identifiers.listen();
-              orphans.search();
+              startWatching();
               return home;
             },
             thread);
@@ -189,24 +307,33 @@ public final class MqttAccount {
   void onTime() {
     requests.expire();
     retained.onTime();
-    orphans.onTime();
+    watch.onTime();
+    orphans.endDue();
     if (identifiers.size() > 0) {
       applicationStreams.retry();
     }
   }
 
-  /** Ends all connections and publishes all wills. */
+  /** Ends all connections. Wills with a delay stay in their records. */
   CompletionStage<Void> close() {
+    stop(CLOSING);
     requests.listen();
-    return identifiers
-        .evictAll(ReasonCode.SERVER_SHUTTING_DOWN)
-        .thenCompose(gone -> wills.publishDelayed());
+    identifiers.listenWhileDraining();
+    return identifiers.evictAll(ReasonCode.SERVER_SHUTTING_DOWN);
+  }
+
+  private void stop(Duration patience) {
+    open = false;
+    wills.closeAfter(patience);
+    thread.execute(this::stopWatching);
   }
 
   /** The account is gone. */
   void abandon() {
+    stop(Duration.ZERO);
     client.close();
     onBehalf.close();
+    requests.cancelAll();
     identifiers.evictAll(ReasonCode.NOT_AUTHORIZED);
   }
 }

@@ -42,6 +42,8 @@ public final class MqttAccounts {
   private final Encoders encoders = new Encoders();
   private final WaitingPackets waiting;
   private final HeapMeter wills;
+  private final AccountDiscovery discovery;
+  private volatile boolean closed;
   private final Map<IoLoop, LoopMemory> memories = new ConcurrentHashMap<>();
   private final Map<String, MqttAccount> byName = new ConcurrentHashMap<>();
   private volatile Optional<UserDirectory> directory = Optional.empty();
@@ -62,6 +64,7 @@ public final class MqttAccounts {
     sessions = context.sessions();
     known = context.accounts();
     thread = context.executors().pool("sessions", 1);
+    discovery = new AccountDiscovery(known, this::of, thread);
     context.whenAvailable(
         UserDirectory.class,
         found -> {
@@ -84,6 +87,9 @@ public final class MqttAccounts {
       forgetRemoved();
       byName.values().forEach(MqttAccount::onTime);
       directory.map(UserDirectory::users).ifPresent(this::follow);
+      if (!closed) {
+        discovery.onTime();
+      }
     } catch (RuntimeException failure) { // a timer that throws never runs again
       LOG.error("A timer of MQTT failed", failure);
     }
@@ -95,6 +101,7 @@ public final class MqttAccounts {
         (name, account) -> {
           if (known.spec(name).isEmpty() && byName.remove(name, account)) {
             account.abandon();
+            thread.execute(() -> discovery.forget(name));
           }
         });
   }
@@ -148,7 +155,7 @@ public final class MqttAccounts {
     out.name("clients").value(sum(account -> account.identifiers().size()));
     out.name("takeovers").value(sum(account -> account.identifiers().takeovers()));
     out.name("retained_messages").value(sum(account -> account.retained().size()));
-    out.name("delayed_wills").value(sum(account -> account.wills().size()));
+    out.name("delayed_wills").value(sum(account -> account.orphans().delayedWills()));
   }
 
   private long sum(ToLongFunction<MqttAccount> counter) {
@@ -162,6 +169,7 @@ public final class MqttAccounts {
 
   /** Tells all clients that the server goes away; completes when they are gone. */
   public CompletionStage<Void> close() {
+    closed = true;
     return CompletableFuture.allOf(
         byName.values().stream()
             .map(MqttAccount::close)
@@ -169,7 +177,12 @@ public final class MqttAccounts {
             .toArray(CompletableFuture<?>[]::new));
   }
 
-  /** An account by its name, from its first client on. */
+  /** The accounts that have streams of MQTT, also before their first client. */
+  public List<MqttAccount> watched() {
+    return byName.values().stream().filter(MqttAccount::isWatched).toList();
+  }
+
+  /** An account by its name. */
   public MqttAccount of(String name) {
     return byName.computeIfAbsent(
         name, first -> new MqttAccount(name, server, sessions, options, wills, thread));

@@ -1,5 +1,7 @@
 package io.natrium.mqtt.account;
 
+import io.natrium.mqtt.will.Claim;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 
@@ -10,6 +12,16 @@ public interface Occupant {
 
   /** False once it only has to store its end. */
   boolean isConnected();
+
+  /** Whether it has its CONNACK, and has not ended. */
+  default boolean isAdmitted() {
+    return false;
+  }
+
+  /** Its hold on the record of the session, if it has one. */
+  default Optional<Claim> claim() {
+    return Optional.empty();
+  }
 
   /** When its CONNECT came. */
   ConnectOrder.Ticket ticket();

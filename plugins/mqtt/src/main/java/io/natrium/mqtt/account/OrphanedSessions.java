@@ -1,161 +1,195 @@
 package io.natrium.mqtt.account;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import io.natrium.mqtt.options.MqttOptions;
+import io.natrium.mqtt.account.DueRecords.Due;
+import io.natrium.mqtt.account.DueRecords.Reason;
+import io.natrium.mqtt.session.AllowedWill;
+import io.natrium.mqtt.session.Presence;
 import io.natrium.mqtt.session.SessionRecord;
 import io.natrium.mqtt.session.StoredSession;
-import io.natrium.mqtt.stream.MqttStreams;
+import io.natrium.mqtt.stream.StoredPlace;
 import io.natrium.mqtt.stream.StreamException;
-import io.natrium.mqtt.stream.StreamFeed;
+import io.natrium.mqtt.time.MessageAges;
 import io.natrium.mqtt.time.Monotonic;
-import io.natrium.spi.json.JsonException;
-import io.natrium.spi.json.JsonObject;
-import io.natrium.spi.session.Message;
-import io.natrium.spi.subject.AccountHash;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Optional;
+import io.natrium.mqtt.will.Departure;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Ends the connections that a crash of this server has left in the stream of sessions: publishes
- * their wills, and lets their sessions expire. Owned by the plugin's thread.
+ * Looks after the sessions that no connection holds: ends those of a server that has crashed, and
+ * publishes wills after their delays. All servers do that, and the first write to a record decides
+ * which of them goes on. Owned by the plugin's thread, unless a method says otherwise.
  */
-final class OrphanedSessions {
+public final class OrphanedSessions implements SessionWatch.Listener {
+
   private static final Logger LOG = LoggerFactory.getLogger(OrphanedSessions.class);
   private static final int AT_A_TIME = 64;
-  private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+  /** Also the head start of the server that has stored a delayed will. */
+  private static final long RETRY_MILLIS = 1000;
 
   private final MqttAccount account;
-  private final Supplier<MqttOptions> options;
+  private final SessionWatch watch;
+  private final SessionHolders holders;
   private final Executor thread;
-  private final ArrayDeque<Orphan> found = new ArrayDeque<>(0);
-  private StreamFeed feed;
-  private boolean running;
-  private boolean failed;
-  private long failedAt;
+  private final DueRecords records;
+  private int inFlight;
 
-  /** Occupies the identifier, so that a client that comes back waits until its will is out. */
-  private record Orphan(String clientId, String user, CompletableFuture<Void> gone)
-      implements Occupant {
-    @Override
-    public boolean isConnected() {
-      return false;
-    }
+  /** Later records with the name of this server may be those of another with the same name. */
+  private boolean firstReading = true;
 
-    @Override
-    public ConnectOrder.Ticket ticket() {
-      return ConnectOrder.Ticket.NONE;
-    }
-
-    @Override
-    public CompletionStage<Void> evict(int reason) {
-      return gone;
-    }
-  }
-
-  OrphanedSessions(MqttAccount account, Supplier<MqttOptions> options, Executor thread) {
+  OrphanedSessions(
+      MqttAccount account, SessionWatch watch, SessionHolders holders, Executor thread) {
     this.account = account;
-    this.options = options;
+    this.watch = watch;
+    this.holders = holders;
     this.thread = thread;
+    records = new DueRecords(account.wills().heap());
   }
 
-  /** Reads all sessions and ends the orphans. Clients connect meanwhile. */
-  void search() {
-    if (running) {
+  @Override
+  public void onRecord(String client, StoredSession session, StoredPlace place) {
+    Due known = records.get(client);
+    if (known != null && known.sequence() >= place.sequence()) {
       return;
     }
-    running = true;
-    failed = false;
-    feed =
-        new StreamFeed(
-            account.client(),
-            MqttStreams.SESSIONS,
-            account.api().prefixOf(MqttStreams.SESSIONS),
-            (record, place) -> note(record));
-    feed.open(account.api(), thread)
-        .whenCompleteAsync(
-            (read, failure) -> {
-              feed.close();
-              feed = null;
-              endNext(failure);
-            },
-            thread);
+    records.remove(client);
+    long now = Monotonic.millis();
+    if (session.presence().phase() == Presence.Phase.WILL_DELAYED) {
+      long age = watch.isCurrent() ? 0 : MessageAges.SYSTEM.ageOf(place.time());
+      records.put(
+          new Due(
+              client,
+              place.sequence(),
+              Reason.DELAYED_WILL,
+              now - age + session.willDelay() * 1000 + RETRY_MILLIS,
+              null));
+    } else if (isOwnOrphan(session)) {
+      records.put(new Due(client, place.sequence(), Reason.OWN_ORPHAN, now, null));
+    } else if (session.presence().claim() != 0 && holders.isGone(session.server())) {
+      records.put(new Due(client, place.sequence(), Reason.SERVER_GONE, now, null));
+    }
   }
 
-  private void note(Message record) {
-    try {
-      JsonObject fields = JsonObject.read(new String(record.payload(), UTF_8));
-      if (account.identifiers().isOwn(fields.text("server"))) {
-        found.add(new Orphan(fields.text("id"), fields.text("user"), new CompletableFuture<>()));
+  private boolean isOwnOrphan(StoredSession session) {
+    long claim = session.presence().claim();
+    Occupant occupant = account.identifiers().occupant(session.clientId());
+    return (firstReading || account.wills().isOwn(claim))
+        && account.identifiers().isOwn(session.server())
+        && (occupant == null || occupant.claim().filter(it -> it.number() == claim).isEmpty());
+  }
+
+  /** A connection of this server has left a delayed will in its record. Thread: any. */
+  public void onDelayed(SessionRecord record, StoredSession session) {
+    Due due =
+        new Due(
+            record.client(),
+            record.sequence(),
+            Reason.DELAYED_WILL,
+            Monotonic.millis() + session.willDelay() * 1000,
+            session.will().orElseThrow());
+    thread.execute(() -> putUnlessReplaced(due));
+  }
+
+  private void putUnlessReplaced(Due due) {
+    Due known = records.get(due.client());
+    if (account.isOpen() && (known == null || known.sequence() <= due.sequence())) {
+      records.put(due);
+    }
+  }
+
+  /** For how many whole seconds the will of a loaded session has waited. Thread: any. */
+  public long waited(SessionRecord record, StoredSession session) {
+    if (session.presence().phase() != Presence.Phase.WILL_DELAYED) {
+      return 0;
+    }
+    Due known = records.get(record.client());
+    // Dates come last: the leader of the stream may have another clock.
+    if (known != null && known.sequence() == record.sequence()) {
+      return waited(known, session);
+    }
+    return watch.isCurrent() ? 0 : record.willAge() / 1000;
+  }
+
+  private static long waited(Due due, StoredSession session) {
+    return Math.max(0, Monotonic.millis() - due.at() + session.willDelay() * 1000) / 1000;
+  }
+
+  @Override
+  public void onCaughtUp() {
+    firstReading = false;
+    endDue();
+  }
+
+  /** Ends the sessions whose time has come. That needs no feed for the wills of this server. */
+  void endDue() {
+    while (inFlight < AT_A_TIME) {
+      Due due = records.poll(Monotonic.millis());
+      if (due == null) {
+        return;
       }
-    } catch (JsonException unreadable) {
-      LOG.warn(
-          "The MQTT session on \"{}\" is damaged: {}", record.subject(), unreadable.getMessage());
+      inFlight++;
+      SessionRecord record = new SessionRecord(account.api(), due.client());
+      record
+          .peek()
+          .thenComposeAsync(
+              found ->
+                  found.isPresent() && record.sequence() == due.sequence()
+                      ? end(due, record, found.get())
+                      : CompletableFuture.completedStage(true),
+              thread)
+          .whenCompleteAsync(
+              (settled, failure) -> {
+                inFlight--;
+                if (failure != null) {
+                  LOG.debug("Unable to end an MQTT session, will try again", failure);
+                }
+                if (failure == null
+                    ? !settled
+                    : StreamException.codeOf(failure) != StreamException.NO_STREAM) {
+                  putUnlessReplaced(due.movedTo(Monotonic.millis() + RETRY_MILLIS));
+                }
+                endDue();
+              },
+              thread);
     }
   }
 
-  private void endNext(Throwable failure) {
-    if (failure != null && !failed && !StreamException.isCancelled(failure)) {
-      LOG.warn(
-          "Unable to look for MQTT clients from before a crash, will try again: {}",
-          StreamException.causeOf(failure).getMessage());
-      failed = true;
-      failedAt = Monotonic.nanos();
+  /** Gives false if a connection is in the way, which may fail before it changes the record. */
+  private CompletionStage<Boolean> end(Due due, SessionRecord record, StoredSession found) {
+    if (due.reason() == Reason.SERVER_GONE && !holders.isGone(found.server())) {
+      return CompletableFuture.completedStage(true);
     }
-    List<CompletableFuture<?>> ends = new ArrayList<>();
-    while (ends.size() < AT_A_TIME && !found.isEmpty()) {
-      Orphan next = found.remove();
-      if (account.identifiers().occupyIfFree(next.clientId(), next)) {
-        ends.add(end(next).toCompletableFuture());
-      }
+    Caretaker caretaker = new Caretaker();
+    ClientIdentifiers identifiers = account.identifiers();
+    if (!account.isOpen() || !identifiers.occupyIfFree(found.clientId(), caretaker)) {
+      return CompletableFuture.completedStage(false);
     }
-    running = !ends.isEmpty();
-    if (running) {
-      CompletableFuture.allOf(ends.toArray(CompletableFuture<?>[]::new))
-          .whenCompleteAsync((ended, problem) -> endNext(problem), thread);
+    boolean hasWaited = due.reason() == Reason.DELAYED_WILL;
+    if (found.will().isEmpty() || (!hasWaited && found.willDelay() > 0)) {
+      StoredSession left = found.with(found.presence().orphaned().released(found.will()));
+      return caretaker
+          .leaveAfter(record.release(left), identifiers, found.clientId())
+          .thenApply(stored -> true);
     }
+    StoredSession session = hasWaited ? found.after(waited(due, found)) : found;
+    AllowedWill will = due.checked() == null ? found.will().get() : due.checked();
+    CompletionStage<Departure> taken =
+        account.wills().recover(account.wills().claim(record), session, will);
+    caretaker.leaveAfter(taken.thenCompose(caretaker::await), identifiers, found.clientId());
+    return taken.thenApply(departure -> true);
   }
 
-  /** Reads the record again, since its client may have been back. */
-  private CompletionStage<?> end(Orphan orphan) {
-    MqttOptions.Sessions now = options.get().sessions();
-    SessionRecord record = new SessionRecord(account.api(), AccountHash.of(orphan.clientId()));
-    return record
-        .load(orphan.user(), now)
-        .thenCompose(session -> end(record, session))
-        .whenComplete(
-            (ended, failure) -> {
-              account.identifiers().leave(orphan.clientId(), orphan);
-              orphan.gone().complete(null);
-            });
+  /** Thread: any. */
+  int delayedWills() {
+    return records.delayedWills();
   }
 
-  private CompletionStage<?> end(SessionRecord record, Optional<StoredSession> stored) {
-    if (stored.isEmpty() || !account.identifiers().isOwn(stored.get().server())) {
-      return CompletableFuture.completedStage(null);
-    }
-    StoredSession left = stored.get().at("", stored.get().expiry());
-    CompletionStage<?> published = account.wills().publishOf(stored.get());
-    return left.expiry() == 0
-        ? published.thenCompose(done -> record.delete(left))
-        : published.thenCompose(done -> record.save(left));
-  }
-
-  /** Gives up a broken feed, and repeats a search that has failed. */
-  void onTime() {
-    if (feed != null && feed.isBroken()) {
-      feed.close();
-    } else if (failed && Monotonic.nanos() - failedAt > RETRY_NANOS) {
-      search();
-    }
+  /** The stream or the account is gone, or the plugin stops. */
+  void forget() {
+    records.clear();
+    firstReading = true;
   }
 }

@@ -2,7 +2,6 @@ package io.natrium.mqtt.connection;
 
 import io.natrium.mqtt.client.MqttClient;
 import io.natrium.mqtt.codec.AckPacket;
-import io.natrium.mqtt.codec.ConnectPacket;
 import io.natrium.mqtt.codec.DisconnectPacket;
 import io.natrium.mqtt.codec.PacketException;
 import io.natrium.mqtt.codec.PacketReader;
@@ -10,26 +9,19 @@ import io.natrium.mqtt.codec.PacketType;
 import io.natrium.mqtt.codec.ReasonCode;
 import io.natrium.mqtt.codec.SubscribePacket;
 import io.natrium.mqtt.inbound.ClientPublishes;
-import io.natrium.mqtt.message.PublishedMessage;
-import io.natrium.mqtt.message.Sender;
 import io.natrium.mqtt.outbound.ClientSubscriptions;
-import io.natrium.mqtt.session.AllowedWill;
 import io.natrium.mqtt.session.SessionConsumer;
 import io.natrium.mqtt.stream.LoopPublisher;
+import io.natrium.mqtt.will.DeviceStatus;
 import io.natrium.spi.session.CloseReason;
-import io.natrium.spi.session.PeerRights;
-import io.natrium.spi.wire.Quoted;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A client that is connected: hands each packet to the part that it concerns. Owned by the loop.
  */
 final class ConnectedClient {
-  private static final Logger LOG = LoggerFactory.getLogger(ConnectedClient.class);
+
   private static final byte[] PING_RESPONSE = {(byte) PacketType.PINGRESP, 0};
 
   private final MqttConnection connection;
@@ -37,16 +29,16 @@ final class ConnectedClient {
   private final ClientPublishes publishes;
   private final ClientSubscriptions subscriptions;
   private final LoopPublisher streams;
-  private Optional<ConnectPacket.Will> will;
+  private boolean willCancelled;
   private long expiry;
 
-  ConnectedClient(MqttConnection connection, MqttClient client) {
+  ConnectedClient(MqttConnection connection, MqttClient client, Optional<DeviceStatus> status) {
     this.connection = connection;
     this.client = client;
-    will = client.connect().will();
+
     expiry = client.connect().sessionExpiry();
     subscriptions = new ClientSubscriptions(client);
-    publishes = new ClientPublishes(client, subscriptions);
+    publishes = new ClientPublishes(client, subscriptions, status);
     streams = client.streams();
   }
 
@@ -91,10 +83,9 @@ final class ConnectedClient {
     if (said.sessionExpiry() >= 0 && expiry > 0) {
       expiry = said.sessionExpiry(); // a session that is not kept stays so
     }
-    if (said.reason() == ReasonCode.SUCCESS) {
-      will = Optional.empty();
-    }
-    connection.leave(); // before the client sees the end, so later messages do not count as sent
+    willCancelled = said.reason() == ReasonCode.SUCCESS;
+    // Before the client sees the end, so later messages do not count as sent.
+    connection.leave(willCancelled ? "DISCONNECT" : "DISCONNECT with reason " + said.reason());
     connection.session().close(CloseReason.CLIENT_CLOSED);
   }
 
@@ -109,35 +100,16 @@ final class ConnectedClient {
     return publishes.isBehind();
   }
 
-  /** The connection ends; completes when another one may resume the session. */
+  /** The connection ends; completes when none of its messages is half released. */
   CompletionStage<?> leave() {
     streams.flush();
     subscriptions.stop();
-    CompletionStage<?> published = publishWill(); // before the record loses it
-    return CompletableFuture.allOf(
-        published.toCompletableFuture(),
-        subscriptions.store(expiry).toCompletableFuture(),
-        publishes.end().toCompletableFuture());
+    subscriptions.store(expiry);
+    return publishes.end();
   }
 
-  private CompletionStage<?> publishWill() {
-    if (will.isEmpty()) {
-      return CompletableFuture.completedStage(null);
-    }
-    Optional<AllowedWill> allowed = allowed(will.get(), client.sender(), client.rights());
-    if (allowed.isEmpty()) {
-      LOG.error("The will of MQTT client {} may not be published", Quoted.of(client.id()));
-      return CompletableFuture.completedStage(null);
-    }
-    return client.account().wills().publish(client.id(), allowed.get(), expiry);
-  }
-
-  /** The will of a CONNECT packet, empty if the client may not publish it now. */
-  static Optional<AllowedWill> allowed(ConnectPacket.Will will, Sender sender, PeerRights rights) {
-    try {
-      return AllowedWill.of(PublishedMessage.of(will, sender), will.delay(), rights);
-    } catch (PacketException invalid) {
-      throw new IllegalStateException("the login has checked the will", invalid);
-    }
+  /** Whether the client has left with a normal DISCONNECT. */
+  boolean isWillCancelled() {
+    return willCancelled;
   }
 }

@@ -25,6 +25,10 @@ import io.natrium.mqtt.session.SessionOwner;
 import io.natrium.mqtt.session.SessionRecord;
 import io.natrium.mqtt.session.StoredSession;
 import io.natrium.mqtt.stream.StreamException;
+import io.natrium.mqtt.will.Claim;
+import io.natrium.mqtt.will.Departure;
+import io.natrium.mqtt.will.DeviceStatus;
+import io.natrium.spi.Registration;
 import io.natrium.spi.auth.AuthOutcome;
 import io.natrium.spi.auth.ClientDescription;
 import io.natrium.spi.auth.Credentials;
@@ -33,11 +37,13 @@ import io.natrium.spi.session.Message;
 import io.natrium.spi.session.PeerRights;
 import io.natrium.spi.subject.AccountHash;
 import io.natrium.spi.transport.PeerInfo;
+import io.natrium.spi.wire.Quoted;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -67,8 +73,17 @@ final class Login implements Occupant {
   private Sender sender;
   private SessionRecord record;
   private LastingSession lasting;
-  private boolean storesWillAlone;
-  private ConnectedClient connected;
+  private volatile ConnectedClient connected;
+
+  // These are null for a session without a record, and before their time.
+  private volatile Claim claim;
+  private volatile Departure departure;
+
+  private volatile boolean evicted;
+  private Optional<DeviceStatus> status = Optional.empty();
+
+  /** The will of the former connection, which this one cancels only once it has its CONNACK. */
+  private Optional<AllowedWill> formerWill = Optional.empty();
 
   /** The latest step. The next connection with the identifier waits for its end. */
   private CompletionStage<?> step = CompletableFuture.completedStage(null);
@@ -171,14 +186,23 @@ final class Login implements Occupant {
     record = new SessionRecord(account.api(), hash);
     sender = new Sender(hash, home);
     ticket = account.identifiers().nextTicket();
+    CompletableFuture<Void> occupied = account.identifiers().occupy(id, this).toCompletableFuture();
+    if (!occupied.isDone()) {
+      Registration timer =
+          connection
+              .loop()
+              .schedule(
+                  () -> connection.fail("the former connection has not stored its end"),
+                  2 * accounts.options().sessions().apiTimeout().toNanos(),
+                  TimeUnit.NANOSECONDS);
+      connection.after(occupied, free -> timer.close());
+    }
     await(
-        account
-            .identifiers()
-            .occupy(id, this)
+        occupied
             .thenCompose(free -> load())
             .thenCompose(this::takeOver)
             .thenApply(this::requireHandedOver)
-            .thenCompose(this::publishOrphanedWill)
+            .thenCompose(this::settleWill)
             .thenCompose(this::keepOrDelete),
         this::open);
   }
@@ -200,6 +224,9 @@ final class Login implements Occupant {
         .load(user(), accounts.options().sessions())
         .thenApply(
             found -> {
+              if (ended) { // a device may have given up this attempt, and be connected elsewhere
+                throw new CancellationException("the connection has ended");
+              }
               if (found.isPresent() && !mayTake(found.get())) {
                 throw new SecurityException(
                     "the client identifier belongs to another user"
@@ -249,18 +276,31 @@ final class Login implements Occupant {
     return found;
   }
 
-  /** A record has a will only if its server did not see the end of the former connection. */
-  private CompletionStage<Optional<StoredSession>> publishOrphanedWill(
-      Optional<StoredSession> found) {
-    return found.isEmpty()
-        ? CompletableFuture.completedStage(found)
-        : account.wills().publishOf(found.get()).thenApply(published -> found);
+  /** Publishes a will that the record still has, unless the session is resumed within its delay. */
+  private CompletionStage<Optional<StoredSession>> settleWill(Optional<StoredSession> found) {
+    if (found.isEmpty()) {
+      return CompletableFuture.completedStage(found);
+    }
+    StoredSession session = found.get();
+    long waited = account.orphans().waited(record, session);
+    CompletionStage<?> warned = account.identifiers().warnHolder(record, session);
+    if (!connect.clean() && waited < session.willDelay()) {
+      return warned.thenApply(done -> found);
+    }
+    return warned
+        .thenCompose(done -> account.wills().publishNow(record, session))
+        .thenApply(
+            published ->
+                Optional.of(
+                    session
+                        .after(waited)
+                        .with(session.presence().orphaned().released(Optional.empty()))));
   }
 
   /** A session that another server has in use changes once more when that server lets go. */
   private CompletionStage<Optional<StoredSession>> takeOver(Optional<StoredSession> found) {
     String holder = found.map(StoredSession::server).orElse("");
-    return holder.isEmpty() || holder.equals(accounts.server())
+    return !account.identifiers().isOther(holder)
         ? CompletableFuture.completedStage(found)
         : account.identifiers().takeFrom(holder, id, this).thenCompose(free -> load());
   }
@@ -272,24 +312,25 @@ final class Login implements Occupant {
   }
 
   private void open(Optional<StoredSession> former) {
-    Optional<AllowedWill> will =
-        connect
-            .will()
-            .flatMap(it -> ConnectedClient.allowed(it, sender, connection.session().rights()))
-            .filter(AllowedWill::isStorable);
+    Claim fresh = account.wills().claim(record);
+    Optional<AllowedWill> will = allowedWill(fresh);
     boolean clean = former.isEmpty() && connect.sessionExpiry() == 0;
-    if (clean && will.isEmpty()) {
+    if (clean && connect.will().isEmpty()) {
       enter(false, SessionConsumer.Position.NONE);
       return;
     }
+    claim = fresh;
+    formerWill = former.flatMap(StoredSession::will);
+    status =
+        will.filter(it -> MessageOrigin.isRetained(it.message()))
+            .map(it -> new DeviceStatus(account.retained(), fresh, it));
+    StoredSession session =
+        former.map(it -> it.ownedBy(owner())).orElseGet(() -> StoredSession.empty(id, owner()));
     StoredSession state =
-        former
-            .map(session -> session.ownedBy(owner()))
-            .orElseGet(() -> StoredSession.empty(id, owner()))
-            .at(accounts.server(), connect.sessionExpiry())
-            .withWill(will);
+        session
+            .keptFor(connect.sessionExpiry())
+            .with(session.presence().orphaned().connected(accounts.server(), fresh.number(), will));
     if (clean) {
-      storesWillAlone = true;
       await(record.save(state), saved -> enter(false, SessionConsumer.Position.NONE));
       return;
     }
@@ -301,12 +342,31 @@ final class Login implements Occupant {
     await(lasting.open(), position -> enter(former.isPresent(), position));
   }
 
+  /** The will of the CONNECT, empty if the client may not publish it now. */
+  private Optional<AllowedWill> allowedWill(Claim of) {
+    if (connect.will().isEmpty()) {
+      return Optional.empty();
+    }
+    ConnectPacket.Will will = connect.will().get();
+    try {
+      return AllowedWill.of(
+          PublishedMessage.of(will, sender),
+          will.delay(),
+          of.number(),
+          connection.session().rights());
+    } catch (PacketException invalid) {
+      throw new IllegalStateException("the login has checked the will", invalid);
+    }
+  }
+
   private void enter(boolean present, SessionConsumer.Position position) {
+    formerWill = Optional.empty();
     account.identifiers().announce(id, this, !present);
     connected =
         new ConnectedClient(
             connection,
-            new MqttClient(connection, accounts, account, id, sender, connect, lasting));
+            new MqttClient(connection, accounts, account, id, sender, connect, lasting),
+            status);
     int most = (int) accounts.options().maxKeepAlive().toSeconds();
     boolean shortened =
         connect.version() == 5
@@ -353,12 +413,24 @@ final class Login implements Occupant {
   }
 
   @Override
+  public boolean isAdmitted() {
+    return connected != null && !ended;
+  }
+
+  @Override
+  public Optional<Claim> claim() {
+    return Optional.ofNullable(claim);
+  }
+
+  @Override
   public ConnectOrder.Ticket ticket() {
     return ticket;
   }
 
   @Override
   public CompletionStage<Void> evict(int reason) {
+    evicted = true;
+    urge();
     connection.later(
         () -> {
           if (reason == ReasonCode.SESSION_TAKEN_OVER) {
@@ -366,6 +438,13 @@ final class Login implements Occupant {
             connection.end(
                 reason,
                 "another connection uses the client identifier",
+                CloseReason.DUPLICATE_CLIENT_ID);
+          } else if (reason == ReasonCode.ADMINISTRATIVE_ACTION) {
+            connection.end(reason, "an operator has deleted the session", CloseReason.KICKED);
+          } else if (reason == ReasonCode.SERVER_BUSY) {
+            connection.end(
+                reason,
+                "another server has taken the session; connect again",
                 CloseReason.DUPLICATE_CLIENT_ID);
           } else {
             connection.end(
@@ -381,17 +460,15 @@ final class Login implements Occupant {
   }
 
   /** The connection ends. */
-  void ended() {
+  void ended(String reason) {
     ended = true;
-    CompletionStage<?> left = step;
-    if (connected != null) {
-      left = connected.leave();
-    } else if (lasting != null) {
+    CompletionStage<?> left = connected == null ? step : connected.leave();
+    if (claim != null) {
+      Optional<AllowedWill> will = connected == null ? formerWill : lastWill();
+      SessionOwner owner = owner();
       left =
-          step.thenCompose(done -> lasting.save(lasting.state().at("", connect.sessionExpiry())));
-    }
-    if (storesWillAlone) {
-      left = left.thenCompose(done -> record.erase());
+          step.thenCompose(done -> depart(owner, will, reason))
+              .thenCombine(left, (stored, released) -> null);
     }
     left.whenComplete(
         (done, failure) -> {
@@ -406,5 +483,48 @@ final class Login implements Occupant {
           }
           gone.complete(null);
         });
+  }
+
+  private Optional<AllowedWill> lastWill() {
+    if (connect.will().isEmpty() || connected.isWillCancelled()) {
+      return Optional.empty();
+    }
+    Optional<AllowedWill> allowed = allowedWill(claim);
+    if (allowed.isEmpty()) {
+      LOG.error("The will of MQTT client {} may not be published", Quoted.of(id));
+    }
+    return allowed;
+  }
+
+  private CompletionStage<Void> depart(
+      SessionOwner owner, Optional<AllowedWill> will, String reason) {
+    StoredSession state = lasting == null ? StoredSession.empty(id, owner) : lasting.state();
+    StoredSession session =
+        state.with(
+            state
+                .presence()
+                .connected(accounts.server(), claim.number(), will)
+                .disconnected(reason));
+    departure =
+        account
+            .wills()
+            .leave(
+                claim, session, status, lasting == null ? clean -> record.erase() : this::release);
+    urge();
+    return departure.done();
+  }
+
+  private CompletionStage<Void> release(StoredSession session) {
+    return lasting
+        .release(session)
+        .thenRun(
+            () ->
+                session.will().ifPresent(delayed -> account.orphans().onDelayed(record, session)));
+  }
+
+  private void urge() {
+    if (evicted && departure != null) {
+      departure.urge();
+    }
   }
 }

@@ -14,6 +14,7 @@ import io.natrium.mqtt.codec.Property;
 import io.natrium.mqtt.codec.ReasonCode;
 import io.natrium.mqtt.stream.StreamException;
 import io.natrium.mqtt.time.Monotonic;
+import io.natrium.mqtt.will.SessionLostException;
 import io.natrium.spi.Registration;
 import io.natrium.spi.config.TlsOptions;
 import io.natrium.spi.session.ClientSession;
@@ -82,6 +83,9 @@ public final class MqttConnection implements StreamHandler, PacketFramer.Packets
   private boolean paused;
   private boolean ended;
   private PacketException fault;
+
+  /** Why the protocol closes the connection, null while it does not. */
+  private String closedFor;
 
   /**
    * Makes the handler of a new peer.
@@ -310,6 +314,8 @@ public final class MqttConnection implements StreamHandler, PacketFramer.Packets
       LOG.error("{} - {}", name(), cause.getMessage());
       tell(ReasonCode.NOT_AUTHORIZED, cause.getMessage());
       close(CloseReason.AUTHENTICATION_VIOLATION);
+    } else if (cause instanceof SessionLostException) {
+      login.evict(ReasonCode.SERVER_BUSY);
     } else if (cause instanceof PacketException refused) {
       refuse(refused);
     } else {
@@ -321,6 +327,7 @@ public final class MqttConnection implements StreamHandler, PacketFramer.Packets
   public void fail(String why) {
     if (!ended) {
       LOG.error("{} - {}", name(), why);
+      closedFor = "Store Failure";
       end(
           ReasonCode.UNSPECIFIED_ERROR,
           "the store has failed; see the log of the server",
@@ -372,19 +379,20 @@ public final class MqttConnection implements StreamHandler, PacketFramer.Packets
 
   void close(CloseReason reason) {
     if (!ended) {
+      closedFor = closedFor == null ? reason.text() : closedFor;
       session.close(reason);
-      leave();
+      leave(closedFor);
     }
   }
 
   /** Takes no more packets, and gives up the session. */
-  void leave() {
+  void leave(String reason) {
     if (!ended) {
       ended = true;
       keepAlive.close();
       session.flushTouched(); // the last publishes come before the will
       if (login != null) {
-        login.ended();
+        login.ended(reason);
       }
     }
   }
@@ -408,7 +416,10 @@ public final class MqttConnection implements StreamHandler, PacketFramer.Packets
   @Override
   public void onClosed(CloseCause cause) {
     try {
-      leave();
+      leave(
+          closedFor != null
+              ? closedFor
+              : cause == CloseCause.LOCAL ? "Closed by the Server" : "Connection Lost");
     } finally {
       framer.clear();
       session.ended(cause);

@@ -16,12 +16,14 @@ import io.natrium.mqtt.message.Sparkplug;
 import io.natrium.mqtt.outbound.ClientSubscriptions;
 import io.natrium.mqtt.stream.LoopPublisher;
 import io.natrium.mqtt.topic.Topics;
+import io.natrium.mqtt.will.DeviceStatus;
 import io.natrium.spi.session.ClientSession;
 import io.natrium.spi.session.HeaderBlock;
 import io.natrium.spi.session.Message;
 import io.natrium.spi.session.PublishResult;
 import java.util.ArrayDeque;
 import java.util.BitSet;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -40,6 +42,7 @@ public final class ClientPublishes implements LoopPublisher.Listener {
   private final MqttClient client;
   private final ClientSession session;
   private final ClientSubscriptions subscriptions;
+  private final Optional<DeviceStatus> status;
   private final LoopMemory memory;
   private final LoopPublisher streams;
   private final PublishAnswers answers;
@@ -55,7 +58,9 @@ public final class ClientPublishes implements LoopPublisher.Listener {
   private boolean flushing;
 
   /** Makes them for a client that has just connected. */
-  public ClientPublishes(MqttClient client, ClientSubscriptions subscriptions) {
+  public ClientPublishes(
+      MqttClient client, ClientSubscriptions subscriptions, Optional<DeviceStatus> status) {
+    this.status = status;
     this.client = client;
     this.subscriptions = subscriptions;
     session = client.connection().session();
@@ -206,6 +211,9 @@ public final class ClientPublishes implements LoopPublisher.Listener {
     boolean asked = MessageOrigin.isRetained(published);
     if (!asked && !Sparkplug.isBirth(routed)) {
       return null;
+    }
+    if (asked && status.isPresent() && status.get().isSetBy(routed)) {
+      return status.get().put(routed, MessageOrigin.qos(published));
     }
     Message kept = asked ? routed : Sparkplug.certificate(routed);
     CompletionStage<?> stored =

@@ -59,7 +59,7 @@ public final class RetainedMessages {
   private final RetainedCache cache = new RetainedCache();
 
   /** Publishes of this server that the index does not show yet, by subject. */
-  private final NavigableMap<String, Retained> ahead = new ConcurrentSkipListMap<>();
+  private final NavigableMap<String, RetainedWrite> ahead = new ConcurrentSkipListMap<>();
 
   /** What takes each of them out of {@link #ahead}, by its sequence in the stream. */
   private final NavigableMap<Long, Runnable> removals = new TreeMap<>();
@@ -244,20 +244,37 @@ public final class RetainedMessages {
    * @return completes when the stream has it
    */
   public CompletionStage<?> put(Message live, int qos, String user) {
+    return put(live, qos, user, null);
+  }
+
+  /** The same behind a fence, which may be null. */
+  public CompletionStage<StreamApi.PubAck> put(Message live, int qos, String user, Fence fence) {
     String subject = live.subject();
     Message record = RetainedRecord.of(live, qos, user, server);
-    Retained retained = new Retained(record, WallClock.millis());
-    ahead.put(subject, retained);
-    return api.store(record.subject(), record.headers(), record.payload())
+    RetainedWrite write = new RetainedWrite(api, new Retained(record, WallClock.millis()));
+    return write
+        .begin(ahead.put(subject, write), fence, thread)
         .whenCompleteAsync(
-            (sequence, failure) -> {
-              Runnable removal = () -> ahead.remove(subject, retained);
-              if (failure != null || removals.putIfAbsent(sequence, removal) != null) {
+            (ack, failure) -> {
+              Runnable removal = () -> ahead.remove(subject, write);
+              if (failure != null
+                  || feed == null
+                  || removals.putIfAbsent(ack.sequence(), removal) != null) {
                 removal.run();
               }
               catchUp();
             },
             thread);
+  }
+
+  /** The last sequence of a subject as far as this server knows, for a {@link Fence}. */
+  public long sequenceOf(String subject) {
+    RetainedWrite own = ahead.get(subject);
+    if (own != null) {
+      return own.sequence();
+    }
+    RetainedEntry entry = index.get(subject);
+    return entry == null ? 0 : entry.sequence();
   }
 
   /** Whether a subject that starts with a prefix may have a retained message. */
@@ -275,11 +292,13 @@ public final class RetainedMessages {
 
   /** The retained message of a subject. The future is complete unless the stream must be read. */
   public CompletableFuture<Optional<Retained>> get(String subject) {
-    Retained own = ahead.get(subject);
+    RetainedWrite own = ahead.get(subject);
     RetainedEntry entry = index.get(subject);
     if (own != null || entry == null) {
       return CompletableFuture.completedFuture(
-          Optional.ofNullable(own).filter(it -> it.message().payloadLength() > 0));
+          Optional.ofNullable(own)
+              .map(RetainedWrite::retained)
+              .filter(it -> it.message().payloadLength() > 0));
     }
     Message cached = cache.getIfPresent(entry);
     if (cached != null) {

@@ -9,21 +9,21 @@ import io.natrium.spi.session.Message;
 import io.natrium.spi.session.PeerRights;
 import java.util.Base64;
 import java.util.Optional;
+import java.util.concurrent.ThreadLocalRandom;
 
 /**
  * A will that its client may publish. Immutable.
  *
  * @param mapped its subject after the mappings of the account
  * @param delay seconds that it waits while the session lasts
+ * @param id the same for each attempt to publish it, so that streams store it once
  * @param isRecovered whether it comes from a record, which proves no permission
  */
 public record AllowedWill(
-    Message message, String mapped, String user, long delay, boolean isRecovered) {
-  /** Each change of a session writes its will again. */
-  private static final int LARGEST_STORED = 16 << 10;
+    Message message, String mapped, String user, long delay, long id, boolean isRecovered) {
 
   /** Checks a will; empty if the client may not publish it. Thread: the client's loop. */
-  public static Optional<AllowedWill> of(Message will, long delay, PeerRights rights) {
+  public static Optional<AllowedWill> of(Message will, long delay, long id, PeerRights rights) {
     String mapped = rights.mapped(will.subject());
     byte[] subject = mapped.getBytes(UTF_8);
     boolean allowed =
@@ -31,7 +31,7 @@ public record AllowedWill(
             && rights.mayPublish(subject, 0, subject.length)
             && will.headerLength() + will.payloadLength() <= rights.maxPayload();
     return allowed
-        ? Optional.of(new AllowedWill(will, mapped, rights.user(), delay, false))
+        ? Optional.of(new AllowedWill(will, mapped, rights.user(), delay, id, false))
         : Optional.empty();
   }
 
@@ -40,14 +40,8 @@ public record AllowedWill(
     return message.buffer().length;
   }
 
-  /**
-   * Whether the record of a session may have it. Nobody checks permissions after a crash, so a
-   * record must not reach services such as the JetStream API.
-   */
-  public boolean isStorable() {
-    return size() <= LARGEST_STORED
-        && !message.subject().startsWith("$")
-        && !mapped.startsWith("$");
+  private boolean isReserved() {
+    return message.subject().startsWith("$MQTT.");
   }
 
   static Optional<AllowedWill> read(JsonObject fields, String user) {
@@ -60,8 +54,14 @@ public record AllowedWill(
               base64.decode(fields.text("headers")),
               base64.decode(fields.text("payload")));
       return Optional.of(
-              new AllowedWill(message, fields.text("mapped"), user, fields.number("delay"), true))
-          .filter(AllowedWill::isStorable);
+              new AllowedWill(
+                  message,
+                  fields.text("mapped"),
+                  user,
+                  fields.number("delay"),
+                  fields.number("id", ThreadLocalRandom.current().nextLong()),
+                  true))
+          .filter(will -> !will.isReserved());
     } catch (IllegalArgumentException damaged) {
       throw new JsonException("its will is damaged: " + damaged.getMessage());
     }
@@ -72,6 +72,6 @@ public record AllowedWill(
     out.beginObject().name("subject").value(message.subject()).name("mapped").value(mapped);
     out.name("headers").value(base64.encodeToString(message.headers()));
     out.name("payload").value(base64.encodeToString(message.payload()));
-    out.optional("delay", delay).endObject();
+    out.name("id").value(id).optional("delay", delay).endObject();
   }
 }

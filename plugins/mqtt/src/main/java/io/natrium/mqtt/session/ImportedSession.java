@@ -41,10 +41,9 @@ record ImportedSession(StreamApi api, JsonObject fields) {
         SessionOwner.named(user),
         AccountHash.of(id),
         expiry,
-        "",
+        Presence.NEW,
         StoredSession.Progress.NONE,
-        subscriptions,
-        Optional.empty());
+        subscriptions);
   }
 
   private static byte[] filter(String subject) {

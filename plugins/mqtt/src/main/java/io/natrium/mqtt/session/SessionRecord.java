@@ -7,9 +7,11 @@ import io.natrium.mqtt.codec.PacketException;
 import io.natrium.mqtt.options.MqttOptions;
 import io.natrium.mqtt.stream.MqttStreams;
 import io.natrium.mqtt.stream.StreamApi;
+import io.natrium.mqtt.stream.StreamException;
+import io.natrium.mqtt.time.MessageAges;
 import io.natrium.spi.json.JsonException;
 import io.natrium.spi.json.JsonObject;
-import io.natrium.spi.session.Message;
+import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -25,8 +27,20 @@ public final class SessionRecord {
   private static final Logger LOG = LoggerFactory.getLogger(SessionRecord.class);
 
   private final StreamApi api;
-  private final String subject;
+  private final String client;
   private volatile long sequence;
+
+  /** When a record with a delayed will was stored, in ms since 1970. */
+  private volatile long leftAt;
+
+  /** What has become of the claim of a server. */
+  public enum Standing {
+    HELD,
+    /** Another connection or server has taken the session, and its will. */
+    LOST,
+    /** The record or its stream was deleted, and no other server has the will. */
+    REMOVED
+  }
 
   /**
    * Makes it, once the streams are open.
@@ -35,7 +49,26 @@ public final class SessionRecord {
    */
   public SessionRecord(StreamApi api, String client) {
     this.api = api;
-    this.subject = api.prefixOf(MqttStreams.SESSIONS) + client;
+    this.client = client;
+  }
+
+  private String subject() {
+    return api.prefixOf(MqttStreams.SESSIONS) + client;
+  }
+
+  /** The hash of the client identifier. */
+  public String client() {
+    return client;
+  }
+
+  /** The sequence that was read or written last, 0 for none. */
+  public long sequence() {
+    return sequence;
+  }
+
+  /** For how many ms the delayed will that was loaded has waited. */
+  public long willAge() {
+    return MessageAges.SYSTEM.ageOf(leftAt);
   }
 
   /**
@@ -44,28 +77,81 @@ public final class SessionRecord {
    * @param user who gets a session that nats-server has stored
    */
   public CompletionStage<Optional<StoredSession>> load(String user, MqttOptions.Sessions options) {
-    return api.last(MqttStreams.SESSIONS, subject)
+    return load(imported -> adopt(imported, user, options));
+  }
+
+  /** Reads the session, and leaves one of nats-server as it is. */
+  public CompletionStage<Optional<StoredSession>> peek() {
+    return load(imported -> CompletableFuture.completedStage(Optional.of(imported.session(""))));
+  }
+
+  private interface Import {
+    CompletionStage<Optional<StoredSession>> of(ImportedSession imported) throws PacketException;
+  }
+
+  private CompletionStage<Optional<StoredSession>> load(Import imported) {
+    return api.last(MqttStreams.SESSIONS, subject())
         .thenCompose(
             found -> {
               sequence = found.map(StreamApi.Stored::sequence).orElse(0L);
               return found.isEmpty()
                   ? CompletableFuture.completedStage(Optional.empty())
-                  : read(found.get().message(), user, options);
+                  : read(found.get(), imported);
             });
   }
 
-  private CompletionStage<Optional<StoredSession>> read(
-      Message message, String user, MqttOptions.Sessions options) {
+  private CompletionStage<Optional<StoredSession>> read(StreamApi.Stored stored, Import imported) {
     try {
-      JsonObject fields = JsonObject.read(new String(message.payload(), UTF_8));
-      return fields.has("origin")
-          ? adopt(new ImportedSession(api, fields), user, options)
-          : CompletableFuture.completedStage(Optional.of(StoredSession.read(fields)));
+      JsonObject fields = fields(stored);
+      if (fields.has("origin")) {
+        return imported.of(new ImportedSession(api, fields));
+      }
+      StoredSession session = StoredSession.read(fields);
+      if (session.presence().phase() == Presence.Phase.WILL_DELAYED) {
+        leftAt = Instant.parse(stored.date()).toEpochMilli();
+      }
+      return CompletableFuture.completedStage(Optional.of(session));
     } catch (PacketException | JsonException unreadable) {
       LOG.warn(
-          "The MQTT session on \"{}\" cannot be resumed: {}", subject, unreadable.getMessage());
+          "The MQTT session on \"{}\" cannot be resumed: {}", subject(), unreadable.getMessage());
       return CompletableFuture.completedStage(Optional.empty());
     }
+  }
+
+  private static JsonObject fields(StreamApi.Stored stored) {
+    return JsonObject.read(new String(stored.message().payload(), UTF_8));
+  }
+
+  /**
+   * Asks the leader whether a claim still holds. That also finds a write whose PubAck was lost. It
+   * may run beside another call.
+   */
+  public CompletionStage<Standing> standing(String server, long claim) {
+    CompletionStage<Standing> found =
+        api.last(MqttStreams.SESSIONS, subject())
+            .thenCompose(
+                last ->
+                    last.isPresent()
+                        ? CompletableFuture.completedStage(standing(last.get(), claim))
+                        : new ServerProbe(api, server)
+                            .sequence()
+                            .thenApply(
+                                probed -> probed > sequence ? Standing.LOST : Standing.REMOVED));
+    return StreamApi.unless(StreamException.NO_STREAM, found)
+        .thenApply(it -> it.orElse(Standing.REMOVED));
+  }
+
+  private Standing standing(StreamApi.Stored last, long claim) {
+    try {
+      if (fields(last).number("claim") != claim) {
+        return Standing.LOST;
+      }
+    } catch (JsonException damaged) {
+      LOG.warn("The MQTT session on \"{}\" is damaged: {}", subject(), damaged.getMessage());
+      return Standing.REMOVED;
+    }
+    sequence = Math.max(sequence, last.sequence());
+    return Standing.HELD;
   }
 
   /** The new consumer comes before the former ones go, so that the stream keeps the messages. */
@@ -81,29 +167,38 @@ public final class SessionRecord {
         .thenApply(saved -> Optional.of(session));
   }
 
-  /** Writes the session. Without a connection it expires in the stream. */
+  /** Writes the session. Without a connection and a will it expires in the stream. */
   public CompletionStage<Void> save(StoredSession session) {
     String ttl =
-        session.server().isEmpty() && session.expires()
+        session.presence().phase() == Presence.Phase.ABSENT && session.expires()
             ? "Nats-TTL: " + session.expiry() + "s\r\n"
             : "";
     String headers =
         "NATS/1.0\r\nNats-Expected-Last-Subject-Sequence: " + sequence + "\r\n" + ttl + "\r\n";
-    return api.store(subject, headers.getBytes(US_ASCII), session.write())
+    return api.store(subject(), headers.getBytes(US_ASCII), session.write())
         .thenAccept(stored -> sequence = stored);
+  }
+
+  /** Stores a session that nobody holds any more, or deletes it if it is not to be kept. */
+  public CompletionStage<?> release(StoredSession session) {
+    return session.expiry() == 0 ? delete(session) : save(session);
   }
 
   /** Deletes the session with the messages that wait for it and those that it has not released. */
   public CompletionStage<?> delete(StoredSession session) {
-    return erase()
-        .thenCompose(
-            erased ->
-                CompletableFuture.allOf(
-                    SessionConsumer.delete(api, session.key()).toCompletableFuture(),
-                    api.request(
-                            "STREAM.PURGE." + MqttStreams.INCOMING,
-                            out -> out.name("filter").value(incoming(api, session) + '*'))
-                        .toCompletableFuture()));
+    return erase().thenCompose(erased -> deleteMessages(session));
+  }
+
+  /** Deletes the messages of a session whose record is gone. */
+  public CompletionStage<?> deleteMessages(StoredSession session) {
+    return StreamApi.unless(
+        StreamException.NO_STREAM,
+        SessionConsumer.delete(api, session.key())
+            .thenCombine(
+                api.request(
+                    "STREAM.PURGE." + MqttStreams.INCOMING,
+                    out -> out.name("filter").value(incoming(api, session) + '*')),
+                (deleted, purged) -> true));
   }
 
   /** Deletes the record alone, which is all that a clean session with a will has. */

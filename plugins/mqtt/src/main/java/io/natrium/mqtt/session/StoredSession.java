@@ -20,19 +20,16 @@ import java.util.concurrent.ThreadLocalRandom;
  * @param key names its consumer and its incoming messages; a later session of the client has
  *     another
  * @param expiry seconds for which it is kept after the connection
- * @param server hash of the name of the server to which its client is connected, empty for none
  * @param subscriptions in the order in which they were made
- * @param will of the connection; a server publishes it if a crash ends the connection
  */
 public record StoredSession(
     String clientId,
     SessionOwner owner,
     String key,
     long expiry,
-    String server,
+    Presence presence,
     Progress progress,
-    List<TopicSubscription> subscriptions,
-    Optional<AllowedWill> will) {
+    List<TopicSubscription> subscriptions) {
 
   /**
    * How far the client is in the stream of messages.
@@ -50,12 +47,11 @@ public record StoredSession(
         AccountHash.of(clientId)
             + '_'
             + Long.toString(ThreadLocalRandom.current().nextLong() >>> 24, 36);
-    return new StoredSession(
-        clientId, owner, key, 0, "", Progress.NONE, List.of(), Optional.empty());
+    return new StoredSession(clientId, owner, key, 0, Presence.NEW, Progress.NONE, List.of());
   }
 
   /** Reads one; throws a JsonException or a PacketException if the record is damaged. */
-  static StoredSession read(JsonObject fields) throws PacketException {
+  public static StoredSession read(JsonObject fields) throws PacketException {
 
     if (fields.text("key").isEmpty()) {
       throw PacketException.malformed("Natrium has not written it");
@@ -75,40 +71,67 @@ public record StoredSession(
         SessionOwner.read(fields),
         fields.text("key"),
         fields.number("expiry"),
-        fields.text("server"),
+        Presence.read(fields),
         new Progress(fields.number("settled"), fields.number("received")),
-        subscriptions,
-        fields.has("will")
-            ? AllowedWill.read(fields.object("will"), fields.text("user"))
-            : Optional.empty());
+        subscriptions);
   }
 
-  /** The same with its client at a server, or at none, and without a will. */
-  public StoredSession at(String newServer, long newExpiry) {
-    return new StoredSession(
-        clientId, owner, key, newExpiry, newServer, progress, subscriptions, Optional.empty());
+  /** Hash of the name of the server that holds it, empty for none. */
+  public String server() {
+    return presence.server();
+  }
+
+  /** The will of its connection, or the one that waits for its delay. */
+  public Optional<AllowedWill> will() {
+    return presence.will();
+  }
+
+  /** The end of its last connection, if a release since 0.5.0 has seen one. */
+  public Optional<Presence.Disconnect> lastDisconnect() {
+    return presence.lastDisconnect();
+  }
+
+  /** Seconds from the end of the connection to its will, which does not outlast the session. */
+  public long willDelay() {
+    return presence.phase() == Presence.Phase.WILL_DUE
+        ? 0
+        : Math.min(expiry, will().map(AllowedWill::delay).orElse(0L));
+  }
+
+  /** The same with what is left of its expiry after some seconds without a connection. */
+  public StoredSession after(long seconds) {
+    return expires() ? keptFor(Math.max(0, expiry - seconds)) : this;
+  }
+
+  /** The same with another expiry. */
+  public StoredSession keptFor(long seconds) {
+    return new StoredSession(clientId, owner, key, seconds, presence, progress, subscriptions);
+  }
+
+  /** The same with its client at no server. */
+  public StoredSession at(String none, long newExpiry) {
+    return keptFor(newExpiry).with(presence.released(Optional.empty()));
   }
 
   /** The same as that of another user. */
   public StoredSession ownedBy(SessionOwner changed) {
-    return new StoredSession(clientId, changed, key, expiry, server, progress, subscriptions, will);
+    return new StoredSession(clientId, changed, key, expiry, presence, progress, subscriptions);
   }
 
-  /** The same with the will of its connection. */
-  public StoredSession withWill(Optional<AllowedWill> changed) {
-    return new StoredSession(
-        clientId, owner, key, expiry, server, progress, subscriptions, changed);
+  /** The same in another phase. */
+  public StoredSession with(Presence changed) {
+    return new StoredSession(clientId, owner, key, expiry, changed, progress, subscriptions);
   }
 
   /** The same with other progress. */
   public StoredSession with(Progress changed) {
-    return new StoredSession(clientId, owner, key, expiry, server, changed, subscriptions, will);
+    return new StoredSession(clientId, owner, key, expiry, presence, changed, subscriptions);
   }
 
   /** The same with other subscriptions. */
   public StoredSession with(Collection<TopicSubscription> changed) {
     return new StoredSession(
-        clientId, owner, key, expiry, server, progress, List.copyOf(changed), will);
+        clientId, owner, key, expiry, presence, progress, List.copyOf(changed));
   }
 
   /** The same without the sequences of its stream. */
@@ -125,9 +148,9 @@ public record StoredSession(
     JsonOut out = new JsonOut().beginObject();
     owner.write(out.name("id").value(clientId));
     out.name("key").value(key);
-    out.name("expiry").value(expiry).optional("server", server);
+    presence.write(out.name("expiry").value(expiry));
     out.optional("settled", progress.settled()).optional("received", progress.received());
-    will.ifPresent(it -> it.write(out.name("will")));
+
     out.name("subscriptions").beginArray();
     for (TopicSubscription each : subscriptions) {
       out.beginObject().name("filter").value(each.filter()).name("options").value(each.options());

@@ -59,6 +59,11 @@ public final class Requests {
     unheard.forEach(request -> request.answer().cancel(false));
   }
 
+  /** Cancels the open requests, whose client is closed. */
+  public void cancelAll() {
+    open.values().forEach(request -> request.answer().cancel(false));
+  }
+
   /** Sends a request. The stage fails if nobody is subscribed, or nobody answers in time. */
   public CompletionStage<Message> send(
       String subject, byte[] headers, byte[] body, Duration timeout) {

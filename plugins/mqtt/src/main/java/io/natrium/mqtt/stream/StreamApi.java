@@ -29,8 +29,11 @@ public final class StreamApi {
   private final Supplier<Duration> timeout;
   private final Map<String, String> prefixes = new ConcurrentHashMap<>();
 
-  /** A message of a stream and its sequence there. */
-  public record Stored(long sequence, Message message) {}
+  /** A message of a stream, its sequence there, and its date in RFC 3339. */
+  public record Stored(long sequence, Message message, String date) {}
+
+  /** What a stream says of a publish. A duplicate has the sequence of the original. */
+  public record PubAck(long sequence, boolean duplicate) {}
 
   /**
    * Makes the way to a JetStream.
@@ -51,6 +54,24 @@ public final class StreamApi {
               requests.domain(new Domain(info.text("domain")));
               return requests.domain();
             });
+  }
+
+  /**
+   * Whether JetStream has a domain, so that streams of other domains may take the same subjects.
+   */
+  public boolean hasDomain() {
+    return !requests.domain().token().isEmpty();
+  }
+
+  /** Opens the streams of sessions, and fails where they are missing instead of creating them. */
+  public CompletionStage<Void> findSessions() {
+    return findDomain()
+        .thenCompose(domain -> find(MqttStreams.SESSIONS))
+        .thenCompose(found -> find(MqttStreams.INCOMING));
+  }
+
+  private CompletionStage<Void> find(String stream) {
+    return request("STREAM.INFO." + stream).thenAccept(info -> onOpened(info.object("config")));
   }
 
   /** What the subjects of an open stream begin with. It has the domain in which it was created. */
@@ -76,7 +97,13 @@ public final class StreamApi {
 
   /** Stores a message and gives its sequence. */
   public CompletionStage<Long> store(String subject, byte[] headers, byte[] body) {
-    return ask(subject, headers, body).thenApply(answer -> answer.number("seq"));
+    return publish(subject, headers, body).thenApply(PubAck::sequence);
+  }
+
+  /** Stores a message that may be a duplicate. */
+  public CompletionStage<PubAck> publish(String subject, byte[] headers, byte[] body) {
+    return ask(subject, headers, body)
+        .thenApply(answer -> new PubAck(answer.number("seq"), answer.flag("duplicate")));
   }
 
   private CompletionStage<JsonObject> ask(String subject, byte[] headers, byte[] body) {
@@ -106,7 +133,8 @@ public final class StreamApi {
     byte[] headers = fields.has("hdrs") ? base64.decode(fields.text("hdrs")) : null;
     return new Stored(
         fields.number("seq"),
-        Message.of(subject, null, headers, base64.decode(fields.text("data"))));
+        Message.of(subject, null, headers, base64.decode(fields.text("data"))),
+        fields.text("time"));
   }
 
   /** Deletes a message; fails if it is gone already. */

@@ -1,6 +1,7 @@
 package io.natrium.mqtt.stream;
 
 import io.natrium.spi.json.JsonObject;
+import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletionException;
 
@@ -12,6 +13,13 @@ public final class StreamException extends RuntimeException {
   public static final int STREAM_EXISTS = 10058;
   public static final int NO_STREAM = 10059;
   public static final int CONSUMER_EXISTS = 10148;
+
+  /**
+   * JetStream is unavailable; the stream is offline; too many requests; a duplicate is in flight.
+   */
+  private static final Set<Integer> TEMPORARY = Set.of(10008, 10118, 10167, 10158);
+
+  private static final Set<Integer> WRONG_SEQUENCE = Set.of(10071, 10164);
 
   private static final long serialVersionUID = 1L;
 
@@ -39,5 +47,16 @@ public final class StreamException extends RuntimeException {
   /** Whether a request was sent, and the plugin stopped before the answer came. */
   public static boolean isCancelled(Throwable failure) {
     return causeOf(failure) instanceof CancellationException;
+  }
+
+  /** Whether JetStream has decided against a request, as opposed to being unable to answer. */
+  public static boolean isRefusal(Throwable failure) {
+    int code = codeOf(failure);
+    return code != 0 && !TEMPORARY.contains(code);
+  }
+
+  /** Whether a subject had another last sequence than a publish expected. */
+  public static boolean isConflict(Throwable failure) {
+    return WRONG_SEQUENCE.contains(codeOf(failure));
   }
 }

@@ -103,8 +103,10 @@ class OperationsTest {
         MqttServer server = MqttServer.start(store, "", "");
         MqttPeer peer = server.connect(4).open("")) {
       peer.subscribe("will/+", 0);
-      assertEquals(
-          List.of("will/connected x 0 retained", "will/delayed x 0 retained"), peer.receive(2));
+      assertEquals("will/connected x 0 retained", peer.receive().text());
+      assertTrue(peer.hasNothing());
+      server.connect(5).open("delayed").leave();
+      assertEquals("will/delayed x 0", peer.receive().text());
     }
   }
 

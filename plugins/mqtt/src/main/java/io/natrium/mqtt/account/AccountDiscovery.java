@@ -1,0 +1,98 @@
+package io.natrium.mqtt.account;
+
+import io.natrium.mqtt.retained.RetainedMessages;
+import io.natrium.mqtt.time.Monotonic;
+import io.natrium.spi.Registration;
+import io.natrium.spi.account.Accounts;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
+
+/**
+ * Finds the accounts that have streams of MQTT, so that their wills do not wait for a client. A
+ * stream shows as a subscriber of its subjects, so most other accounts are never asked. Owned by
+ * the plugin's thread.
+ */
+final class AccountDiscovery {
+
+  private static final long SCAN_MILLIS = 2000;
+  private static final long MIN_PAUSE_MILLIS = 1000;
+  private static final long MAX_PAUSE_MILLIS = 300_000;
+
+  /** A subscriber of all subjects looks like a stream, and would see the requests. */
+  private static final long DOUBT_MILLIS = 10_000;
+
+  private final Accounts accounts;
+  private final Function<String, MqttAccount> open;
+  private final Executor thread;
+  private final Map<String, Candidate> byName = new HashMap<>();
+  private final Set<Candidate> subscribed = new HashSet<>();
+  private long scanAt = Long.MIN_VALUE;
+
+  private final class Candidate {
+    private final String name;
+    private final List<Registration> watches;
+    private boolean wildcard;
+    private long askAt;
+    private long pause;
+
+    Candidate(String name) {
+      this.name = name;
+      watches =
+          List.of(
+              accounts.watch(name, "$MQTT.none.x", null, thread, any -> wildcard = any),
+              accounts.watch(name, RetainedMessages.PREFIX + 'x', null, thread, this::onInterest));
+    }
+
+    private void onInterest(boolean any) {
+      if (any) {
+        subscribed.add(this);
+      } else {
+        subscribed.remove(this);
+      }
+      askAt = Monotonic.millis();
+      pause = MIN_PAUSE_MILLIS;
+    }
+
+    private void ask(long now) {
+      if (now >= askAt + (wildcard ? DOUBT_MILLIS : 0) && accounts.spec(name).isPresent()) {
+        askAt = now + pause;
+        MqttAccount account = open.apply(name);
+        pause = account.isWatched() ? MIN_PAUSE_MILLIS : Math.min(2 * pause, MAX_PAUSE_MILLIS);
+        account.watch();
+      }
+    }
+  }
+
+  AccountDiscovery(Accounts accounts, Function<String, MqttAccount> open, Executor thread) {
+    this.accounts = accounts;
+    this.open = open;
+    this.thread = thread;
+  }
+
+  void onTime() {
+    long now = Monotonic.millis();
+    if (now >= scanAt) {
+      scanAt = now + SCAN_MILLIS;
+      Set<String> names = accounts.names();
+      byName.keySet().stream().filter(name -> !names.contains(name)).toList().forEach(this::forget);
+      names.stream()
+          .filter(name -> !name.equals(accounts.system()))
+          .forEach(name -> byName.computeIfAbsent(name, Candidate::new));
+    }
+    subscribed.forEach(each -> each.ask(now));
+  }
+
+  /** An account is gone; one that comes back has other subscriptions. */
+  void forget(String name) {
+    Candidate gone = byName.remove(name);
+    if (gone != null) {
+      gone.watches.forEach(Registration::close);
+      subscribed.remove(gone);
+    }
+  }
+}
