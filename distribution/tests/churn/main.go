@@ -1,4 +1,4 @@
-// Churn runs administrative operations against streams that are under load, and checks their contents; or against logins. See README.md.
+// Churn runs administrative operations against streams that are under load, and checks their contents; or against logins, or an MQTT fleet. See README.md.
 package main
 
 import (
@@ -94,8 +94,12 @@ func playOnNewServers(plans []plan) (played int, passed bool) {
 		fmt.Fprintln(os.Stderr, "churn:", err)
 		os.Exit(2)
 	}
-	if *loginsFlag != "" {
-		passed = playLogins(d, plans[0].seed)
+	if *loginsFlag != "" || *fleetSize > 0 {
+		play := playLogins
+		if *fleetSize > 0 {
+			play = playFleet
+		}
+		passed = play(d, plans[0].seed)
 		d.close(!passed || *keep)
 		return 1, passed
 	}
@@ -127,6 +131,8 @@ func makePlans() ([]plan, error) {
 		return nil, errors.New("-sample must not be negative")
 	case *seedCount == 0 || *turnCount <= 0 || *operatorCount <= 0 || *patience <= 0:
 		return nil, errors.New("-seeds, -turns, -operators and -patience must be positive")
+	case *fleetSize != 0:
+		return makeFleetPlans()
 	case *loginsFlag != "":
 		return makeLoginPlans()
 	}
@@ -159,9 +165,14 @@ func makeLoginPlans() (plans []plan, err error) {
 	if authorities[*loginsFlag] == nil {
 		return nil, errors.New("-logins must be oidc, operator or pf4j")
 	}
+	return plansOfSeeds("logins", "alone", "operators", "replicas", "sample", "shards", "streams")
+}
+
+// plansOfSeeds is for a mode without streams, and refuses the flags that it would ignore.
+func plansOfSeeds(mode string, ignored ...string) (plans []plan, err error) {
 	flag.Visit(func(given *flag.Flag) {
-		if slices.Contains([]string{"alone", "operators", "replicas", "sample", "shards", "streams"}, given.Name) {
-			err = fmt.Errorf("-%s has no effect with -logins", given.Name)
+		if slices.Contains(ignored, given.Name) {
+			err = fmt.Errorf("-%s has no effect with -%s", given.Name, mode)
 		}
 	})
 	for offset := range *seedCount {

@@ -44,15 +44,19 @@ func (t turn) reloadPlugin() error {
 	defer sleep(t.ctx, 500*time.Millisecond)
 	defer t.beginOutage(allAccounts)()
 	defer inBackground(t.ctx, t.surge)()
-	subject := fmt.Sprintf("$SYS.REQ.SERVER.%s.PLUGIN.RELOAD", system.ConnectedServerId())
-	answer, err := system.RequestMsg(jsonRequest(subject, object{"id": "jetstream"}), 2**patience)
-	if err == nil {
-		err = decode(answer, nil)
-	}
-	t.require("reload the plugin of "+s.tag, err)
+	t.require("reload the plugin of "+s.tag, system.reloadPlugin("jetstream"))
 	s.firstPluginReload = min(s.firstPluginReload, now())
 	t.awaitHealth()
 	return nil
+}
+
+func (c *client) reloadPlugin(id string) error {
+	subject := fmt.Sprintf("$SYS.REQ.SERVER.%s.PLUGIN.RELOAD", c.ConnectedServerId())
+	answer, err := c.RequestMsg(jsonRequest(subject, object{"id": id}), 2**patience)
+	if err != nil {
+		return err
+	}
+	return decode(answer, nil)
 }
 
 // awaitLeakReports waits until each server would have logged that its first unloaded plugin is still held.

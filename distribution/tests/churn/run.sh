@@ -3,7 +3,7 @@
 set -euo pipefail
 
 usage() {
-  echo "usage: $0 INSTALLATION/bin/nats-server ci|topology|all|new [flags of churn]" >&2
+  echo "usage: $0 INSTALLATION/bin/nats-server ci|topology|fleet|all|new [flags of churn]" >&2
   exit 2
 }
 
@@ -24,10 +24,14 @@ case $campaign in
       "-logins oidc -servers 1 -ops -crash,-reload -turns 5"
       "-logins pf4j -servers 1 -ops -crash,-reload -turns 3"
       "-logins operator -servers 3 -ops -crash -turns 5" # "missed" restarts a server too
+      "-fleet 60 -servers 3 -ops -restart,-stepdown -turns 3"
     )
     ;;
   topology)
     runs=("-servers 5 -alone -ops move-cluster,gateway-cut,server-return -streams QUEUE -turns 1 -operators 1")
+    ;;
+  fleet)
+    runs=("-fleet 200 -servers 3 -seeds 10 -turns 5")
     ;;
   all)
     clocks=clock-step,freeze,crash,consumer-pause,mqtt-session,message-erase
@@ -52,6 +56,7 @@ case $campaign in
       "-logins pf4j -servers 3 -turns 30"
       "-logins operator -servers 1 -seeds 2 -turns 50"
       "-logins operator -servers 3 -seeds 2 -turns 50"
+      "-fleet 200 -servers 3 -seeds 10 -turns 5"
     )
     ;;
   new)
@@ -63,6 +68,7 @@ case $campaign in
       "-servers 5 -seed $seed -seeds 10 -sample 3 -turns 4"
       "-logins oidc -servers 3 -seed $seed -turns 50"
       "-logins operator -servers 3 -seed $seed -turns 50"
+      "-fleet 200 -servers 3 -seed $seed -seeds 4 -turns 5"
     )
     ;;
   *) usage ;;

@@ -59,6 +59,9 @@ func (s *server) config() []byte {
 	if d.authority != nil {
 		text = fmt.Appendf(nil, "server_name: %s, listen: %s, authorization { timeout: 50 }\n%s", s.name, s.client, d.authority.config(s))
 	}
+	if *fleetSize > 0 {
+		text = fmt.Appendf(nil, fleetConfig, s.name, s.client, s.monitor, d.path(s.name+".store"), *fileShards, s.mqtt, fleetLimits())
+	}
 	if *hasQueues && s == d.servers[0] {
 		text = append(text, "include queues.conf\n"...)
 	}
@@ -156,6 +159,9 @@ func (s *server) checkLog() error {
 	}
 	text = lostStore.ReplaceAllString(text, "")
 	text = jetStreamFailure.ReplaceAllStringFunc(text, func(lines string) string { return mqttRefusal.ReplaceAllString(lines, "") })
+	if *fleetSize > 0 { // its devices connect during elections
+		text = mqttRefusal.ReplaceAllString(text, "")
+	}
 	if found := trouble.FindString(watchdogReport.ReplaceAllString(text, "")); found != "" {
 		return errors.New(found)
 	}
