@@ -117,6 +117,8 @@ class JvmOptionsTest extends ScriptFixture {
     "-D, tls {} # jetstream, '', Serial",
     "-D, port: 1, '', Serial",
     "-D, jetstream: disabled, '', Serial",
+    "-D, 'accounts {\nA { jetstream: enabled }\n}', '', Serial",
+    "-D, 'accounts {\nA { jetstream: enabled } # {\n}\njetstream {}', '', G1",
     "store, jetstream {}, '', Serial"
   })
   void choosesTheCollectorByRoleAndHeap(
