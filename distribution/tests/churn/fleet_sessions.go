@@ -20,7 +20,7 @@ const (
 // fleetLimits has further keys of the mqtt block. With a small window, a stuck worker soon has no room.
 func fleetLimits() (keys string) {
 	if fleetHas("stuck-worker") {
-		keys += ", max_ack_pending: 32"
+		keys += ", max_ack_pending: 16"
 	}
 	if fleetHas("queue-limit") {
 		keys += fmt.Sprint(", max_queued_messages: ", queueLimit)

@@ -89,8 +89,10 @@ func (s *server) start() error {
 		return err
 	}
 	// With a stream of nats-server in it, each start and plugin reload compares the two stores.
-	if err := os.MkdirAll(d.path(s.name+".store/jetstream/"+idleAccount+"/streams/LEFT"), 0o755); err != nil {
-		return err
+	if *fleetSize == 0 {
+		if err := os.MkdirAll(d.path(s.name+".store/jetstream/"+idleAccount+"/streams/LEFT"), 0o755); err != nil {
+			return err
+		}
 	}
 	before, err := s.log()
 	if err != nil && !errors.Is(err, os.ErrNotExist) {
