@@ -56,7 +56,7 @@ func (d *device) step() {
 		if err == nil {
 			d.status = d.wanted
 		}
-	} else if d.hasJobs && rand.IntN(2) == 0 {
+	} else if d.hasJobs && d.status == online && rand.IntN(2) == 0 { // a refused job would end the connection before a DISCONNECT
 		d.fleet.submitJob(d.uplink)
 	}
 }
