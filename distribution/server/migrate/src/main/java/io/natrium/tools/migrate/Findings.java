@@ -13,6 +13,7 @@ import io.natrium.tools.migrate.copy.Migration;
 import io.natrium.tools.migrate.copy.Report;
 import io.natrium.tools.migrate.cutover.ConsumerCopies;
 import io.natrium.tools.migrate.cutover.Fence;
+import io.natrium.tools.migrate.finding.Finding;
 import io.natrium.tools.migrate.state.Configs;
 import java.time.Duration;
 import java.util.List;
@@ -129,17 +130,14 @@ final class Findings {
                           + each.name()
                           + " or another consumer that does not move are dropped at the switch"));
     }
-    List<String> ephemeral =
-        consumers.stream()
-            .filter(each -> !each.isDurable() && !each.isInternal())
-            .map(ConsumerInfo::name)
-            .toList();
-    if (!ephemeral.isEmpty()) {
-      warn(
-          name,
-          Report.count(ephemeral.size(), "ephemeral consumer")
-              + " will not be carried over: "
-              + String.join(", ", ephemeral.stream().limit(5).toList()));
+    new ConsumerCopies(migration).predict(stream.origin(), consumers).forEach(this::add);
+  }
+
+  private void add(Finding finding) {
+    switch (finding.kind()) {
+      case NOTE, REPEATED, AT_RISK -> warn(finding.name(), finding.text());
+      case MISSED, BLOCKED -> obstacles.put(finding.name(), finding.text());
+      case REFUSED -> problems.put(finding.stream(), finding.text());
     }
   }
 

@@ -35,6 +35,7 @@ final class Options {
         --rate SIZE        reads at most so much per second from the origin, such as 20MB
         --replicas N       gives the copies this number of replicas
         --no-placement     drops the cluster and tags of the streams' placement
+        --drain TIME       with switch: how long workers may finish their messages in flight (5s)
         --max-wait TIME    with switch: how long the fenced origin may keep changing (5s)
         --timeout TIME     how long to retry without progress (30s)
 
@@ -63,6 +64,7 @@ final class Options {
   private final long rate;
   private final Duration timeout;
   private final Duration maxWait;
+  private final Duration drain;
   private final Map<String, Object> overrides = new HashMap<>();
 
   Options(List<String> arguments, Map<String, String> environment) {
@@ -85,6 +87,7 @@ final class Options {
     rate = Optional.ofNullable(flags.get("--rate")).map(Options::size).orElse(Long.MAX_VALUE);
     timeout = duration("--timeout", "30s");
     maxWait = duration("--max-wait", "5s");
+    drain = duration("--drain", "5s");
     String replicas = flags.get("--replicas");
     if (replicas != null) {
       require(replicas.matches("[1-5]"), "--replicas must be 1 to 5");
@@ -120,7 +123,7 @@ final class Options {
     return switch (flag) {
       case "--streams", "--timeout" -> true;
       case "--rate", "--replicas", "--no-placement", "--verify" -> step != Step.ABORT;
-      case "--max-wait" -> step == Step.SWITCH;
+      case "--max-wait", "--drain" -> step == Step.SWITCH;
       default ->
           Arrays.stream(Setting.values())
               .anyMatch(each -> flag.equals(each.flag("from")) || flag.equals(each.flag("to")));
@@ -199,6 +202,10 @@ final class Options {
 
   Duration timeout() {
     return timeout;
+  }
+
+  Duration drain() {
+    return drain;
   }
 
   Duration maxWait() {

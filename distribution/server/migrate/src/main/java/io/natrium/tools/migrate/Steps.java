@@ -62,7 +62,7 @@ record Steps(Migration migration, Options options, Selection selection) {
     }
     List<StreamCopy> copies = catchUp();
     if (!copies.isEmpty()) {
-      new Cutover(migration, copies, options.maxWait(), selection::names).run();
+      new Cutover(migration, copies, options.maxWait(), options.drain(), selection::names).run();
     }
   }
 

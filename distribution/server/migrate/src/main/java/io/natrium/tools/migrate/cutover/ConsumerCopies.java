@@ -6,11 +6,15 @@ import io.natrium.spi.json.JsonObject;
 import io.natrium.tools.migrate.api.ConsumerInfo;
 import io.natrium.tools.migrate.api.JetStream;
 import io.natrium.tools.migrate.api.Json;
+import io.natrium.tools.migrate.api.Retry;
 import io.natrium.tools.migrate.api.StoredMessage;
+import io.natrium.tools.migrate.api.StreamInfo;
 import io.natrium.tools.migrate.api.Workers;
 import io.natrium.tools.migrate.client.RejectedException;
 import io.natrium.tools.migrate.copy.Migration;
+import io.natrium.tools.migrate.copy.Report;
 import io.natrium.tools.migrate.copy.StreamCopy;
+import io.natrium.tools.migrate.finding.Finding;
 import io.natrium.tools.migrate.state.Configs;
 import java.time.Duration;
 import java.time.Instant;
@@ -24,6 +28,46 @@ public record ConsumerCopies(Migration migration) {
 
   /** A consumer and a message may have their times from different servers. */
   private static final Duration CLOCK_SKEW = Duration.ofSeconds(1);
+
+  /** What a switch would do to the consumers of a stream. It changes nothing. */
+  public List<Finding> predict(StreamInfo origin, List<ConsumerInfo> consumers) {
+    List<String> ephemeral =
+        consumers.stream()
+            .filter(each -> !each.isDurable() && !each.isInternal())
+            .map(ConsumerInfo::name)
+            .toList();
+    return ephemeral.isEmpty()
+        ? List.of()
+        : List.of(
+            Finding.Kind.NOTE.of(
+                origin.name(),
+                Report.count(ephemeral.size(), "ephemeral consumer")
+                    + " will not be carried over: "
+                    + String.join(", ", ephemeral.stream().limit(5).toList()),
+                ""));
+  }
+
+  /**
+   * Lets the workers of paused consumers finish their messages, while the streams still take
+   * publishes.
+   *
+   * @param deadline a {@code System.nanoTime()}
+   */
+  void awaitWorkers(StreamCopy copy, long deadline) {
+    long before = Long.MAX_VALUE;
+    while (System.nanoTime() - deadline < 0) {
+      long inFlight =
+          migration.origin().consumers(copy.origin()).stream()
+              .filter(ConsumerInfo::isDurable)
+              .mapToLong(each -> each.json().number("num_ack_pending"))
+              .sum();
+      if (inFlight == 0 || inFlight >= before) {
+        return;
+      }
+      before = inFlight;
+      Retry.sleep(Duration.ofMillis(200));
+    }
+  }
 
   /** Replaces the consumers of the copy. */
   void store(StreamCopy copy, List<ConsumerInfo> consumers) {

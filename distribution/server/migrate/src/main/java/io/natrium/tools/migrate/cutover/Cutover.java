@@ -36,6 +36,7 @@ public final class Cutover {
   private final Migration migration;
   private final Ledger ledger;
   private final Duration maxWait;
+  private final Duration drain;
   private final Supplier<List<String>> selected;
   private final Map<String, FencedStream> streams = new TreeMap<>();
   private final SourcePositions positions;
@@ -53,9 +54,11 @@ public final class Cutover {
       Migration migration,
       List<StreamCopy> copies,
       Duration maxWait,
+      Duration drain,
       Supplier<List<String>> selected) {
     this.migration = migration;
     this.maxWait = maxWait;
+    this.drain = drain;
     this.selected = selected;
     ledger = migration.ledger();
     runs.add(ledger.run());
@@ -130,6 +133,13 @@ public final class Cutover {
 
   private void finishCopies() {
     for (int round = 1; ; round++) {
+      Workers.each(streams.values(), each -> new Fence(migration).pause(each.copy()));
+      if (round == 1) {
+        long deadline = System.nanoTime() + drain.toNanos();
+        Workers.each(
+            streams.values(),
+            each -> new ConsumerCopies(migration).awaitWorkers(each.copy(), deadline));
+      }
       Workers.each(streams.values(), FencedStream::fence);
       awaitStillness();
       Workers.each(streams.values(), FencedStream::finish);

@@ -40,10 +40,9 @@ public record Fence(Migration migration) {
   /** nats-server confirms a pause before its cluster has it. */
   private static final Duration SETTLING = Duration.ofMillis(300);
 
-  /** Records the configuration, pauses the consumers and replaces the subjects. */
+  /** Records the configuration and replaces the subjects. */
   void raise(StreamCopy copy, Set<String> moved) {
-    migration.ledger().write(copy.record()); // fails if a later run has the stream
-    pause(copy);
+
     StreamInfo origin = copy.refresh();
     JsonObject config = copy.config();
     if (Configs.fencedBy(origin.config()).isEmpty()) {
@@ -100,7 +99,8 @@ public record Fence(Migration migration) {
         || (hasNoPublishers && innerSources(config, moved).equals(config.objects("sources")));
   }
 
-  private void pause(StreamCopy copy) {
+  void pause(StreamCopy copy) {
+    migration.ledger().write(copy.record()); // fails if a later run has the stream
     List<ConsumerInfo> running =
         migration.origin().consumers(copy.origin()).stream().filter(Fence::isRunning).toList();
     JsonObject pauses = copy.record().pauses();
