@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The documents of the registry as pages: each at its name in lower case. Thread: one of the plugin
- * for health, another for the rest; {@link #describe} any.
+ * for health, others for the rest; {@link #describe} any.
  */
 final class Documents {
 

@@ -17,14 +17,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * All that is served, by path, to those who may read it. Liveness, health and the other pages have
- * a thread each, so a long document or a slow disk does not fail a probe. Thread: any.
+ * All that is served, by path, to those who may read it. Liveness, health, lookups of MQTT sessions
+ * and the other pages have a thread each, so a long document or a slow disk does not fail a probe.
+ * Thread: any.
  */
 final class Site {
 
   private static final Logger LOG = LoggerFactory.getLogger(Site.class);
   private static final String METRICS = "metrics";
   private static final String LIVENESS = "livez";
+  private static final String LOOKUP = "mqttz";
   private static final int OK = 200;
   private static final int UNAUTHORIZED = 401;
   private static final int BAD_REQUEST = 400;
@@ -39,6 +41,7 @@ final class Site {
   private final LoginCheck login;
   private final Executor forLiveness;
   private final Executor forHealth;
+  private final Executor forLookups;
   private final Executor forDocuments;
   private final ClientAccess clients;
   private final Documents documents;
@@ -61,6 +64,7 @@ final class Site {
     this.login = login;
     this.forLiveness = threads.serial("liveness");
     this.forHealth = threads.serial("health");
+    this.forLookups = threads.serial("lookups");
     this.forDocuments = threads.serial("documents");
     this.clients = clients;
     this.documents = documents;
@@ -92,7 +96,14 @@ final class Site {
                 waits.getAsBoolean()
                     ? answer(request, page, ends, checked)
                     : Documents.NOTHING_THERE,
-            Documents.isHealth(page) ? forHealth : forDocuments);
+            threadOf(page));
+  }
+
+  private Executor threadOf(String page) {
+    if (page.equals(LOOKUP)) { // waits for other servers
+      return forLookups;
+    }
+    return Documents.isHealth(page) ? forHealth : forDocuments;
   }
 
   /** Whether a dashboard's credentials are judged as on the client port. */

@@ -1,6 +1,7 @@
 package io.natrium.mqtt;
 
 import io.natrium.mqtt.account.MqttAccounts;
+import io.natrium.mqtt.admin.SessionAdmin;
 import io.natrium.mqtt.options.MqttOptions;
 import io.natrium.mqtt.options.MqttSection;
 import io.natrium.spi.account.UserDirectory;
@@ -63,6 +64,7 @@ public final class MqttPlugin implements ServerPlugin {
     context.protocols().register(new MqttProtocol(accounts, opened.endpoint()));
     context.transports().announce("mqtt", opened.localUrl());
     context.monitoring().describe("mqtt", out -> opened.describe(out, tcp));
+    SessionAdmin.serve(context, accounts);
     LOG.info("Listening for MQTT clients on {}", opened.url());
   }
 

@@ -117,7 +117,7 @@ function App() {
   const { varz, error } = useLive();
   const { lost, resuming } = useSession();
   const [title, View] = Object.hasOwn(VIEWS, view) ? VIEWS[view] : VIEWS.overview;
-  const isSearched = SEARCHED.has(view) && (view === 'connections' || !path.length);
+  const isSearched = SEARCHED.has(view) && ((view === 'connections' && path[0] !== 'mqtt') || !path.length);
   const typed = [history.state?.search, searched].find(one => isSearched && one?.view === view)?.text ?? '';
   const search = typed.toLowerCase();
   useOpenCluster(varz);
@@ -143,7 +143,7 @@ function App() {
       h('main', {},
         lost && h('p', { class: 'trouble', role: 'alert' }, lost),
         varz && error && h('p', { class: 'trouble', role: 'alert' }, `The server does not answer. What you see is from ${ago(varz.now)}.`),
-        varz && !resuming ? h(View, { path, theme, go, search }) : h('p', { class: 'loading' }, 'Waiting for the server…'))),
+        varz && !resuming ? h(View, { path, theme, go, search, typed }) : h('p', { class: 'loading' }, 'Waiting for the server…'))),
     h(SignIn, {}),
     help && h(Help, { onClose: () => setHelp(false) }));
 }

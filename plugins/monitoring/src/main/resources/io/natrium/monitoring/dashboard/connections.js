@@ -1,6 +1,7 @@
 // Who is connected, who was, and what they do.
 
 import { Card, Choice, Confirm, Dialog, Facts, Pill, Table, Trouble, h, useRemembered, useState } from './ui.js';
+import { FoundSessions, MqttSession, sessionPath } from './mqtt.js';
 import { ORDERS, describeConnection, listConnections } from './connection-list.js';
 import { Pages, usePages } from './paging.js';
 import { Scope, beyondThisServer, ownName } from './scope.js';
@@ -16,6 +17,7 @@ const MAX_SUBSCRIPTIONS = 200;
 const clientOf = one => [one.lang, one.version].filter(Boolean).join(' ') || (one.kind === 'Leafnode' ? 'leaf node' : one.type);
 const accountOf = one => one.name_tag || one.account || '$G';
 const nameOf = one => one.name || one.mqtt_client;
+const hasMqtt = () => live.varz.mqtt?.port > 0;
 
 function columns(closed, rates) {
   const common = [
@@ -40,10 +42,14 @@ function columns(closed, rates) {
   ];
 }
 
-/** The path is `closed`, or the number of a connection and, for another server, that server's id. */
-export function Connections({ path: [first, serverId = live.varz.server_id], search, go }) {
+/** The path is `closed`, `mqtt` with an account and a client ID, or the number of a connection and, for another server, that server's id. */
+export function Connections({ path, search, typed, go }) {
+  const [first, serverId = live.varz.server_id] = path;
+  if (first === 'mqtt') return h(MqttSession, { key: path.join('/'), account: path[1], clientId: path[2] });
   const closed = first === 'closed';
-  return h(List, { key: closed, closed, search, go, cid: !closed && Number(first), serverId });
+  return h('div', { class: 'grid' },
+    typed && hasMqtt() && h(FoundSessions, { key: 'mqtt ' + typed, clientId: typed, go }),
+    h(List, { key: closed, closed, search, go, cid: !closed && Number(first), serverId }));
 }
 
 function List({ closed, search, go, cid, serverId }) {
@@ -86,6 +92,7 @@ function Details({ serverId, cid, changed, onClose }) {
         : h('button', { onClick: () => session.ask(true) }, 'Connect as a system user to close it')),
       h(Facts, { facts: {
         Server: serverName(one.server), Account: accountOf(one), User: one.authorized_user, Client: clientOf(one), Address: `${one.ip}:${one.port}`,
+        'MQTT session': one.mqtt_client && hasMqtt() && h('a', { href: '#/' + sessionPath(one.account || '$G', one.mqtt_client) }, one.mqtt_client),
         Connected: moment(one.start), 'Last activity': ago(one.last_activity), 'Round trip': one.rtt, TLS: one.tls_version && `${one.tls_version}, ${one.tls_cipher_suite}`,
         'Messages in': whole(one.in_msgs), 'Messages out': whole(one.out_msgs), 'Bytes in': bytes(one.in_bytes), 'Bytes out': bytes(one.out_bytes), Pending: bytes(one.pending_bytes),
       } }),
