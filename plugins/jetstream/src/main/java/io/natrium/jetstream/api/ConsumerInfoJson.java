@@ -133,6 +133,7 @@ final class ConsumerInfoJson {
     }
     // Not at the top level, where the strict mode of the Python client rejects unknown fields.
     position(info.delivered(), out.name("delivered")).optional("waits_for", waitsFor);
+    out.optional("dropped", info.dropped());
     out.optional("warnings", MetadataKeys.CONSUMER.warnings(info.config().metadata()));
     info.order().ifPresent(order -> order(order, out.name("order_by")));
     if (showsDelay) {

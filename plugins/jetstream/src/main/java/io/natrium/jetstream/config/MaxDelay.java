@@ -26,7 +26,7 @@ public final class MaxDelay {
         .filter(delay -> delay.compareTo(Duration.ZERO) > 0);
   }
 
-  private static Optional<Duration> parse(String text) {
+  static Optional<Duration> parse(String text) {
     try {
       Matcher days = DAYS.matcher(text);
       if (!days.matches()) {

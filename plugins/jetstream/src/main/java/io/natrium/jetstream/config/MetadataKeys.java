@@ -15,7 +15,8 @@ public enum MetadataKeys {
   STREAM(
       "stream",
       "natrium.archive natrium.compression natrium.direct_get natrium.local_age"
-          + " natrium.local_bytes natrium.standby natrium.versions"),
+          + " natrium.local_bytes natrium.max_queued_age natrium.max_queued_messages"
+          + " natrium.standby natrium.versions"),
   CONSUMER(
       "consumer",
       "natrium.dead_letter natrium.look_ahead natrium.max_delay natrium.order_by"
@@ -46,6 +47,7 @@ public enum MetadataKeys {
       KeptVersions.problem(stream).ifPresent(why -> warnings.add(why + "; it has no effect"));
     }
     ArchivePolicy.problem(stream).ifPresent(why -> warnings.add(why + "; it has no effect"));
+    MqttQueues.warn(stream, warnings);
     if (!stream.metadata().getOrDefault("natrium.direct_get", "any").equals("any")) {
       warnings.add("natrium.direct_get must be \"any\"; it has no effect");
     }

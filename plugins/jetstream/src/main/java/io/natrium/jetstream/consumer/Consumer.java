@@ -103,6 +103,10 @@ final class Consumer {
     return dispatcher;
   }
 
+  DeliveryReader reader() {
+    return reader;
+  }
+
   GoneMessages gone() {
     return gone;
   }
@@ -283,6 +287,20 @@ final class Consumer {
     state.startAt(sequence);
     if (config.deliverPolicy() == DeliverPolicy.LAST_PER_SUBJECT) {
       state.skipUntil(messages.lastSequence());
+    }
+  }
+
+  /**
+   * Delivers the unacknowledged messages again, in order and from number 1. Unlike a reset, this
+   * keeps them in flight, and does not bring back the dropped messages behind them.
+   */
+  void rewind() {
+    redeliveries.clear();
+    state.rewind();
+    for (int slot = 0; slot < pending.slots(); slot++) {
+      if (!pending.isHole(slot)) {
+        redeliveries.onNak(slot);
+      }
     }
   }
 

@@ -4,6 +4,7 @@ import io.natrium.jetstream.config.ApiException;
 import io.natrium.jetstream.config.ConsumerConfig;
 import io.natrium.jetstream.config.ConsumerRules;
 import io.natrium.jetstream.config.ErrorCode;
+import io.natrium.jetstream.config.MqttQueues;
 import io.natrium.jetstream.config.Retention;
 import io.natrium.jetstream.consumer.AccountConsumers.Action;
 import io.natrium.jetstream.index.Lookup;
@@ -136,6 +137,9 @@ final class ConsumerAdmin {
     if (action == Action.CREATE) {
       throw ErrorCode.CONSUMER_ALREADY_EXISTS.exception();
     }
+    if (host.isQueue(old)) {
+      MqttQueues.requireRevision(old, changed);
+    }
     List<String> filters = changed.filters();
     if (host.config().retention() == Retention.WORKQUEUE
         && known.isLimited()
@@ -208,10 +212,14 @@ final class ConsumerAdmin {
         throw ErrorCode.CONSUMER_INVALID_RESET.exception(problem);
       }
     }
-    consumer.reset(first);
-    known.delay().restart();
-    known.order().restart();
-    retention.sweepInterest(consumer.upcoming().group());
+    if (sequence == 0 && known.isSession()) {
+      consumer.rewind();
+    } else {
+      consumer.reset(first);
+      known.delay().restart();
+      known.order().restart();
+      retention.sweepInterest(consumer.upcoming().group());
+    }
     host.log().writeAll(known, now);
     host.schedule().wake(known);
     return new AccountConsumers.Reset(known.quickInfo(false, now), first);

@@ -1,6 +1,7 @@
 package io.natrium.jetstream.consumer;
 
 import io.natrium.jetstream.config.ConsumerConfig;
+import io.natrium.jetstream.config.MqttQueues;
 import io.natrium.jetstream.config.Storage;
 import io.natrium.jetstream.config.StreamConfig;
 import io.natrium.jetstream.messages.StoredMessages;
@@ -20,6 +21,7 @@ final class ConsumerHost {
   private final long number;
   private final ConsumerContext context;
   private final ConsumerSchedule schedule;
+  private final @Nullable QueueTrimmer queues;
   private StreamConfig config;
   private ConsumerLog log;
   private long latest;
@@ -39,6 +41,20 @@ final class ConsumerHost {
     this.context = context;
     this.schedule = schedule;
     this.log = log;
+    queues = config.name().equals(MqttQueues.STREAM) ? new QueueTrimmer(context, schedule) : null;
+    if (queues != null) {
+      queues.configure(MqttQueues.of(config));
+    }
+  }
+
+  /** Null unless this is the stream of MQTT. */
+  @Nullable QueueTrimmer queues() {
+    return queues;
+  }
+
+  /** Whether a consumer is one of the {@link MqttQueues}. */
+  boolean isQueue(ConsumerConfig consumer) {
+    return queues != null && MqttQueues.includes(consumer);
   }
 
   ConsumerContext context() {

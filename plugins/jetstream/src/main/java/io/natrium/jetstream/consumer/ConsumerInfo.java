@@ -21,6 +21,7 @@ import java.util.Optional;
  * @param redelivered messages that were delivered more than once and are not acknowledged
  * @param waiting pull requests that wait
  * @param pending messages that were not delivered yet
+ * @param dropped messages that a queue of MQTT has lost to limits and expiry
  * @param pushBound whether somebody takes what a push consumer delivers
  * @param pauseRemaining how long it is paused still, empty if it is not
  * @param groups its priority groups
@@ -40,6 +41,7 @@ public record ConsumerInfo(
     long redelivered,
     int waiting,
     long pending,
+    long dropped,
     boolean pushBound,
     Optional<Duration> pauseRemaining,
     List<Group> groups,
@@ -95,6 +97,7 @@ public record ConsumerInfo(
         redelivered,
         waiting,
         newPending,
+        dropped,
         pushBound,
         pauseRemaining,
         groups,

@@ -32,6 +32,7 @@ final class ConsumerState implements Progress.Player {
   private long acknowledgedAt;
   private long next;
   private long resume;
+  private long dropped;
 
   /**
    * Records have dates, which are its times plus this. It has those dates until it {@link #start}s.
@@ -119,6 +120,7 @@ final class ConsumerState implements Progress.Player {
     if (from.hasMore()) {
       pulls.read(from);
     }
+    dropped = from.hasMore() ? from.get() : 0;
     isReordered = pending.isReordered();
   }
 
@@ -164,6 +166,9 @@ final class ConsumerState implements Progress.Player {
     }
     into.put(deliveredFrom);
     pulls.write(into);
+    if (dropped > 0) {
+      into.put(dropped);
+    }
   }
 
   /** Sets who is told before a step ends the wait for a message; null for nobody. */
@@ -179,6 +184,15 @@ final class ConsumerState implements Progress.Player {
     }
     progress.add(step, sequence, dateOf(now));
     play(step, sequence, now);
+  }
+
+  /** Counts messages that a queue has lost, and records the total. */
+  void takeDropped(long more, long now) {
+    take(Progress.Step.EXTENDED, -(dropped + more), now);
+  }
+
+  long dropped() {
+    return dropped;
   }
 
   /** Marks a message as one that the stream of dead letters is to have, and records it. */
@@ -210,6 +224,10 @@ final class ConsumerState implements Progress.Player {
   }
 
   private void extended(long sequence, long time) {
+    if (sequence < 0) {
+      dropped = -sequence;
+      return;
+    }
     int slot = pending.find(sequence);
     if (slot < 0) {
       return;
@@ -321,6 +339,13 @@ final class ConsumerState implements Progress.Player {
     floorNumber = 0;
     floorSequence = first - 1;
     acknowledgedAt = 0;
+  }
+
+  /** Numbers the deliveries from 1 again. Not recorded: write the state. */
+  void rewind() {
+    pending.rewind();
+    deliveredNumber = 0;
+    floorNumber = 0;
   }
 
   private void skipped(long first) {

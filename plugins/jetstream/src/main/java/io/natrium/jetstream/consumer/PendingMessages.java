@@ -351,6 +351,24 @@ final class PendingMessages {
     }
   }
 
+  /**
+   * Has the next delivery of each message count as its first. They become overdue by any clock, so
+   * the next leader too delivers them before later messages.
+   */
+  void rewind() {
+    for (int slot = 0; slot < slots; slot++) {
+      if (!isHole(slot)) {
+        int at = index(slot);
+        page(at).numbers[at & IN_PAGE] = 1;
+        page(at).times[at & IN_PAGE] = HELD + 1;
+        page(at).deliveries[at & IN_PAGE] = 0;
+      }
+    }
+    held = 0;
+    redelivered = 0;
+    withheld = 0;
+  }
+
   /** Takes all messages out. */
   void clear() {
     head = 0;

@@ -25,7 +25,10 @@ final class Progress {
     ALL_ACKNOWLEDGED,
     /** It was delivered as often as allowed. */
     GIVEN_UP,
-    /** Its time counts from another moment. For a message that is held, this is its delivery. */
+    /**
+     * Its time counts from another moment. For a message that is held, this is its delivery. A
+     * negative sequence, which earlier releases ignore, is the total of dropped messages.
+     */
     EXTENDED,
     /** Nothing before it is there any more. */
     SKIPPED,

@@ -63,6 +63,9 @@ final class ScheduledConsumer extends ConsumerSchedule.Entry {
   /** Whether it is in the list of its group of those who are told of every removal. */
   private boolean watches;
 
+  /** Whether it is a queue of MQTT that could not deliver, so that its limits apply. */
+  private boolean isBackedUp = true;
+
   /** Whether it is in the list of those with something to write. */
   boolean changed;
 
@@ -147,6 +150,9 @@ final class ScheduledConsumer extends ConsumerSchedule.Entry {
     host.schedule().remove(this);
     release(budget);
     consumer.close(status);
+    if (host.queues() != null) {
+      host.queues().forget(consumer);
+    }
     return true;
   }
 
@@ -182,6 +188,11 @@ final class ScheduledConsumer extends ConsumerSchedule.Entry {
   /** Whether it counts for limits, and has its subjects of a work queue for itself. */
   boolean isLimited() {
     return !config().direct() && !config().sourcing();
+  }
+
+  /** Whether it is the queue of an MQTT session. */
+  boolean isSession() {
+    return host.isQueue(config()) && config().ackPolicy() == AckPolicy.ALL;
   }
 
   /** Whether it is in the log. */
@@ -264,7 +275,7 @@ final class ScheduledConsumer extends ConsumerSchedule.Entry {
     if (consumer.gone().dropSome(now)) {
       host.schedule().wake(this);
     }
-    TurnResult outcome = consumer.run(now, TURN);
+    TurnResult outcome = host.isQueue(config()) ? runQueue(now) : consumer.run(now, TURN);
     consumer.upcoming().endTurn();
     long deliveries = consumer.state().deliveredNumber() - before;
     host.schedule()
@@ -288,14 +299,42 @@ final class ScheduledConsumer extends ConsumerSchedule.Entry {
     }
     if (outcome == TurnResult.MORE) {
       host.schedule().wake(this);
-    } else if (outcome == TurnResult.HUNGRY && !hungry) {
-      hungry = true;
-      consumer.upcoming().group().hungry().add(this);
+    } else if (outcome == TurnResult.HUNGRY) {
+      awaitMessage();
     } else if (outcome == TurnResult.FULL && !full) {
       full = true;
       consumer.upcoming().group().full().add(this);
     }
     host.schedule().runBy(this, Math.min(Math.min(consumer.due(), due), abandoned));
+  }
+
+  private void awaitMessage() {
+    if (!hungry) {
+      hungry = true;
+      consumer.upcoming().group().hungry().add(this);
+    }
+  }
+
+  /**
+   * A returning client gets nothing before its queue is trimmed; one that keeps up loses nothing.
+   */
+  private TurnResult runQueue(long now) {
+    QueueTrimmer queues = host.queues();
+    queues.countMissed(consumer, now);
+    boolean wasBackedUp = isBackedUp;
+    if (wasBackedUp && queues.hasLimits() && !queues.trim(this, now)) {
+      consumer.onTime(now);
+      return TurnResult.BLOCKED;
+    }
+    TurnResult outcome = consumer.run(now, TURN);
+    isBackedUp = outcome == TurnResult.FULL || !consumer.hasReceiver();
+    if (isBackedUp && queues.hasLimits()) {
+      awaitMessage();
+      if (!wasBackedUp) {
+        host.schedule().wake(this);
+      }
+    }
+    return outcome;
   }
 
   @Override
@@ -377,6 +416,9 @@ final class ScheduledConsumer extends ConsumerSchedule.Entry {
     ConsumerState state = consumer.state();
     PullRequests requests = consumer.requests();
     consumer.gone().dropAll(now);
+    if (host.isQueue(config())) {
+      host.queues().countMissed(consumer, now);
+    }
     if (consumer.dispatcher().order() != null) {
       host.schedule().wake(this); // that may have freed a key
     }
@@ -402,6 +444,7 @@ final class ScheduledConsumer extends ConsumerSchedule.Entry {
         config().maxDeliver() == 1 ? 0 : redelivered,
         requests == null ? 0 : requests.size(),
         left + state.pending().held(),
+        state.dropped(),
         requests == null && consumer.subscribers().isActive(),
         paused > 0 ? Optional.of(Duration.ofNanos(paused)) : Optional.empty(),
         groups(),

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.natrium.jetstream.config.ConsumerConfig;
 import io.natrium.jetstream.config.ErrorCode;
+import io.natrium.jetstream.config.MqttQueues;
 import io.natrium.jetstream.config.Retention;
 import io.natrium.jetstream.config.Standby;
 import io.natrium.jetstream.config.StreamConfig;
@@ -25,6 +26,9 @@ import java.util.TreeMap;
  * waits for its record. Owned by the stream's thread.
  */
 final class StreamConsumers implements StreamListener {
+
+  /** Steps for asking one consumer about a message. */
+  private static final long PENDING_LOOKUP = 16;
 
   private final ConsumerHost host;
   private final ConsumerContext context;
@@ -85,6 +89,9 @@ final class StreamConsumers implements StreamListener {
   /** Takes a changed configuration of the stream. */
   void configure(StreamConfig changed) {
     host.configure(changed);
+    if (host.queues() != null && host.queues().configure(MqttQueues.of(changed))) {
+      consumers.values().forEach(host.schedule()::wake);
+    }
     retention.configure(Standby.retention(changed));
     if (lifecycle == ConsumerLifecycle.RESTORING) {
       become(running());
@@ -212,6 +219,9 @@ final class StreamConsumers implements StreamListener {
 
   /** Ends all, because the stream or the server does. */
   void close(String status) {
+    if (host.queues() != null) {
+      host.schedule().remove(host.queues());
+    }
     retention.cancel();
     for (ScheduledConsumer each : consumers.values()) {
       if (each.end(status) && status.equals(Status.CONSUMER_DELETED)) {
@@ -295,6 +305,21 @@ final class StreamConsumers implements StreamListener {
       host.log().onChanged(each, host.latest());
       host.schedule().wake(each);
     }
+  }
+
+  @Override
+  public boolean mayBeInFlight(Record message) {
+    int count = index.match(message.message());
+    for (int i = 0; i < count; i++) {
+      List<ScheduledConsumer> members = index.matched(i).members();
+      messages.readers().meter().spend(PENDING_LOOKUP * members.size());
+      for (ScheduledConsumer each : members) {
+        if (each.consumer().state().pending().find(message.sequence()) >= 0 && each.isSession()) {
+          return true;
+        }
+      }
+    }
+    return count == 0; // the consumers do not run while the leader changes
   }
 
   @Override

@@ -29,6 +29,7 @@ public enum PublishHeader {
   SCHEDULER("Nats-Scheduler"),
   STREAM_SOURCE("Nats-Stream-Source"),
   REQUEST_INFO("Nats-Request-Info"),
+  MQTT_EXPIRY("Nmqtt-Expiry"),
   KV_OPERATION("KV-Operation");
 
   final byte[] name;

@@ -59,6 +59,15 @@ public interface StreamListener {
   /** Many messages are gone at once, and were not told one by one. */
   void onPurged();
 
+  /**
+   * Whether an MQTT session may be waiting for the acknowledgement of a message.
+   *
+   * @param message has its sequence and its subject; borrowed
+   */
+  default boolean mayBeInFlight(Record message) {
+    return true;
+  }
+
   /** Whether acknowledged messages have yet to be settled, for which no disk is awaited. */
   default boolean isSettling() {
     return false;

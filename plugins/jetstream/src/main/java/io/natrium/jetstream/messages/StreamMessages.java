@@ -227,6 +227,11 @@ public final class StreamMessages {
         subjects.find(message.buffer(), message.subjectOffset(), message.subjectLength()));
   }
 
+  /** See {@link StreamListener#mayBeInFlight}. */
+  public boolean mayBeInFlight(Record message) {
+    return listener.mayBeInFlight(message);
+  }
+
   /** See {@link StreamListener#isSettling}. */
   public boolean isSettling() {
     return listener.isSettling();

@@ -3,6 +3,7 @@ package io.natrium.jetstream.stream;
 import static io.natrium.jetstream.stream.Stream.NEVER;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.natrium.jetstream.config.MqttQueues;
 import io.natrium.jetstream.config.StreamConfig;
 import io.natrium.jetstream.index.DuplicateWindow;
 import io.natrium.jetstream.index.Lookup;
@@ -10,6 +11,7 @@ import io.natrium.jetstream.index.MessageIndex.Entry;
 import io.natrium.jetstream.index.SubjectIndex;
 import io.natrium.jetstream.index.Waiter;
 import io.natrium.jetstream.ingest.Answer;
+import io.natrium.jetstream.ingest.MqttHeaders;
 import io.natrium.jetstream.ingest.PublishHeaders;
 import io.natrium.jetstream.ingest.Publishing;
 import io.natrium.jetstream.ingest.Publishing.Outcome;
@@ -51,6 +53,9 @@ public final class Expiry {
   /** The ns between two steps of indexing subjects by token, in which other streams work. */
   private static final long INDEXING_PAUSE = 10_000_000;
 
+  /** The max ns between two looks at an expired MQTT message that is in flight. */
+  private static final long MAX_IN_FLIGHT_DELAY = 60 * RETRY_DELAY;
+
   private final long number;
   private final RecordLog log;
   private final StreamMessages messages;
@@ -72,6 +77,10 @@ public final class Expiry {
   private final Map<Integer, Integer> leaving = new HashMap<>();
 
   private StreamConfig config;
+  private boolean isOfMqtt;
+
+  /** Null unless this server has led the stream of MQTT. */
+  private BacklogScan scan;
 
   /** Messages that are looked at for the next record at most. */
   private int batch = RemovalPlan.FIRST_BATCH;
@@ -154,6 +163,9 @@ public final class Expiry {
     }
     ids.forgetBefore(window > 0 ? now - window : NEVER);
     followClock();
+    if (isOfMqtt) {
+      scanBacklog(now);
+    }
     // A message may be due twice. Counted twice, it would let a marker remove live messages.
     Set<Long> byTtl = new HashSet<>();
     LongStream.Builder expired = LongStream.builder();
@@ -173,13 +185,22 @@ public final class Expiry {
     if (waiter.isWaiting()) {
       return NEVER;
     }
-    return isMore ? now + 1 : due();
+    return isMore ? now + 1 : Math.min(due(), scan == null ? NEVER : scan.due());
   }
 
   /** Forgets old ids, which is all that a follower does; gives the time at which to look again. */
   long forgetIds(long now) {
     ids.forgetBefore(now - window);
     return ids.count() == 0 ? NEVER : Math.max(now + MILLISECOND, ids.oldest() + 2 * window);
+  }
+
+  private void scanBacklog(long now) {
+    if (scan == null) {
+      scan =
+          new BacklogScan(
+              messages.queries(), this::wake, each -> noteLife(each, headers.read(each.message())));
+    }
+    scan.run(record, now);
   }
 
   private void followClock() {
@@ -196,6 +217,8 @@ public final class Expiry {
   /** Those that say when. */
   private boolean expireByTime(long now, Set<Long> expired) {
     int left = batch;
+    WorkMeter meter = messages.queries().readers().meter();
+    long maxSteps = isOfMqtt ? meter.steps() + WorkMeter.ROUND : NEVER;
     while (dueByTtl() <= now && left > 0 && !waiter.isWaiting()) {
       long due = expiries.due();
       long sequence = expiries.poll();
@@ -203,17 +226,35 @@ public final class Expiry {
         expiries.putBack(sequence, due);
       } else if (!expired.contains(sequence)
           && messages.queries().find(sequence, entry, waiter) == Lookup.FOUND) {
-        if (leave(sequence, entry.subject, now)) {
+        boolean stays = isOfMqtt && isInQos2Exchange(sequence);
+        if (!stays && leave(sequence, entry.subject, now)) {
           expired.add(sequence);
         } else if (waiter.isWaiting()) {
           expiries.putBack(sequence, due);
         } else {
-          expiries.add(sequence, now + RETRY_DELAY);
+          long delay = stays ? (now - timeline.storedAt(sequence, entry.time())) / 4 : 0;
+          expiries.add(sequence, now + Math.max(RETRY_DELAY, Math.min(MAX_IN_FLIGHT_DELAY, delay)));
         }
       }
-      left--;
+      left = meter.steps() < maxSteps ? left - 1 : 0;
     }
     return left == 0;
+  }
+
+  /** Such a message must not expire (MQTT-4.3.3-7). True also if that cannot be told now. */
+  private boolean isInQos2Exchange(long sequence) {
+    if (messages.queries().describe(sequence, record) == Lookup.FOUND
+        && !messages.mayBeInFlight(record)) {
+      return false;
+    }
+    ReadResult read = messages.queries().read(sequence, record, waiter);
+    return read == ReadResult.PENDING
+        || read == ReadResult.FAILED
+        || (read == ReadResult.FOUND && MqttHeaders.allowsQos2(record.message()));
+  }
+
+  private boolean hasTtl() {
+    return config.allowMsgTtl() || isOfMqtt;
   }
 
   private boolean expireByAge(long now, Set<Long> byTtl, LongStream.Builder expired) {
@@ -229,7 +270,7 @@ public final class Expiry {
         break;
       }
       long sequence = entry.sequence;
-      if (!config.allowMsgTtl() || !(lasting.contains(sequence) || byTtl.contains(sequence))) {
+      if (!hasTtl() || !(lasting.contains(sequence) || byTtl.contains(sequence))) {
         if (!leave(sequence, entry.subject, now)) {
           retryAt = retryTime(now);
           break;
@@ -302,7 +343,7 @@ public final class Expiry {
   }
 
   private long dueByTtl() {
-    return config.allowMsgTtl() ? expiries.due() : NEVER;
+    return hasTtl() ? expiries.due() : NEVER;
   }
 
   /** Frees what it knows of messages, because the stream has none. */
@@ -379,7 +420,8 @@ public final class Expiry {
    * it does not allow that; they are noted for the update that does.
    */
   void noteLife(Record stored, PublishHeaders of) {
-    long ttl = of.ttl();
+    long ttl =
+        isOfMqtt && (of.ttl() == 0 || !config.allowMsgTtl()) ? MqttHeaders.ttl(of) : of.ttl();
     if (ttl > 0) {
       long span = Timestamp.span(TimeUnit.SECONDS.toNanos(ttl));
       if (timeline.awaitsClock(stored.sequence())) {
@@ -388,7 +430,7 @@ public final class Expiry {
       }
       long end = timeline.storedAt(stored.sequence(), stored.time()) + span;
       expiries.add(stored.sequence(), end);
-      wanted = config.allowMsgTtl() ? Math.min(wanted, end) : wanted;
+      wanted = hasTtl() ? Math.min(wanted, end) : wanted;
       expiries.tidy(messages);
     } else if (ttl == PublishHeaders.NEVER) {
       lasting.add(stored.sequence());
@@ -400,6 +442,7 @@ public final class Expiry {
 
   private void take(StreamConfig changed) {
     config = changed;
+    isOfMqtt = changed.name().equals(MqttQueues.STREAM);
     maxAge = Timestamp.span(changed.maxAge());
     window = Timestamp.span(changed.duplicateWindow());
   }
@@ -419,7 +462,7 @@ public final class Expiry {
   /** The record of expired messages was not stored. */
   void rejected() {
     timeline.rewindAging();
-    if (config.allowMsgTtl()) {
+    if (hasTtl()) {
       for (long sequence : ending) {
         expiries.add(sequence, 0);
       }

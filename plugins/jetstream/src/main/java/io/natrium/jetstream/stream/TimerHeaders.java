@@ -16,7 +16,11 @@ public final class TimerHeaders implements Predicate<Message> {
   @Override
   public synchronized boolean test(Message message) {
     headers.read(message);
-    boolean hasTimer = headers.has(PublishHeader.TTL) || headers.has(PublishHeader.SCHEDULE);
+    boolean hasTimer =
+        headers.has(PublishHeader.TTL)
+            || headers.has(PublishHeader.SCHEDULE)
+            || (headers.has(PublishHeader.MQTT_EXPIRY)
+                && message.subject().startsWith("$MQTT.msgs."));
     headers.release();
     return hasTimer;
   }
