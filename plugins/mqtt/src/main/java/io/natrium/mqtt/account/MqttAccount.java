@@ -1,6 +1,7 @@
 package io.natrium.mqtt.account;
 
 import io.natrium.mqtt.codec.ReasonCode;
+import io.natrium.mqtt.group.SharedGroups;
 import io.natrium.mqtt.message.Sender;
 import io.natrium.mqtt.options.MqttOptions;
 import io.natrium.mqtt.retained.RetainedMessages;
@@ -54,6 +55,7 @@ public final class MqttAccount {
   private final ApplicationStreams applicationStreams;
   private final Wills wills;
   private final SharedGroups groups;
+  private final QueueLimits queues;
   private final ClientIdentifiers identifiers;
   private final OrphanedSessions orphans;
   private final SessionWatch watch;
@@ -83,7 +85,8 @@ public final class MqttAccount {
     api = new StreamApi(requests, domain, this::timeout);
     retained = new RetainedMessages(onBehalf, api, server, thread);
     applicationStreams = new ApplicationStreams(api);
-    groups = new SharedGroups(api, options);
+    groups = new SharedGroups(client, api, options, thread);
+    queues = new QueueLimits(name, client, api, options, thread);
     wills = new Wills(client, onBehalf, api, retained, new WillHeap(willsHeap), server, thread);
     identifiers = new ClientIdentifiers(onBehalf, requests, api, server, thread);
     watch = new SessionWatch(onBehalf, api, thread);
@@ -91,6 +94,7 @@ public final class MqttAccount {
     orphans = new OrphanedSessions(this, watch, holders, thread);
     watch.add(holders);
     watch.add(orphans);
+    watch.add(new GroupRecords(groups));
     watch.add(new TakenSessions(identifiers, new ServerProbe(api, server), thread));
     for (String event : List.of("CREATED.", "UPDATED.", "DELETED.", "RESTORE_COMPLETE.")) {
       String prefix = ADVISORY + event;
@@ -115,6 +119,9 @@ public final class MqttAccount {
   }
 
   private void onStreamEvent(String event, String stream) {
+    if (stream.equals(MqttStreams.MESSAGES)) {
+      queues.onStreamChanged();
+    }
     if (event.equals("DELETED.") && MqttStreams.isOwn(stream)) {
       checkStreamsAgain();
       retained.close();
@@ -238,6 +245,10 @@ public final class MqttAccount {
     return groups;
   }
 
+  QueueLimits queues() {
+    return queues;
+  }
+
   /** The wills of its clients. */
   public Wills wills() {
     return wills;
@@ -280,7 +291,7 @@ public final class MqttAccount {
                 retained
                     .open()
                     .thenCombine(
-                        applicationStreams.load(),
+                        applicationStreams.load().thenCombine(queues.apply(), (all, set) -> all),
                         (indexed, listed) -> Sender.home(name, messages.text("created"))),
             thread)
         .thenApplyAsync(
@@ -307,6 +318,10 @@ public final class MqttAccount {
   void onTime() {
     requests.expire();
     retained.onTime();
+    if (isOpen() && (isWatched() || (identifiers.size() > 0 && ready.get() != null))) {
+      groups.onTime();
+      queues.onTime();
+    }
     watch.onTime();
     orphans.endDue();
     if (identifiers.size() > 0) {

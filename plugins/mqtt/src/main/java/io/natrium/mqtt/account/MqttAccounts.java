@@ -155,6 +155,7 @@ public final class MqttAccounts {
     out.name("clients").value(sum(account -> account.identifiers().size()));
     out.name("takeovers").value(sum(account -> account.identifiers().takeovers()));
     out.name("retained_messages").value(sum(account -> account.retained().size()));
+    out.name("dropped_messages").value(sum(account -> account.queues().dropped()));
     out.name("delayed_wills").value(sum(account -> account.orphans().delayedWills()));
   }
 

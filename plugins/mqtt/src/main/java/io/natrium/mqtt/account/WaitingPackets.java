@@ -13,6 +13,11 @@ public final class WaitingPackets {
     this.meter = meter;
   }
 
+  /** What counts it. */
+  public HeapMeter meter() {
+    return meter;
+  }
+
   /** Counts bytes that come, or go if the number is negative. */
   public void add(long bytes) {
     meter.add(bytes);

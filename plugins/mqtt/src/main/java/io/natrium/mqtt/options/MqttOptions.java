@@ -14,6 +14,7 @@ import java.util.Optional;
  * @param tls certificates and rules of TLS
  * @param access who may connect
  * @param sessions how sessions and their messages are kept
+ * @param queues how much may wait for a session
  * @param rejectQos2 whether publishes with QoS 2 are refused
  * @param downgradeQos2 whether subscriptions with QoS 2 become ones with QoS 1
  * @param maxKeepAlive the longest keep alive of a client of MQTT 5, zero for any
@@ -25,6 +26,7 @@ public record MqttOptions(
     Optional<TlsOptions> tls,
     EndpointAccess access,
     Sessions sessions,
+    Queues queues,
     boolean rejectQos2,
     boolean downgradeQos2,
     Duration maxKeepAlive,
@@ -39,6 +41,7 @@ public record MqttOptions(
           Optional.empty(),
           new EndpointAccess("", "", "", "", Optional.empty()),
           Sessions.DEFAULT,
+          new Queues(0, Duration.ZERO),
           false,
           false,
           Duration.ZERO,
@@ -56,6 +59,14 @@ public record MqttOptions(
   public boolean listens() {
     return port != 0;
   }
+
+  /**
+   * The limits of the queue of each session and of each shared subscription.
+   *
+   * @param maxMessages beside those in flight, 0 for any number
+   * @param maxAge zero for any
+   */
+  public record Queues(int maxMessages, Duration maxAge) {}
 
   /**
    * How sessions and their messages are kept.

@@ -77,12 +77,25 @@ public final class MqttSection implements ConfigSection<MqttOptions> {
             block.entry("tls").map(entry -> TlsOptions.read(entry, block.problems(), true)),
             ACCESS.read(block),
             sessions(block),
+            queues(block),
             block.bool("reject_qos2_publish").orElse(false),
             block.bool("downgrade_qos2_subscribe").orElse(false),
             maxKeepAlive(block),
             block.bool("strict_session_owner").orElse(false));
     block.finish();
     return options;
+  }
+
+  private static MqttOptions.Queues queues(ConfigFields block) {
+    int messages = block.smallInteger("max_queued_messages").orElse(0);
+    if (messages < 0) {
+      block.error("max_queued_messages", "max_queued_messages must not be negative");
+    }
+    Duration age = block.durationOrSeconds("max_queued_age").orElse(Duration.ZERO);
+    if (!age.isZero() && age.toSeconds() < 1) {
+      block.error("max_queued_age", "max_queued_age must be at least 1s, or 0 for no limit");
+    }
+    return new MqttOptions.Queues(messages, age);
   }
 
   private static Duration maxKeepAlive(ConfigFields block) {

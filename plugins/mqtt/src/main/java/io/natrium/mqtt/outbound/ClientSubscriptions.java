@@ -8,6 +8,7 @@ import io.natrium.mqtt.codec.PacketType;
 import io.natrium.mqtt.codec.PacketWriter;
 import io.natrium.mqtt.codec.ReasonCode;
 import io.natrium.mqtt.codec.SubscribePacket;
+import io.natrium.mqtt.group.SharedGroups;
 import io.natrium.mqtt.retained.RetainedMessages;
 import io.natrium.mqtt.session.LastingSession;
 import io.natrium.mqtt.session.SessionConsumer;
@@ -27,6 +28,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -61,7 +63,10 @@ public final class ClientSubscriptions {
             .map(this::open)
             .filter(Objects::nonNull)
             .toList();
-    return activate(opened, false).thenCombine(feed.open(position), (active, fed) -> null);
+    return activate(opened, false)
+        .thenCombine(
+            forGroups(all(), each -> groups().prepare(each, false)), (active, kept) -> null)
+        .thenCombine(feed.open(position), (active, fed) -> null);
   }
 
   /** Takes a SUBSCRIBE. The SUBACK follows when the consumers keep messages for the client. */
@@ -70,20 +75,21 @@ public final class ClientSubscriptions {
     for (SubscribePacket.Request request : packet.requests()) {
       asked.add(read(request, packet.subscription()));
     }
+    CompletionStage<Long> end = CompletableFuture.completedStage(0L);
     if (feed != null && asked.stream().anyMatch(this::widensConsumer)) {
       client.streams().flush(); // its own publishes come before the subscription
-      client
-          .connection()
-          .holdUntil(client.lasting().consumer().end(), end -> subscribe(packet, asked, end));
-    } else {
-      subscribe(packet, asked, 0);
+      end = client.lasting().consumer().end();
     }
+    // A new member must not inherit the messages of a group whose last session has just ended.
+    end = end.thenCombine(forGroups(asked, groups()::endIfEmpty), (last, ended) -> last);
+    client.connection().holdUntil(end, last -> subscribe(packet, asked, last));
   }
 
   private void subscribe(SubscribePacket packet, List<TopicSubscription> asked, long end) {
     byte[] reasons = new byte[packet.requests().size()];
     Map<Integer, LiveSubscription> granted = new LinkedHashMap<>();
     List<TopicSubscription> replayed = new ArrayList<>();
+    List<TopicSubscription> added = new ArrayList<>();
     deliveries.hold(); // the router delivers from now on, and retained messages come first
     for (int i = 0; i < reasons.length; i++) {
       TopicSubscription wanted = asked.get(i) == null ? null : begin(asked.get(i), end);
@@ -95,13 +101,18 @@ public final class ClientSubscriptions {
       }
       granted.put(i, opened);
       reasons[i] = (byte) wanted.qos();
+      if (!byFilter.containsKey(wanted.filter())) {
+        added.add(wanted);
+      }
       if (wanted.wantsRetained(!byFilter.containsKey(wanted.filter()))) {
         replayed.add(wanted);
       }
     }
     CompletionStage<Boolean> stored =
         activate(granted.values(), true)
-            .thenCombine(save(), (active, saved) -> true)
+            .thenCombine(
+                save().thenCompose(saved -> forGroups(added, each -> groups().prepare(each, true))),
+                (active, saved) -> true)
             .thenCombine(verifyRetained(replayed), (ready, verified) -> ready);
     client
         .connection()
@@ -115,6 +126,21 @@ public final class ClientSubscriptions {
               replayed.forEach(this::replay);
               deliveries.endHold();
             });
+  }
+
+  private SharedGroups groups() {
+    return client.account().groups();
+  }
+
+  /** Does a step for the shared ones among subscriptions, of which invalid ones are null. */
+  private static CompletionStage<Void> forGroups(
+      List<TopicSubscription> subscriptions,
+      Function<TopicSubscription, CompletionStage<Void>> step) {
+    return CompletableFuture.allOf(
+        subscriptions.stream()
+            .filter(each -> each != null && each.isShared())
+            .map(each -> step.apply(each).toCompletableFuture())
+            .toArray(CompletableFuture<?>[]::new));
   }
 
   private boolean widensConsumer(TopicSubscription wanted) {
@@ -181,6 +207,7 @@ public final class ClientSubscriptions {
       return opened;
     } catch (SecurityException denied) {
       opened.close();
+      leaveGroup(wanted.filter());
       LOG.error(
           "{} - Subscription Violation - {}",
           client.connection().name(),
@@ -189,7 +216,7 @@ public final class ClientSubscriptions {
     }
   }
 
-  /** Has subscriptions deliver; completes when their groups and sources are there. */
+  /** Has subscriptions deliver; completes when their sources are there. */
   private CompletionStage<?> activate(Collection<LiveSubscription> opened, boolean areNew) {
     for (LiveSubscription each : opened) {
       LiveSubscription former = byFilter.put(each.subscription().filter(), each);
@@ -204,7 +231,7 @@ public final class ClientSubscriptions {
         steps.add(each.sourceStreams(areNew).toCompletableFuture());
         if (each.subscription().isShared()) {
           shares = shares == null ? new SharedMessages(client, deliveries) : shares;
-          steps.add(each.join(shares).toCompletableFuture());
+          shares.join(each);
         }
       }
     }
@@ -253,25 +280,40 @@ public final class ClientSubscriptions {
   /** Takes an UNSUBSCRIBE. */
   public void unsubscribe(SubscribePacket packet) {
     byte[] reasons = new byte[packet.requests().size()];
+    List<TopicSubscription> ended = new ArrayList<>();
     for (int i = 0; i < reasons.length; i++) {
-      if (!remove(new String(packet.requests().get(i).filter(), UTF_8))) {
+      LiveSubscription removed = remove(new String(packet.requests().get(i).filter(), UTF_8));
+      if (removed != null) {
+        ended.add(removed.subscription());
+      } else {
         reasons[i] = ReasonCode.NO_SUBSCRIPTION_EXISTED;
       }
     }
     updateFilters();
     byte[] told = client.version() == 5 ? reasons : new byte[0];
-    client.connection().holdUntil(save(), saved -> answer(PacketType.UNSUBACK, packet.id(), told));
+    client
+        .connection()
+        .holdUntil(
+            save().thenCompose(saved -> forGroups(ended, groups()::endIfEmpty)),
+            saved -> answer(PacketType.UNSUBACK, packet.id(), told));
   }
 
-  private boolean remove(String filter) {
+  private void leaveGroup(String filter) {
+    if (shares != null) {
+      shares.leave(filter);
+    }
+  }
+
+  private LiveSubscription remove(String filter) {
     LiveSubscription removed = byFilter.remove(filter);
     if (removed != null) {
       removed.close();
+      leaveGroup(filter);
     }
     if (retained != null) {
       retained.remove(filter);
     }
-    return removed != null;
+    return removed;
   }
 
   private void answer(int type, int id, byte[] reasons) {
@@ -326,11 +368,13 @@ public final class ClientSubscriptions {
       }
     }
     deliveries.offerRoom();
+    if (shares != null) {
+      shares.offerRoom();
+    }
   }
 
   /** The connection ends: the client gets no more messages. */
   public void stop() {
-    byFilter.values().forEach(LiveSubscription::leaveGroup);
     deliveries.end();
     if (shares != null) {
       shares.end();

@@ -16,7 +16,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 /**
  * Sends publishes to a client within its window, and takes its acknowledgements (MQTT-03). Thread:
@@ -48,6 +47,7 @@ final class Deliveries {
   private long waitingBytes;
   private long heldBytes;
   private int holds;
+  private int sharedInFlight;
 
   /** Whether a retained message waits for the window, where one with QoS 0 would overtake it. */
   private boolean retainedWaits;
@@ -58,10 +58,10 @@ final class Deliveries {
   private boolean ended;
 
   /** A packet that waits for the window; null for a message that only has to be settled. */
-  private record Waiting(byte[] packet, int idAt, long sequence, String share) {
-    static Waiting of(PublishEncoder encoded, long sequence, String share) {
+  private record Waiting(byte[] packet, int idAt, long sequence) {
+    static Waiting of(PublishEncoder encoded, long sequence) {
       PacketWriter packet = encoded.packet();
-      return new Waiting(packet.copy(), encoded.idAt() - packet.offset(), sequence, share);
+      return new Waiting(packet.copy(), encoded.idAt() - packet.offset(), sequence);
     }
 
     int length() {
@@ -99,14 +99,14 @@ final class Deliveries {
     if (qosOf(packet.bytes()[packet.offset()]) == 0 && !holding) {
       wire.write(packet.bytes(), packet.offset(), packet.length());
     } else {
-      send(encoded, 0, null);
+      send(encoded, 0);
     }
   }
 
   /** Sends a retained message, ahead of those that are held. */
   synchronized void sendRetained(PublishEncoder encoded) {
     if (!ended && fits(encoded)) {
-      retainedWaits |= !writeOrKeep(encoded, 0, null);
+      retainedWaits |= !writeOrKeep(encoded, 0);
     }
   }
 
@@ -142,29 +142,54 @@ final class Deliveries {
    * Sends a message, or keeps it while messages are held or the window has no room.
    *
    * @param sequence of a message of the session's consumer, 0 for others
-   * @param share reply subject of a message of a group, null for others
-   * @return false if the connection has ended
    */
-  synchronized boolean send(PublishEncoder encoded, long sequence, String share) {
+  synchronized void send(PublishEncoder encoded, long sequence) {
     if (ended) {
-      return false;
+      return;
     }
     if (holding) {
-      keepHeld(Waiting.of(encoded, sequence, share));
+      keepHeld(Waiting.of(encoded, sequence));
     } else {
-      writeOrKeep(encoded, sequence, share);
+      writeOrKeep(encoded, sequence);
+    }
+  }
+
+  /**
+   * Sends a message of a group; false if there is no room. It never waits for this client, because
+   * another member may have room first.
+   *
+   * @param share where the group's consumer takes the acknowledgement
+   */
+  synchronized boolean sendShared(PublishEncoder encoded, String share) {
+    if (room() == 0) {
+      return false;
+    }
+    PacketWriter packet = encoded.packet();
+    write(packet.bytes(), packet.offset(), packet.length(), encoded.idAt(), 0);
+    if (qosOf(packet.bytes()[packet.offset()]) > 0) {
+      flights.get(flights.size() - 1).share = share;
+      sharedInFlight++;
     }
     return true;
   }
 
+  /** How many messages could be sent at once. */
+  synchronized int room() {
+    return ended || holding || !waiting.isEmpty() || !hasRoom(0) ? 0 : window - flights.open();
+  }
+
+  synchronized int sharedInFlight() {
+    return sharedInFlight;
+  }
+
   /** False if the message has to wait for the window. */
-  private boolean writeOrKeep(PublishEncoder encoded, long sequence, String share) {
+  private boolean writeOrKeep(PublishEncoder encoded, long sequence) {
     PacketWriter packet = encoded.packet();
     if (qosOf(packet.bytes()[packet.offset()]) != 0 && !(waiting.isEmpty() && hasRoom(sequence))) {
-      keep(waiting, Waiting.of(encoded, sequence, share));
+      keep(waiting, Waiting.of(encoded, sequence));
       return false;
     }
-    write(packet.bytes(), packet.offset(), packet.length(), encoded.idAt(), sequence, share);
+    write(packet.bytes(), packet.offset(), packet.length(), encoded.idAt(), sequence);
     return true;
   }
 
@@ -173,7 +198,7 @@ final class Deliveries {
     if (next.packet() == null) {
       flights.settle(flights.add(next.sequence(), 0, InFlight.Awaits.NOTHING));
     } else {
-      write(next.packet(), 0, next.length(), next.idAt(), next.sequence(), next.share());
+      write(next.packet(), 0, next.length(), next.idAt(), next.sequence());
     }
   }
 
@@ -207,11 +232,11 @@ final class Deliveries {
       return;
     }
     if (holding) {
-      keepHeld(new Waiting(null, 0, sequence, null));
+      keepHeld(new Waiting(null, 0, sequence));
     } else if (waiting.isEmpty()) {
       flights.settle(flights.add(sequence, 0, InFlight.Awaits.NOTHING));
     } else {
-      keep(waiting, new Waiting(null, 0, sequence, null));
+      keep(waiting, new Waiting(null, 0, sequence));
     }
   }
 
@@ -231,7 +256,7 @@ final class Deliveries {
     }
   }
 
-  private void write(byte[] bytes, int offset, int length, int idAt, long sequence, String share) {
+  private void write(byte[] bytes, int offset, int length, int idAt, long sequence) {
     if (qosOf(bytes[offset]) == 0) {
       wire.write(bytes, offset, length);
       return;
@@ -240,7 +265,6 @@ final class Deliveries {
     InFlight.Flight flight =
         flights.add(
             sequence, length, exactlyOnce ? InFlight.Awaits.PUBREC : InFlight.Awaits.PUBACK);
-    flight.share = share;
     if (exactlyOnce && sequence != 0 && sequence <= receivedBefore) {
       release(flight);
       return;
@@ -270,6 +294,7 @@ final class Deliveries {
       return null;
     }
     String share = flight.share;
+    sharedInFlight -= share == null ? 0 : 1;
     flights.settle(flight);
     while (!waiting.isEmpty() && hasRoom(waiting.peek().sequence())) {
       writeWaiting(waiting.remove());
@@ -329,9 +354,8 @@ final class Deliveries {
 
   /** The reply subjects of the messages of groups that the client has not acknowledged. */
   synchronized List<String> shares() {
-    return Stream.concat(
-            IntStream.range(0, flights.size()).mapToObj(i -> flights.get(i).share),
-            Stream.concat(waiting.stream(), held.stream()).map(Waiting::share))
+    return IntStream.range(0, flights.size())
+        .mapToObj(i -> flights.get(i).share)
         .filter(Objects::nonNull)
         .toList();
   }

@@ -67,6 +67,11 @@ final class InFlight {
     return bytes;
   }
 
+  /** How many are not settled. */
+  int open() {
+    return open;
+  }
+
   /** Whether a message fits into a window, and its identifier is free. */
   boolean hasRoom(long sequence, int window) {
     return open < window && size < MOST && (lowest == 0 || sequence - lowest < FIRST_LIVE - 1);

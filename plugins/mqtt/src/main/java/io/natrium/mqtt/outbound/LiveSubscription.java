@@ -3,7 +3,6 @@ package io.natrium.mqtt.outbound;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.natrium.mqtt.account.Encoders;
-import io.natrium.mqtt.account.SharedGroups;
 import io.natrium.mqtt.client.MqttClient;
 import io.natrium.mqtt.message.MessageOrigin;
 import io.natrium.mqtt.session.Matched;
@@ -32,7 +31,6 @@ final class LiveSubscription implements MessageSink {
   private volatile boolean independent;
   private Subscription ofSubject;
   private Subscription ofParent;
-  private Subscription ofGroup;
   private volatile Overlap overlap = NO_STREAMS;
 
   /** The subjects of streams that overlap the filter, at one version of the streams. */
@@ -79,20 +77,6 @@ final class LiveSubscription implements MessageSink {
     independent = now;
   }
 
-  /** Takes part in the group; completes when its consumer is there. */
-  CompletionStage<?> join(SharedMessages shares) {
-    leaveGroup();
-    ofGroup =
-        client
-            .account()
-            .client()
-            .subscribe(
-                SharedGroups.deliverSubject(subscription),
-                subscription.group(),
-                new SharedMember(client, deliveries, shares, subscription));
-    return client.account().groups().prepare(subscription, client.connect().sessionExpiry());
-  }
-
   /** Whether a consumer keeps messages for it. */
   boolean hasConsumer() {
     return subscription.isShared() || (client.isLasting() && subscription.qos() > 0);
@@ -111,13 +95,6 @@ final class LiveSubscription implements MessageSink {
     }
     if (ofParent != null) {
       session.unsubscribe(ofParent, 0);
-    }
-    leaveGroup();
-  }
-
-  void leaveGroup() {
-    if (ofGroup != null) {
-      client.account().client().unsubscribe(ofGroup);
     }
   }
 

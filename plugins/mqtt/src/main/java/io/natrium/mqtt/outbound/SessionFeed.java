@@ -137,7 +137,7 @@ final class SessionFeed implements MessageSink {
       if (sequence <= last) {
         onDuplicate(message, encoder);
       } else if (sequence > session.state().progress().settled() && encode(message, encoder)) {
-        deliveries.send(encoder.packets(), sequence, null);
+        deliveries.send(encoder.packets(), sequence);
       } else {
         deliveries.skip(sequence);
         dropped = true;

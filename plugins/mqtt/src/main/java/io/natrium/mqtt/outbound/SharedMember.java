@@ -2,53 +2,40 @@ package io.natrium.mqtt.outbound;
 
 import io.natrium.mqtt.account.Encoders;
 import io.natrium.mqtt.client.MqttClient;
+import io.natrium.mqtt.group.GroupMember;
 import io.natrium.mqtt.message.MessageOrigin;
 import io.natrium.mqtt.message.PublishedMessage;
 import io.natrium.mqtt.session.TopicSubscription;
-import io.natrium.mqtt.stream.StoredPlace;
 import io.natrium.spi.session.Message;
-import io.natrium.spi.session.MessageSink;
-import io.natrium.spi.wire.Quoted;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import java.util.function.Supplier;
 
-/** Takes a client's share of the messages that the consumer of a group delivers. Thread: any. */
-final class SharedMember implements MessageSink {
-  private static final Logger LOG = LoggerFactory.getLogger(SharedMember.class);
+/** Takes the messages of a group for which a client has room. Thread: any. */
+final class SharedMember implements GroupMember {
   private static final int PREFIX = PublishedMessage.STORED.length();
-
-  /** After so many deliveries, no member is likely to be able to take a message. */
-  private static final int MOST_REFUSALS = 100;
 
   private final MqttClient client;
   private final Deliveries deliveries;
-  private final SharedMessages shares;
-  private final TopicSubscription subscription;
-  private final StoredPlace place = new StoredPlace();
+  private final Supplier<TopicSubscription> current;
 
-  SharedMember(
-      MqttClient client,
-      Deliveries deliveries,
-      SharedMessages shares,
-      TopicSubscription subscription) {
+  SharedMember(MqttClient client, Deliveries deliveries, Supplier<TopicSubscription> current) {
     this.client = client;
     this.deliveries = deliveries;
-    this.shares = shares;
-    this.subscription = subscription;
+    this.current = current;
   }
 
   @Override
-  public synchronized void onMessage(Message message) {
-    if (message.subjectLength() > PREFIX && place.read(message)) {
-      Encoders.Encoder encoder = client.accounts().encoders().mine();
-      synchronized (encoder) {
-        deliver(message, encoder);
-      }
+  public Outcome offer(Message delivery, long stored) {
+    if (room() == 0) {
+      return Outcome.NO_ROOM;
+    }
+    Encoders.Encoder encoder = client.accounts().encoders().mine();
+    synchronized (encoder) {
+      return deliver(delivery, stored, encoder);
     }
   }
 
-  private void deliver(Message message, Encoders.Encoder encoder) {
-    String reply = message.reply();
+  private Outcome deliver(Message message, long time, Encoders.Encoder encoder) {
+    TopicSubscription subscription = current.get();
     int start = message.subjectOffset() + PREFIX;
     int length = message.subjectLength() - PREFIX;
     int stored = MessageOrigin.storedQos(message, client.sender());
@@ -56,34 +43,31 @@ final class SharedMember implements MessageSink {
     encoder.matched().only(subscription);
     if (stored == 0
         || !subscription.matches(message.buffer(), start, length)
-        || !encoder.write(message, PREFIX, client.version(), qos, place.time())) {
-      shares.settleLater(reply);
-    } else if (!deliveries.fits(encoder.packets())
+        || !encoder.write(message, PREFIX, client.version(), qos, time)) {
+      return Outcome.SETTLED;
+    }
+    if (!deliveries.fits(encoder.packets())
         || !client.rights().mayReceive(message.buffer(), start, length)) {
-      refuse(reply);
-    } else if (qos == 0) {
-      deliveries.send(encoder.packets());
-      shares.settleLater(reply);
-    } else if (deliveries.isFull() || !deliveries.send(encoder.packets(), 0, reply)) {
-      shares.giveBackLater(reply);
+      return Outcome.REFUSED;
     }
-  }
-
-  private void refuse(String reply) {
-    if (place.deliveries() < MOST_REFUSALS) {
-      shares.giveBackLater(reply);
-    } else {
-      LOG.warn(
-          "No member of {} can take message {}",
-          Quoted.of(subscription.filter()),
-          place.sequence());
-      shares.settleLater(reply);
+    if (!deliveries.sendShared(encoder.packets(), message.reply())) {
+      return Outcome.NO_ROOM;
     }
+    return qos == 0 ? Outcome.SETTLED : Outcome.TAKEN;
   }
 
   @Override
-  public boolean onBatchEnd() {
+  public int room() {
+    return deliveries.room();
+  }
+
+  @Override
+  public int inFlight() {
+    return deliveries.sharedInFlight();
+  }
+
+  @Override
+  public void flush() {
     client.wire().flush();
-    return true;
   }
 }

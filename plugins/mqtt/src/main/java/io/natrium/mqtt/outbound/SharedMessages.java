@@ -3,23 +3,34 @@ package io.natrium.mqtt.outbound;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.natrium.mqtt.client.MqttClient;
+import io.natrium.mqtt.group.Membership;
+import io.natrium.mqtt.session.TopicSubscription;
 import io.natrium.mqtt.stream.LoopPublisher;
 import io.natrium.spi.Registration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Tells the consumers of groups what becomes of the messages that one client has. Owned by the
- * loop, unless a method says otherwise.
+ * The groups of one client: joins and leaves them, and tells their consumers what becomes of the
+ * messages that it has. Owned by the loop.
  */
 final class SharedMessages {
   private static final byte[] ACK = {};
   private static final byte[] IN_PROGRESS = "+WPI".getBytes(US_ASCII);
   private static final byte[] NAK = "-NAK".getBytes(US_ASCII);
-  private static final byte[] NAK_WITH_DELAY = "-NAK {\"delay\": 100000000}".getBytes(US_ASCII);
 
   private final MqttClient client;
   private final Deliveries deliveries;
   private final LoopPublisher streams;
+  private final Map<String, Membership> byFilter = new HashMap<>();
+
+  /** The groups take turns at being first for the room in the window. */
+  private final ArrayDeque<Membership> turns = new ArrayDeque<>(1);
+
   private Registration timer;
 
   SharedMessages(MqttClient client, Deliveries deliveries) {
@@ -41,31 +52,43 @@ final class SharedMessages {
     streams.publish(share, ACK);
   }
 
-  /** Nobody needs a message any more. Thread: any. */
-  void settleLater(String share) {
-    tellLater(share, ACK);
+  /** Takes part in the group of a subscription, unless it does. */
+  void join(LiveSubscription live) {
+    TopicSubscription subscription = live.subscription();
+    if (!byFilter.containsKey(subscription.filter())) {
+      SharedMember member = new SharedMember(client, deliveries, live::subscription);
+      Membership joined =
+          client.account().groups().join(subscription, member, client.accounts().waiting().meter());
+      byFilter.put(subscription.filter(), joined);
+      turns.add(joined);
+    }
   }
 
-  /** Another member is to get a message. Thread: any. */
-  void giveBackLater(String share) {
-    tellLater(share, NAK_WITH_DELAY);
+  /** Takes no more messages of a group. Those in flight stay with the client. */
+  void leave(String filter) {
+    Membership left = byFilter.remove(filter);
+    if (left != null) {
+      turns.remove(left);
+      left.leave().forEach(share -> streams.publish(share, NAK));
+    }
   }
 
-  private void tellLater(String share, byte[] word) {
-    client
-        .connection()
-        .loop()
-        .execute(
-            () -> {
-              streams.publish(share, word);
-              streams.flush();
-            });
+  /** Fills the window with messages that wait for a member. */
+  void offerRoom() {
+    for (int left = turns.size(); left > 0 && deliveries.room() > 0; left--) {
+      Membership next = turns.remove();
+      turns.add(next);
+      next.offerRoom();
+    }
   }
 
-  /** The client is gone: others get what it has not acknowledged. */
+  /** The client is gone: others get what it has not acknowledged, and then what has waited. */
   void end() {
     timer.close();
-    tellAll(NAK);
+    List<String> unsettled = new ArrayList<>(deliveries.shares());
+    turns.forEach(each -> unsettled.addAll(each.leave()));
+    unsettled.forEach(share -> streams.publish(share, NAK));
+    streams.flush();
   }
 
   private void tellAll(byte[] word) {

@@ -1,9 +1,13 @@
 package io.natrium.mqtt.stream;
 
+import io.natrium.spi.config.GoDuration;
 import io.natrium.spi.json.JsonObject;
 import io.natrium.spi.json.JsonOut;
+import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -28,6 +32,8 @@ public final class MqttStreams {
   private static final int DEFAULT_REPLICAS = 3;
   private static final String ALLOW_TTL = "allow_msg_ttl";
 
+  private static final String MAX_QUEUED = "natrium.max_queued_messages";
+  private static final String MAX_AGE = "natrium.max_queued_age";
   private static final int NO_CLUSTER = 10074;
 
   /** Error codes: too few peers, too few resources, no cluster, no limits for so many replicas. */
@@ -49,6 +55,31 @@ public final class MqttStreams {
   /** Whether a stream is one of these four. */
   public static boolean isOwn(String stream) {
     return List.of(MESSAGES, RETAINED, SESSIONS, INCOMING).contains(stream);
+  }
+
+  /**
+   * Sets the limits that JetStream applies to each queue in {@link #MESSAGES}; zero for none.
+   *
+   * @param replaces false to leave a stream alone that has a limit
+   */
+  public static CompletionStage<Void> limitQueues(
+      StreamApi api, int maxMessages, Duration maxAge, boolean replaces) {
+    return api.request("STREAM.INFO." + MESSAGES)
+        .thenCompose(
+            info -> {
+              Map<String, Object> former = info.object("config").object("metadata").members();
+              Map<String, Object> wanted = new TreeMap<>(former);
+              boolean hadLimit = wanted.keySet().removeAll(Set.of(MAX_QUEUED, MAX_AGE));
+              if (maxMessages > 0) {
+                wanted.put(MAX_QUEUED, Integer.toString(maxMessages));
+              }
+              if (!maxAge.isZero()) {
+                wanted.put(MAX_AGE, GoDuration.format(maxAge));
+              }
+              return wanted.equals(former) || (hadLimit && !replaces)
+                  ? CompletableFuture.completedStage(null)
+                  : api.update(info.object("config"), "metadata", wanted).thenRun(() -> {});
+            });
   }
 
   /** Creates the streams that are missing, and gives the information about {@link #MESSAGES}. */

@@ -130,6 +130,21 @@ class ClusteredSessionsTest {
     }
   }
 
+  @Test
+  void shouldPassTheJobsOfAStuckMemberToAnotherServer() throws Exception {
+    try (MqttPeer stuck = at(0).receiveMaximum(1).open("");
+        MqttPeer healthy = at(1).receiveMaximum(1).open("")) {
+      stuck.subscribe("$share/g/passed", 1);
+      for (int i = 0; i < 10; i++) {
+        healthy.publish("passed", "" + i, 1, false);
+      }
+      assertEquals("passed 0 1", stuck.look().text());
+      healthy.subscribe("$share/g/passed", 1);
+      assertEquals(9, healthy.receive(9).stream().distinct().count());
+      assertTrue(stuck.hasNothing());
+    }
+  }
+
   @Tag("long")
   @Test
   void shouldKeepSessionsAndRetainedMessagesWhenLeadersChange() throws Exception {
