@@ -3,7 +3,7 @@ import { PASSWORD, startServer, until } from './servers.mjs';
 import assert from 'node:assert/strict';
 import { connectAsync } from 'mqtt';
 
-const server = await startServer({ more: 'mqtt { listen: "127.0.0.1:-1" }' });
+const server = await startServer({ more: 'mqtt { listen: "127.0.0.1:-1", max_queued_messages: 3 }' });
 const { port } = (await server.read('varz')).mqtt;
 const device = (clientId, more) => connectAsync(`mqtt://127.0.0.1:${port}`, { clientId, username: 'app', password: PASSWORD, protocolVersion: 5, reconnectPeriod: 0, ...more });
 
@@ -20,7 +20,7 @@ scenario('the search finds an absent MQTT session, which only a user with the ri
   const panel = await device('panel');
   for (let i = 0; i < 5; i++) await panel.publishAsync('commands/pump/on', 'secret', { qos: 1 });
   await row(page, 'absent').click();
-  await see(card(page, 'Queue'), /Messages5/);
+  await see(card(page, 'Queue'), /Messages3.*Dropped2/);
   await see(card(page, 'Will'), /status\/pump.*Due/);
   await see(page, 'commands/pump/#');
   await see(page, 'Last disconnect');

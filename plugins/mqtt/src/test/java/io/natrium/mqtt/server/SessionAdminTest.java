@@ -53,7 +53,7 @@ class SessionAdminTest {
 
   @BeforeAll
   static void start() {
-    server = MqttServer.start(store, "", ACCOUNTS);
+    server = MqttServer.start(store, "max_queued_messages: 2", ACCOUNTS);
   }
 
   @AfterAll
@@ -130,12 +130,13 @@ class SessionAdminTest {
         panel.publish("pump/on", "secret", 1, false);
       }
     }
+    Await.until("the drops", () -> await(id, "absent").object("queue").number("dropped") == 3);
     stop();
     start();
     JsonObject shown = find("", id).get(0);
     assertEquals(
         List.of(Map.of("filter", "pump/+", "qos", 1L)), shown.members().get("subscriptions"));
-    assertEquals(5, shown.object("queue").number("messages"));
+    assertEquals(2, shown.object("queue").number("messages"));
     assertEquals("plant", shown.text("user"));
     assertEquals("status/v1.2", shown.object("will").text("topic"));
     assertTrue(shown.object("will").flag("retain"));
