@@ -64,7 +64,7 @@ final class ScheduledConsumer extends ConsumerSchedule.Entry {
   private boolean watches;
 
   /** Whether it is a queue of MQTT that could not deliver, so that its limits apply. */
-  private boolean isBackedUp = true;
+  private boolean isBackedUp;
 
   /** Whether it is in the list of those with something to write. */
   boolean changed;
@@ -327,7 +327,8 @@ final class ScheduledConsumer extends ConsumerSchedule.Entry {
       return TurnResult.BLOCKED;
     }
     TurnResult outcome = consumer.run(now, TURN);
-    isBackedUp = outcome == TurnResult.FULL || !consumer.hasReceiver();
+    // The window of a group also fills when one member or server hangs while the others have room.
+    isBackedUp = (outcome == TurnResult.FULL && isSession()) || !consumer.hasReceiver();
     if (isBackedUp && queues.hasLimits()) {
       awaitMessage();
       if (!wasBackedUp) {

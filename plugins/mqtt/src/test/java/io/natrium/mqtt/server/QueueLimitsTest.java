@@ -5,13 +5,19 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.natrium.jetstream.JetStreamPlugin;
+import io.natrium.junit.ClusterUnderTest;
+import io.natrium.kernel.NatsServer;
+import io.natrium.mqtt.MqttPlugin;
 import io.natrium.spi.subject.AccountHash;
 import io.natrium.testkit.Await;
 import io.natrium.testkit.LogLines;
 import io.natrium.testkit.MqttPeer;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -115,6 +121,48 @@ class QueueLimitsTest {
       try (MqttPeer back = server.connect(5).keep(1000).open("device")) {
         assertEquals("t begun 2 again", back.receive().text());
         assertTrue(back.hasNothing());
+      }
+    }
+  }
+
+  @Test
+  void shouldLimitAConnectedSessionThatIsBehindButNoGroupThatWorks() throws IOException {
+    try (MqttServer server =
+            MqttServer.start(store, "max_queued_messages: 1, max_ack_pending: 1", "");
+        MqttPeer behind = device(server, "behind");
+        MqttPeer worker = server.connect(4).open("")) {
+      worker.subscribe("$share/g/t", 1);
+      publish(server, 0, 5);
+      assertEquals(List.of("t 0 1", "t 1 1", "t 2 1", "t 3 1", "t 4 1"), worker.receive(5));
+      assertEquals(List.of("t 0 1", "t 4 1"), behind.receive(2));
+    }
+  }
+
+  @Test
+  @Tag("long")
+  void shouldDropNothingOfAConnectedSessionWhenTheLeaderChanges() throws IOException {
+    String mqtt = "listen: \"127.0.0.1:-1\", js_api_timeout: \"30s\", max_queued_messages: 1";
+    try (ClusterUnderTest cluster = ClusterUnderTest.of(3, "jetstream {}\nmqtt {" + mqtt + "}")) {
+      for (int i = 0; i < 3; i++) {
+        cluster.server(i).plugin("jetstream", JetStreamPlugin::new).plugin("mqtt", MqttPlugin::new);
+      }
+      cluster.start();
+      NatsServer at = cluster.server(0).server();
+      int port = URI.create(at.ports().of("mqtt").get(0)).getPort();
+      try (MqttPeer device = new MqttPeer.Connect(port).version(5).keep(1000).openWhenServed("d")) {
+        device.subscribe("t", 1);
+        String name =
+            MqttServer.ask(at, "$JS.API.CONSUMER.NAMES.$MQTT_msgs", "").texts("consumers").get(0);
+        String pause = "$JS.API.CONSUMER.PAUSE.$MQTT_msgs." + name; // builds a backlog
+        assertTrue(
+            MqttServer.ask(at, pause, "{'pause_until':'2100-01-01T00:00:00Z'}").flag("paused"));
+        for (int i = 0; i < 3; i++) {
+          device.publish("t", "" + i, 1, false);
+        }
+        assertTrue(
+            MqttServer.ask(at, "$JS.API.STREAM.LEADER.STEPDOWN.$MQTT_msgs", "").flag("success"));
+        Await.until("the pause ends", () -> !MqttServer.ask(at, pause, "{}").has("error"));
+        assertEquals(List.of("t 0 1", "t 1 1", "t 2 1"), device.receive(3));
       }
     }
   }
