@@ -16,6 +16,9 @@ import io.natrium.jetstream.consumer.ConsumerSnapshot;
 import io.natrium.jetstream.source.HostedSources;
 import io.natrium.jetstream.stream.CopyingStream;
 import io.natrium.spi.json.JsonOut;
+import java.time.DateTimeException;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
@@ -228,6 +231,16 @@ record StandbyEndpoints(Function<ApiCall, StreamRules> rules, BooleanSupplier is
       String name = HostedSources.nameOf(sources.get(i));
       long known = positions.get(i).isExact() ? 0 : stream.position(name).sequence();
       stream.resumeAfter(name, Math.max(known, positions.get(i).sequence()));
+    }
+    stream.inherit(created(origin));
+  }
+
+  /** The time that names an origin, in ns since 1970; 0 if it has another kind of name. */
+  private static long created(String origin) {
+    try {
+      return Math.max(0, ChronoUnit.NANOS.between(Instant.EPOCH, Instant.parse(origin)));
+    } catch (DateTimeException | ArithmeticException notATime) {
+      return 0;
     }
   }
 }

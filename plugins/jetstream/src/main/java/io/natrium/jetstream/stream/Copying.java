@@ -121,6 +121,11 @@ public final class Copying implements CopyingStream {
   }
 
   @Override
+  public void inherit(long created) {
+    resumeAfter(SourcePositions.CREATED, created);
+  }
+
+  @Override
   public void caughtUp() {
     if (!isCaughtUp) {
       isCaughtUp = true;

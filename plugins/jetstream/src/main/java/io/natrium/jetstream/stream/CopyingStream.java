@@ -58,6 +58,9 @@ public interface CopyingStream {
   /** Has a source go on behind a sequence, in whichever stream has its name. */
   void resumeAfter(String source, long sequence);
 
+  /** Takes the creation time of the stream that it replaces, by which sources recognize that. */
+  void inherit(long created);
+
   /** Notes that a mirror has nearly all of its origin, so that it may answer direct gets for it. */
   void caughtUp();
 

@@ -14,6 +14,12 @@ import java.util.Map;
  */
 final class SourcePositions {
 
+  /**
+   * The entry whose sequence is the creation time that a migrated stream has inherited. Every
+   * release stores and replicates it, and no header can set it, since those names have two blanks.
+   */
+  static final String CREATED = "natrium created";
+
   /** Blanks in the header before the identity of the origin. */
   private static final int FIELDS = 5;
 

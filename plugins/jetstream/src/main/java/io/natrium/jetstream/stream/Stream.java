@@ -463,7 +463,9 @@ public final class Stream implements PublishTarget {
 
   /** The stream at this moment. */
   public StreamInfo info(boolean isNew, int consumers, List<SourceInfo> copied) {
-    Instant since = Instant.ofEpochSecond(0, created);
+    // Its own time stays, because a cluster tells a copy from an earlier one by it.
+    long inherited = copying.position(SourcePositions.CREATED).sequence();
+    Instant since = Instant.ofEpochSecond(0, inherited > 0 ? inherited : created);
     StreamInfo.State state = messages.info(consumers);
     return new StreamInfo(config, since, isNew, state, copied, versions.counts(), isLatest());
   }
