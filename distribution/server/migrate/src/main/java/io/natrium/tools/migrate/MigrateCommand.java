@@ -1,6 +1,7 @@
 package io.natrium.tools.migrate;
 
 import io.natrium.spi.json.JsonException;
+import io.natrium.spi.json.JsonObject;
 import io.natrium.spi.plugin.OfflineCommand;
 import io.natrium.tools.migrate.api.JetStream;
 import io.natrium.tools.migrate.client.Client;
@@ -10,6 +11,8 @@ import io.natrium.tools.migrate.copy.Report;
 import io.natrium.tools.migrate.read.Throttle;
 import io.natrium.tools.migrate.state.Ledger;
 import java.io.PrintStream;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -47,34 +50,78 @@ public final class MigrateCommand implements OfflineCommand {
       return MISUSED;
     }
     CompletableFuture<Boolean> ended = interruptAtExit();
-    try (Client origin = new Client("origin", options.from());
-        Client target = new Client("target", options.to())) {
-      run(options, origin, target, new Report(out));
+    List<Client> clients = new ArrayList<>();
+    try {
+      run(options, connect(options, clients, out), new Report(out));
       return 0;
     } catch (MigrationException | JsonException e) {
       errors.say("natrium migrate: " + e.getMessage());
       return FAILED;
     } finally {
+      clients.forEach(Client::close);
       ended.complete(true);
     }
   }
 
-  private static void run(Options options, Client from, Client to, Report report) {
-    JetStream origin = new JetStream(from, options.from(), options.timeout());
-    JetStream target = new JetStream(to, options.to(), options.timeout());
-    if (!target.serverInfo().has("natrium") && target.isLocal()) {
-      throw new MigrationException("the target is not Natrium 0.4.0 or later");
-    }
-    Migration migration =
-        new Migration(origin, target, new Ledger(target), new Throttle(options.rate()), report);
-    Selection selection = new Selection(migration, options);
-    Steps steps = new Steps(migration, options, selection);
+  private static void run(Options options, List<Selection> accounts, Report report) {
+    Steps steps = new Steps(accounts, options, report);
     switch (options.step()) {
       case COPY -> steps.copy();
-      case STATUS -> new Status(migration, selection).run(options.verifies());
+      case STATUS -> new Status(accounts, options, report).run();
       case SWITCH -> steps.switchOver();
       case ABORT -> steps.abort();
+      case REVERT -> steps.revert();
     }
+  }
+
+  /** Reads the state of each account, and adds its connections to those that the caller closes. */
+  private static List<Selection> connect(Options options, List<Client> clients, PrintStream out) {
+    List<JetStream> origins = new ArrayList<>();
+    List<JetStream> targets = new ArrayList<>();
+    for (Options.Account each : options.accounts()) {
+      Client from = new Client("origin", each.from());
+      Client to = new Client("target", each.to());
+      clients.addAll(List.of(from, to));
+      origins.add(new JetStream(from, each.from(), options.waits().timeout()));
+      JetStream target = new JetStream(to, each.to(), options.waits().timeout());
+      if (!target.serverInfo().has("natrium") && target.isLocal()) {
+        throw new MigrationException("the target is not Natrium 0.4.0 or later");
+      }
+      targets.add(target);
+    }
+    List<String> names = targets.size() == 1 ? List.of("") : names(targets);
+    List<Ledger> ledgers = Ledger.read(targets);
+    Throttle throttle = new Throttle(options.rate());
+    List<Selection> accounts = new ArrayList<>();
+    for (int i = 0; i < targets.size(); i++) {
+      Migration migration =
+          new Migration(
+              origins.get(i),
+              targets.get(i),
+              ledgers.get(i),
+              throttle,
+              new Report(out, names.get(i)));
+      accounts.add(new Selection(migration, options.accounts().get(i)));
+    }
+    Selection.bind(accounts, options.step());
+    return accounts;
+  }
+
+  /** An account whose name is unknown or taken, as in another domain, gets its position. */
+  private static List<String> names(List<JetStream> targets) {
+    List<String> names = new ArrayList<>();
+    Set<List<String>> seen = new HashSet<>();
+    for (JetStream target : targets) {
+      JsonObject user = target.user();
+      String name = user.text("account_name", user.text("account"));
+      if (!name.isEmpty()
+          && !seen.add(
+              List.of(user.text("account"), target.client().address(), target.subject(">")))) {
+        throw new MigrationException("the account " + name + " of the target is given twice");
+      }
+      names.add(name.isEmpty() || names.contains(name) ? name + (names.size() + 1) : name);
+    }
+    return names;
   }
 
   /** Lets a switch undo its fence after Ctrl-C. The JVM ends once the result is complete. */

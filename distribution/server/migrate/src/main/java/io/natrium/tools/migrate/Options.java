@@ -4,8 +4,11 @@ import io.natrium.spi.config.GoDuration;
 import io.natrium.tools.migrate.client.MigrationException;
 import io.natrium.tools.migrate.client.Setting;
 import io.natrium.tools.migrate.client.Settings;
+import io.natrium.tools.migrate.cutover.Waits;
+import io.natrium.tools.migrate.flow.StreamRef;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Deque;
 import java.util.HashMap;
@@ -14,8 +17,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.StringJoiner;
-import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -23,14 +24,18 @@ import java.util.regex.Pattern;
 final class Options {
   static final String USAGE =
       """
-      usage: natrium migrate copy|status|switch|abort --from URL --to URL [OPTION...]
+      usage: natrium migrate copy|status|switch|abort|revert --from URL --to URL [OPTION...]
 
         copy    copies the streams of an account while they are in use, until it has caught up
-        status  shows the lag of each stream, and what cannot be carried over
+        status  shows the lag of each stream, and what a switch would repeat, miss or refuse
         switch  catches up, verifies, fences the origin, and opens the streams at the target
         abort   restores the origin and removes the copies
+        revert  after a switch: fences the target, and restores the origin
 
         --streams PATTERN  only these streams, such as 'ORDERS,KV_*'
+        --and              begins the flags of another account; give exporters first
+        --importers NAMES  with --and: these streams store imported subjects, and close last
+        --accept-loss NAMES  goes on although these streams would miss messages
         --verify           with copy and status: compares all messages by checksums
         --rate SIZE        reads at most so much per second from the origin, such as 20MB
         --replicas N       gives the copies this number of replicas
@@ -48,8 +53,28 @@ final class Options {
     COPY,
     STATUS,
     SWITCH,
-    ABORT
+    ABORT,
+    REVERT
   }
+
+  /**
+   * The flags of one account.
+   *
+   * @param overrides see {@link io.natrium.tools.migrate.state.StreamRecord#overrides}
+   */
+  record Account(
+      Settings from,
+      Settings to,
+      Patterns streams,
+      Patterns importers,
+      Map<String, Object> overrides) {
+    boolean selects(String stream) {
+      return !streams.isGiven() || streams.matches(stream);
+    }
+  }
+
+  private static final Set<String> OF_RUN =
+      Set.of("--verify", "--rate", "--timeout", "--max-wait", "--drain", "--accept-loss");
 
   private static final Set<String> SWITCHES =
       Set.of("--verify", "--no-placement", "--from-tlsfirst", "--to-tlsfirst");
@@ -58,14 +83,10 @@ final class Options {
 
   private final Map<String, String> flags = new HashMap<>();
   private final Step step;
-  private final Settings from;
-  private final Settings to;
-  private final Predicate<String> streams;
+  private final List<Account> accounts = new ArrayList<>();
+  private final Patterns acceptedLoss;
   private final long rate;
-  private final Duration timeout;
-  private final Duration maxWait;
-  private final Duration drain;
-  private final Map<String, Object> overrides = new HashMap<>();
+  private final Waits waits;
 
   Options(List<String> arguments, Map<String, String> environment) {
     Deque<String> words = new ArrayDeque<>(arguments);
@@ -77,17 +98,26 @@ final class Options {
             .orElseThrow(
                 () ->
                     new MigrationException(
-                        "the first argument must be copy, status, switch or abort"));
-    while (!words.isEmpty()) {
-      readFlag(words);
-    }
-    from = side("from", environment);
-    to = side("to", environment);
-    streams = globs(flags.getOrDefault("--streams", "*"));
+                        "the first argument must be copy, status, switch, abort or revert"));
+    do {
+      Map<String, String> own = new HashMap<>();
+      while (!words.isEmpty() && !words.element().matches("--?and")) {
+        readFlag(words, own);
+      }
+      accounts.add(account(own, environment));
+    } while (words.poll() != null);
+    require(
+        accounts.size() > 1 || !accounts.get(0).importers().isGiven(),
+        "--importers needs the exporting account too; add it with --and");
+    acceptedLoss = new Patterns(flags, "--accept-loss");
     rate = Optional.ofNullable(flags.get("--rate")).map(Options::size).orElse(Long.MAX_VALUE);
-    timeout = duration("--timeout", "30s");
-    maxWait = duration("--max-wait", "5s");
-    drain = duration("--drain", "5s");
+    waits =
+        new Waits(
+            duration("--drain", "5s"), duration("--max-wait", "5s"), duration("--timeout", "30s"));
+  }
+
+  private static Account account(Map<String, String> flags, Map<String, String> environment) {
+    Map<String, Object> overrides = new HashMap<>();
     String replicas = flags.get("--replicas");
     if (replicas != null) {
       require(replicas.matches("[1-5]"), "--replicas must be 1 to 5");
@@ -96,6 +126,12 @@ final class Options {
     if (flags.containsKey("--no-placement")) {
       overrides.put("placement", Map.of());
     }
+    return new Account(
+        side("from", flags, environment),
+        side("to", flags, environment),
+        new Patterns(flags, "--streams"),
+        new Patterns(flags, "--importers"),
+        Map.copyOf(overrides));
   }
 
   private static void require(boolean isRight, String reason) {
@@ -104,25 +140,28 @@ final class Options {
     }
   }
 
-  private void readFlag(Deque<String> words) {
+  private void readFlag(Deque<String> words, Map<String, String> ofAccount) {
     String[] parts = words.remove().split("=", 2);
     String flag = parts[0].replaceFirst("^--?", "--");
     require(flag.matches("--[a-z-]+"), "an argument is not a flag; put a pattern in quotes");
     require(takes(flag), step.name().toLowerCase(Locale.ROOT) + " has no flag " + flag);
-    require(!flags.containsKey(flag), flag + " is given twice; use commas");
+    Map<String, String> into = OF_RUN.contains(flag) ? flags : ofAccount;
+    require(!into.containsKey(flag), flag + " is given twice; use commas");
     if (SWITCHES.contains(flag)) {
       require(parts.length == 1, flag + " takes no value");
-      flags.put(flag, "true");
+      into.put(flag, "true");
     } else {
       require(parts.length == 2 || !words.isEmpty(), flag + " needs a value");
-      flags.put(flag, parts.length == 2 ? parts[1] : words.remove());
+      into.put(flag, parts.length == 2 ? parts[1] : words.remove());
     }
   }
 
   private boolean takes(String flag) {
     return switch (flag) {
-      case "--streams", "--timeout" -> true;
-      case "--rate", "--replicas", "--no-placement", "--verify" -> step != Step.ABORT;
+      case "--streams", "--importers", "--timeout" -> true;
+      case "--rate", "--replicas", "--no-placement", "--verify" ->
+          step != Step.ABORT && step != Step.REVERT;
+      case "--accept-loss" -> step != Step.ABORT;
       case "--max-wait", "--drain" -> step == Step.SWITCH;
       default ->
           Arrays.stream(Setting.values())
@@ -130,20 +169,11 @@ final class Options {
     };
   }
 
-  private Settings side(String side, Map<String, String> environment) {
+  private static Settings side(
+      String side, Map<String, String> flags, Map<String, String> environment) {
     Settings settings = new Settings(side, flags, environment);
     require(settings.has(Setting.URL), "--" + side + " is missing");
     return settings;
-  }
-
-  private static Predicate<String> globs(String patterns) {
-    StringJoiner regex = new StringJoiner("|");
-    for (String glob : patterns.split(",", -1)) {
-      require(!glob.isBlank(), "--streams has an empty pattern");
-      regex.add(
-          Pattern.quote(glob.strip()).replaceAll("[*>]+", "\\\\E.*\\\\Q").replace("?", "\\E.\\Q"));
-    }
-    return Pattern.compile(regex.toString(), Pattern.DOTALL).asMatchPredicate();
   }
 
   private static long size(String text) {
@@ -175,20 +205,12 @@ final class Options {
     return step;
   }
 
-  Settings from() {
-    return from;
+  List<Account> accounts() {
+    return List.copyOf(accounts);
   }
 
-  Settings to() {
-    return to;
-  }
-
-  boolean selects(String stream) {
-    return streams.test(stream);
-  }
-
-  boolean hasPattern() {
-    return flags.containsKey("--streams");
+  boolean acceptsLoss(StreamRef stream) {
+    return acceptedLoss.matches(stream.name()) || acceptedLoss.matches(stream.toString());
   }
 
   boolean verifies() {
@@ -200,20 +222,7 @@ final class Options {
     return rate;
   }
 
-  Duration timeout() {
-    return timeout;
-  }
-
-  Duration drain() {
-    return drain;
-  }
-
-  Duration maxWait() {
-    return maxWait;
-  }
-
-  /** See {@link io.natrium.tools.migrate.state.StreamRecord#overrides}. */
-  Map<String, Object> overrides() {
-    return Map.copyOf(overrides);
+  Waits waits() {
+    return waits;
   }
 }

@@ -3,14 +3,16 @@ package io.natrium.tools.migrate;
 import io.natrium.tools.migrate.api.JetStream;
 import io.natrium.tools.migrate.api.StreamInfo;
 import io.natrium.tools.migrate.api.Workers;
+import io.natrium.tools.migrate.check.Candidate;
+import io.natrium.tools.migrate.check.Inventory;
 import io.natrium.tools.migrate.client.MigrationException;
-import io.natrium.tools.migrate.client.RejectedException;
-import io.natrium.tools.migrate.client.UnavailableException;
 import io.natrium.tools.migrate.copy.Migration;
+import io.natrium.tools.migrate.finding.Finding;
+import io.natrium.tools.migrate.flow.StreamRef;
 import io.natrium.tools.migrate.state.Ledger;
 import io.natrium.tools.migrate.state.Phase;
 import io.natrium.tools.migrate.state.StreamRecord;
-import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
@@ -18,32 +20,20 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
-/** The streams that a run is about. It changes nothing. Owner: the main thread. */
+/** The streams that a run is about in one account. It changes nothing. Owner: the main thread. */
 final class Selection {
-  /**
-   * A stream of the origin that has not been switched.
-   *
-   * @param atTarget the stream of that name, which need not be a copy
-   * @param record as it is or would be stored
-   */
-  record Candidate(StreamInfo origin, Optional<StreamInfo> atTarget, StreamRecord record) {
-    String name() {
-      return origin.name();
-    }
-
-    /** The copy of the origin's present stream. */
-    Optional<StreamInfo> copy() {
-      return atTarget.filter(copy -> copy.copyOf().equals(origin.created()));
-    }
-  }
-
   private static final String MQTT = "$MQTT_";
 
   private final Migration migration;
-  private final Options options;
+  private final Options.Account options;
   private final Ledger ledger;
+
+  /** The streams that had a record at the start, and may have been deleted since. */
+  private final List<String> recorded;
 
   /** The streams of unfinished switches that the pattern touches. Those are never split. */
   private final Set<String> bound = new HashSet<>();
@@ -51,27 +41,58 @@ final class Selection {
   /** Streams that are being opened, or were switched and still exist at the target. */
   private final Set<String> switched = new TreeSet<>();
 
-  Selection(Migration migration, Options options) {
+  Selection(Migration migration, Options.Account options) {
     this.migration = migration;
     this.options = options;
     ledger = migration.ledger();
-    List<StreamRecord> unfinished =
-        ledger.all().stream()
-            .filter(each -> each.phase() == Phase.FENCED || each.phase() == Phase.OPENING)
-            .toList();
-    Set<String> runs =
-        unfinished.stream()
-            .filter(each -> options.selects(each.stream()))
-            .map(StreamRecord::run)
-            .collect(Collectors.toSet());
-    unfinished.stream()
-        .filter(each -> runs.contains(each.run()))
-        .forEach(each -> bound.add(each.stream()));
+    recorded = ledger.all().stream().map(StreamRecord::stream).toList();
+  }
+
+  /** Extends the selections to whole switches, and fails if an account of one is missing. */
+  static void bind(List<Selection> accounts, Options.Step step) {
+    Predicate<StreamRecord> binds =
+        each ->
+            switch (each.phase()) {
+              case FENCED, OPENING, REVERTING -> true;
+              case SWITCHED -> step == Options.Step.REVERT;
+              case COPYING, ABORTING -> false;
+            };
+    Set<String> runs = new HashSet<>();
+    for (StreamRecord each :
+        accounts.stream().flatMap(account -> account.records().stream()).filter(binds).toList()) {
+      // Only all ledgers together say whether it is decided, and the first one decides.
+      if (!each.accounts().isEmpty() && !each.accounts().equals(accountNames(accounts))) {
+        throw new MigrationException(
+            "the switch of %s includes the accounts %s; give them in this order with --and"
+                .formatted(each.stream(), String.join(", ", each.accounts())));
+      }
+      runs.add(each.run());
+    }
+    accounts.forEach(account -> account.bind(binds.and(each -> runs.contains(each.run()))));
+  }
+
+  private void bind(Predicate<StreamRecord> isBound) {
+    ledger.all().stream().filter(isBound).forEach(each -> bound.add(each.stream()));
     records().stream()
         .filter(each -> each.phase().isDecided())
         .forEach(each -> switched.add(each.stream()));
     switched.retainAll(new HashSet<>(migration.target().streamNames()));
     records(Phase.OPENING).forEach(each -> switched.add(each.stream()));
+  }
+
+  /** See {@link StreamRecord#accounts}. */
+  static List<String> accountNames(List<Selection> accounts) {
+    return accounts.size() == 1
+        ? List.of()
+        : accounts.stream().map(each -> each.migration.report().account()).toList();
+  }
+
+  Migration migration() {
+    return migration;
+  }
+
+  StreamRef ref(String stream) {
+    return new StreamRef(migration, stream);
   }
 
   private boolean includes(String stream) {
@@ -102,15 +123,41 @@ final class Selection {
         .toList();
   }
 
-  /** The streams of MQTT, which each server keeps in a layout of its own. */
-  List<String> mqttStreams() {
-    return migration.origin().streamNames().stream()
-        .filter(name -> includes(name) && name.startsWith(MQTT))
-        .toList();
+  /** Describes the streams at both sides. */
+  Inventory inventory() {
+    List<Candidate> candidates = candidates();
+    Set<String> known = new TreeSet<>(migration.origin().streamNames());
+    List<String> mqtt =
+        known.stream().filter(name -> includes(name) && name.startsWith(MQTT)).toList();
+    known.addAll(recorded);
+    List<Finding> unmatched = new ArrayList<>();
+    options
+        .streams()
+        .unmatched(known)
+        .forEach(each -> unmatched.add(unmatched(each, "--streams", known)));
+    options
+        .importers()
+        .unmatched(known)
+        .forEach(each -> unmatched.add(unmatched(each, "--importers", known)));
+    return new Inventory(migration, candidates, switched(), mqtt, unmatched);
   }
 
-  /** Describes the streams at both sides. */
-  List<Candidate> candidates() {
+  /** A wildcard may be meant for streams that only some accounts have. */
+  private static Finding unmatched(String pattern, String flag, Set<String> known) {
+    String remedy =
+        known.stream()
+            .filter(
+                name ->
+                    Stream.of("", "KV_", "OBJ_")
+                        .anyMatch(prefix -> name.equalsIgnoreCase(prefix + pattern)))
+            .findFirst()
+            .map(name -> "write " + name)
+            .orElse("correct or remove it");
+    return (pattern.matches(".*[*>?].*") ? Finding.Kind.NOTE : Finding.Kind.REFUSED)
+        .of(pattern, "the origin has no stream that matches this in " + flag, remedy);
+  }
+
+  private List<Candidate> candidates() {
     String origin = identifyOrigin();
     return Workers.map(
             names(),
@@ -126,8 +173,14 @@ final class Selection {
             .find(info.name())
             .filter(known -> !known.phase().isDecided())
             .orElseGet(() -> StreamRecord.of(info.name(), info.created(), origin));
+    if (options.importers().isGiven()) {
+      record = record.importer(options.importers().matches(info.name()));
+    }
     return new Candidate(
-        info, migration.target().findStream(info.name()), record.override(options.overrides()));
+        ref(info.name()),
+        info,
+        migration.target().findStream(info.name()),
+        record.override(options.overrides()));
   }
 
   /**
@@ -138,7 +191,7 @@ final class Selection {
     JetStream origin = migration.origin();
     String name =
         "account "
-            + account()
+            + origin.user().text("account", "unknown")
             + " at "
             + origin.client().address()
             + " ("
@@ -167,19 +220,5 @@ final class Selection {
           }
         });
     return name;
-  }
-
-  private String account() {
-    migration.origin().serverInfo(); // a failure to connect is not a missing permission
-
-    try {
-      return migration
-          .origin()
-          .exchange("$SYS.REQ.USER.INFO", "", "", Duration.ofSeconds(3))
-          .object("data")
-          .text("account");
-    } catch (RejectedException | UnavailableException notAllowed) {
-      return "unknown";
-    }
   }
 }

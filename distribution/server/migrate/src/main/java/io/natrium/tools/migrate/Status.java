@@ -1,11 +1,17 @@
 package io.natrium.tools.migrate;
 
-import io.natrium.tools.migrate.Selection.Candidate;
 import io.natrium.tools.migrate.api.StreamInfo;
 import io.natrium.tools.migrate.api.Workers;
+import io.natrium.tools.migrate.check.Candidate;
+import io.natrium.tools.migrate.check.Forecast;
+import io.natrium.tools.migrate.check.Inventory;
+import io.natrium.tools.migrate.client.MigrationException;
 import io.natrium.tools.migrate.copy.Comparison;
 import io.natrium.tools.migrate.copy.Migration;
 import io.natrium.tools.migrate.copy.Progress;
+import io.natrium.tools.migrate.copy.Report;
+import io.natrium.tools.migrate.finding.Finding;
+import io.natrium.tools.migrate.finding.Findings;
 import io.natrium.tools.migrate.read.OriginReader;
 import io.natrium.tools.migrate.state.Phase;
 import io.natrium.tools.migrate.state.StreamRecord;
@@ -15,37 +21,45 @@ import java.util.TreeMap;
 import java.util.function.BiConsumer;
 
 /** {@code natrium migrate status}, which changes nothing. Owner: the main thread. */
-record Status(Migration migration, Selection selection) {
-  void run(boolean verifies) {
-    List<Candidate> candidates = selection.candidates();
+record Status(List<Selection> accounts, Options options, Report report) {
+  void run() {
+    List<Inventory> inventories = accounts.stream().map(Selection::inventory).toList();
+    List<Candidate> candidates =
+        inventories.stream().flatMap(each -> each.candidates().stream()).toList();
     table(candidates);
-    Findings findings = Findings.of(migration, selection, candidates);
-    if (verifies) {
+    Findings findings = new Findings(report, options::acceptsLoss);
+    Forecast.run(inventories, findings);
+    if (options.verifies()) {
       long bytes =
           candidates.stream()
               .flatMap(each -> each.copy().stream())
               .mapToLong(StreamInfo::bytes)
               .sum();
       Progress.during(
-          migration,
+          accounts.get(0).migration(),
           "Verifying",
           bytes,
           () -> Workers.each(candidates, each -> verify(each, findings)));
     }
     findings.print();
-    findings.requireSwitchable();
+    if (candidates.isEmpty() && findings.hasProblem()) {
+      throw new MigrationException("there are problems; see above");
+    }
+    findings.requireNoProblem("switched");
   }
 
   private void table(List<Candidate> candidates) {
     Map<String, String> rows = new TreeMap<>();
-    for (StreamRecord each : selection.records()) {
-      rows.put(
-          each.stream(),
-          columns(
-              "-",
-              "-",
-              "-",
-              each.phase() == Phase.COPYING ? "deleted at the origin" : state(each.phase())));
+    for (Selection account : accounts) {
+      for (StreamRecord each : account.records()) {
+        rows.put(
+            account.ref(each.stream()).toString(),
+            columns(
+                "-",
+                "-",
+                "-",
+                each.phase() == Phase.COPYING ? "deleted at the origin" : state(each.phase())));
+      }
     }
     for (Candidate each : candidates) {
       StreamInfo origin = each.origin();
@@ -56,14 +70,14 @@ record Status(Migration migration, Selection selection) {
               Math.max(0, origin.last() - each.copy().map(StreamInfo::last).orElse(0L)));
       boolean isNew = each.copy().isEmpty() && each.record().phase() == Phase.COPYING;
       rows.put(
-          each.name(),
+          each.ref().toString(),
           columns(
               origin.messages(), copied, lag, isNew ? "not copied" : state(each.record().phase())));
     }
     int width =
         rows.keySet().stream().mapToInt(String::length).reduce("STREAM".length(), Math::max);
     BiConsumer<String, String> print =
-        (name, rest) -> migration.report().say(name + " ".repeat(width - name.length()) + rest);
+        (name, rest) -> report.say(name + " ".repeat(width - name.length()) + rest);
     print.accept("STREAM", columns("ORIGIN", "TARGET", "LAG", "STATE"));
     rows.forEach(print);
   }
@@ -79,21 +93,27 @@ record Status(Migration migration, Selection selection) {
       case OPENING -> "opening: run switch";
       case SWITCHED -> "switched";
       case ABORTING -> "aborting: run abort";
+      case REVERTING -> "reverting: run revert";
     };
   }
 
   private void verify(Candidate stream, Findings findings) {
+    Migration migration = stream.ref().migration();
     if (stream.copy().isEmpty()) {
-      if (findings.allows(stream)) {
-        findings.addProblem(stream.name(), "it has no copy to verify; run 'copy'");
+      if (findings.allowsCopy(stream.ref())) {
+        findings.add(
+            migration,
+            Finding.Kind.BLOCKED.of(stream.name(), "it has no copy to verify", "run 'copy'"));
       }
       return;
     }
     StreamInfo copy = stream.copy().get();
     Comparison result = Comparison.of(migration, stream.origin(), copy, OriginReader.Need.MESSAGES);
     if (!result.isEqual()) {
-      findings.addProblem(
-          stream.name(), result.summary() + "; 'copy --verify' copies the stream again");
+      findings.add(
+          migration,
+          Finding.Kind.BLOCKED.of(
+              stream.name(), result.summary(), "'copy --verify' copies the stream again"));
       return;
     }
     long surplus = copy.messages() - result.equal();
@@ -101,9 +121,8 @@ record Status(Migration migration, Selection selection) {
     migration
         .report()
         .say(
-            stream.name()
-                + ": "
-                + result.summary()
+            stream.name(),
+            result.summary()
                 + (surplus > 0 || lag > 0
                     ? "; the sides differ by "
                         + Math.max(0, lag)

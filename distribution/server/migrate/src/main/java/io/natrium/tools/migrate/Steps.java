@@ -1,7 +1,9 @@
 package io.natrium.tools.migrate;
 
-import io.natrium.tools.migrate.Selection.Candidate;
 import io.natrium.tools.migrate.api.Workers;
+import io.natrium.tools.migrate.check.Candidate;
+import io.natrium.tools.migrate.check.Forecast;
+import io.natrium.tools.migrate.check.Inventory;
 import io.natrium.tools.migrate.client.MigrationException;
 import io.natrium.tools.migrate.client.RejectedException;
 import io.natrium.tools.migrate.copy.CatchUp;
@@ -11,179 +13,241 @@ import io.natrium.tools.migrate.copy.StreamCopy;
 import io.natrium.tools.migrate.cutover.Cutover;
 import io.natrium.tools.migrate.cutover.Fence;
 import io.natrium.tools.migrate.cutover.Opening;
+import io.natrium.tools.migrate.cutover.Reversal;
+import io.natrium.tools.migrate.finding.Findings;
+import io.natrium.tools.migrate.flow.Flow;
+import io.natrium.tools.migrate.flow.StreamRef;
+import io.natrium.tools.migrate.read.Throttle;
 import io.natrium.tools.migrate.state.Configs;
 import io.natrium.tools.migrate.state.Phase;
 import io.natrium.tools.migrate.state.StreamRecord;
+import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
  * The steps that change something. Each goes on from wherever a former run ended. Owner: the main
  * thread.
  */
-record Steps(Migration migration, Options options, Selection selection) {
+record Steps(List<Selection> accounts, Options options, Report report) {
   /** How often a run starts over because a stream was deleted under it. */
   private static final int MAX_RESTARTS = 5;
 
-  private static final int MAX_LEDGER_REPLICAS = 3;
+  /** A switch does not rely on an older forecast. */
+  private static final Duration FORECAST_AGE = Duration.ofSeconds(30);
 
   void copy() {
     requireNone(Phase.FENCED, "a switch is unfinished; run 'switch' or 'abort'");
     requireNone(Phase.OPENING, "a switch is unfinished; run 'switch'");
     long start = System.nanoTime();
-    List<StreamCopy> copies = catchUp();
+    Map<StreamRef, StreamCopy> copies = catchUp();
     if (!copies.isEmpty()) {
-      migration
-          .report()
-          .say(
-              "Caught up with %s: read %s in %s"
-                  .formatted(
-                      Report.count(copies.size(), "stream"),
-                      Report.size((double) migration.throttle().bytes()),
-                      Report.since(start)));
+      report.say(
+          "Caught up with %s: read %s in %s"
+              .formatted(
+                  Report.count(copies.size(), "stream"),
+                  Report.size((double) throttle().bytes()),
+                  Report.since(start)));
     }
   }
 
   void switchOver() {
-    List<StreamRecord> decided = selection.records(Phase.OPENING);
-    if (!decided.isEmpty()) {
-      Opening opening = new Opening(migration, decided);
-      opening.requireFence();
-      opening.refill();
-      opening.open();
-      opening.finish();
+    if (has(Phase.OPENING)) {
+      new Opening(new Flow(records(each -> each.phase() == Phase.OPENING)), report)
+          .resume(options.waits(), options::acceptsLoss);
       return;
     }
-    if (!selection.records(Phase.FENCED).isEmpty()) {
-      migration
-          .report()
-          .say("Resuming a switch; the origin may stay fenced until 'switch' or 'abort' succeeds");
+    if (has(Phase.FENCED)) {
+      report.say(
+          "Resuming a switch; the origin may stay fenced until 'switch' or 'abort' succeeds");
     }
-    List<StreamCopy> copies = catchUp();
+    Map<StreamRef, StreamCopy> copies = catchUp();
     if (!copies.isEmpty()) {
-      new Cutover(migration, copies, options.maxWait(), options.drain(), selection::names).run();
+      new Cutover(
+              copies,
+              Selection.accountNames(accounts),
+              options.waits(),
+              () ->
+                  accounts.stream().flatMap(each -> each.names().stream().map(each::ref)).toList())
+          .run();
     }
   }
 
+  /** All accounts share it. */
+  private Throttle throttle() {
+    return accounts.get(0).migration().throttle();
+  }
+
+  private Map<StreamRef, StreamRecord> records(Predicate<StreamRecord> which) {
+    Map<StreamRef, StreamRecord> records = new LinkedHashMap<>();
+    for (Selection account : accounts) {
+      account.records().stream()
+          .filter(which)
+          .forEach(each -> records.put(account.ref(each.stream()), each));
+    }
+    return records;
+  }
+
+  private String switched() {
+    return accounts.stream()
+        .flatMap(each -> each.switched().stream().map(each::ref))
+        .map(StreamRef::toString)
+        .collect(Collectors.joining(", "));
+  }
+
+  private boolean has(Phase phase) {
+    return !records(each -> each.phase() == phase).isEmpty();
+  }
+
   private void requireNone(Phase phase, String reason) {
-    if (!selection.records(phase).isEmpty()) {
+    if (has(phase)) {
       throw new MigrationException(reason);
     }
   }
 
-  private List<StreamCopy> catchUp() {
+  private Map<StreamRef, StreamCopy> catchUp() {
     requireNone(Phase.ABORTING, "an abort is unfinished; run 'abort'");
+    requireNone(Phase.REVERTING, "a revert is unfinished; run 'revert'");
     for (int restarts = 0; ; restarts++) {
       try {
-        return catchUp(selection.candidates());
+        return catchUp(accounts.stream().map(Selection::inventory).toList());
       } catch (RejectedException e) {
         if (e.code() != RejectedException.STREAM_NOT_FOUND || restarts == MAX_RESTARTS) {
           throw e;
         }
-        migration.report().say(e.reason() + "; listing the streams again");
+        report.say(e.reason() + "; listing the streams again");
       }
     }
   }
 
-  private List<StreamCopy> catchUp(List<Candidate> candidates) {
+  private Map<StreamRef, StreamCopy> catchUp(List<Inventory> inventories) {
     boolean isSwitch = options.step() == Options.Step.SWITCH;
-    boolean hadRecords = !selection.records().isEmpty();
-    removeDeleted(candidates);
-    Findings findings = Findings.of(migration, selection, candidates);
-    findings.print();
-    if (isSwitch || candidates.isEmpty()) {
-      findings.requireSwitchable();
+    boolean hadRecords = !records(any -> true).isEmpty();
+    Set<StreamRef> present =
+        inventories.stream()
+            .flatMap(each -> each.candidates().stream())
+            .map(Candidate::ref)
+            .collect(Collectors.toSet());
+    removeDeleted(present);
+    Findings findings = forecast(inventories);
+    if (isSwitch || present.isEmpty()) {
+      findings.requireNoProblem("switched");
     }
-    if (candidates.isEmpty()) {
+    if (present.isEmpty()) {
       if (!hadRecords) {
         throw new MigrationException(
             "the origin has no stream "
-                + (options.hasPattern() ? "that matches --streams" : "in this account"));
+                + (options.accounts().get(0).streams().isGiven()
+                    ? "that matches --streams"
+                    : "in this account"));
       }
-      migration
-          .report()
-          .say(
-              selection.switched().isEmpty()
-                  ? "No stream is left to copy"
-                  : "Switched already: " + String.join(", ", selection.switched()));
-      return List.of();
+      report.say(
+          switched().isEmpty() ? "No stream is left to copy" : "Switched already: " + switched());
+      return Map.of();
     }
 
-    List<StreamCopy> copies = register(candidates.stream().filter(findings::allows).toList());
+    long start = System.nanoTime();
+    List<CatchUp> all = inventories.stream().map(each -> register(each, findings)).toList();
+    Map<StreamRef, StreamCopy> copies = new LinkedHashMap<>();
+    all.forEach(
+        each ->
+            each.copies()
+                .forEach(copy -> copies.put(new StreamRef(each.migration(), copy.name()), copy)));
     // Behind the fence of a run that has died, publishers wait, and that run has verified.
     boolean isFenced =
-        copies.stream().anyMatch(copy -> !Configs.fencedBy(copy.origin().config()).isEmpty());
+        copies.values().stream()
+            .anyMatch(copy -> !Configs.fencedBy(copy.origin().config()).isEmpty());
     if (isFenced) {
-      migration.throttle().lift();
+      throttle().lift();
     }
-    CatchUp all = new CatchUp(migration, copies);
-    all.run();
+    all.forEach(CatchUp::run);
     if (options.verifies() || (isSwitch && !isFenced)) {
-      all.verify();
-      all.run();
+      all.forEach(CatchUp::verify);
+      if (isSwitch && System.nanoTime() - start > FORECAST_AGE.toNanos()) {
+        report.say("Checking again");
+        forecast(accounts.stream().map(Selection::inventory).toList()).requireNoProblem("switched");
+      }
+      all.forEach(CatchUp::run);
     }
-    findings.requireNoProblem();
+    findings.requireNoRefusal();
     return copies;
   }
 
-  private void removeDeleted(List<Candidate> candidates) {
-    Set<String> present = candidates.stream().map(Candidate::name).collect(Collectors.toSet());
-    for (StreamRecord each : selection.records()) {
-      if (!each.phase().isDecided()
-          && !present.contains(each.stream())
-          && migration.origin().findStream(each.stream()).isEmpty()) {
-        migration.report().say(each.stream() + ": it was deleted at the origin; removing its copy");
+  private Findings forecast(List<Inventory> inventories) {
+    Findings findings = new Findings(report, options::acceptsLoss);
+    Forecast.run(inventories, findings);
+    findings.print();
+    return findings;
+  }
+
+  private void removeDeleted(Set<StreamRef> present) {
+    for (StreamRef each : records(record -> !record.phase().isDecided()).keySet()) {
+      if (!present.contains(each) && each.migration().origin().findStream(each.name()).isEmpty()) {
+        report.say(each + ": it was deleted at the origin; removing its copy");
         remove(each);
       }
     }
   }
 
-  private List<StreamCopy> register(List<Candidate> candidates) {
-    candidates.stream()
-        .mapToLong(each -> Configs.standby(each.origin(), each.record()).number("num_replicas"))
+  private static CatchUp register(Inventory account, Findings findings) {
+    Migration migration = account.migration();
+    List<Candidate> allowed =
+        account.candidates().stream().filter(each -> findings.allowsCopy(each.ref())).toList();
+    allowed.stream()
+        .mapToLong(each -> each.standby().number("num_replicas"))
         .max()
-        .ifPresent(replicas -> migration.ledger().create(Math.min(MAX_LEDGER_REPLICAS, replicas)));
-    Workers.each(candidates, each -> migration.ledger().update(each.record()));
-    return candidates.stream().map(each -> new StreamCopy(migration, each.origin())).toList();
+        .ifPresent(migration.ledger()::create);
+    Workers.each(allowed, each -> migration.ledger().update(each.record()));
+    return new CatchUp(
+        migration, allowed.stream().map(each -> new StreamCopy(migration, each.origin())).toList());
   }
 
-  private void remove(StreamRecord record) {
-    migration.deleteCopy(record);
-    migration.ledger().remove(record.stream());
+  private static void remove(StreamRef stream) {
+    stream.migration().deleteCopy(stream.record());
+    stream.migration().ledger().remove(stream.name());
   }
 
   void abort() {
     requireNone(
         Phase.OPENING, "the switch is decided and cannot be aborted; run 'switch' to finish it");
-    if (selection.records().stream().allMatch(each -> each.phase().isDecided())) {
+    requireNone(Phase.REVERTING, "a revert is unfinished; run 'revert'");
+    Map<StreamRef, StreamRecord> records = records(each -> !each.phase().isDecided());
+    if (records.isEmpty()) {
       requireNone(
-          Phase.SWITCHED,
-          "the switch is finished and cannot be aborted; see \"Going back\" in docs/guides/coming-from-nats-server.md");
+          Phase.SWITCHED, "the switch is finished and cannot be aborted; 'revert' takes it back");
     }
-    List<StreamRecord> records =
-        selection.records().stream()
-            .filter(each -> !each.phase().isDecided())
-            .map(each -> each.phase(Phase.ABORTING))
-            .toList();
-    List<StreamRecord> fenced = records.stream().filter(each -> !each.run().isEmpty()).toList();
+    Map<StreamRef, StreamRecord> fenced =
+        records(each -> !each.phase().isDecided() && !each.run().isEmpty());
     if (!fenced.isEmpty()) {
-      selection.identifyOrigin();
+      accounts.forEach(Selection::identifyOrigin);
     }
-    records.forEach(migration.ledger()::write); // in order, as in a switch
-    new Fence(migration).lift(fenced, run -> true);
-    Workers.each(records, this::remove);
-    migration.ledger().deleteIfEmpty();
-    migration
-        .report()
-        .say(
-            records.isEmpty()
-                ? "There is no migration to abort"
-                : "Aborted: the origin has its configuration, and the copies of "
-                    + Report.count(records.size(), "stream")
-                    + " are removed");
-    if (!selection.switched().isEmpty()) {
-      migration.report().say("These stay switched: " + String.join(", ", selection.switched()));
+    records.forEach(
+        (stream, record) -> stream.write(record.phase(Phase.ABORTING))); // in order, as in a switch
+    Fence.lift(new Flow(fenced), run -> true);
+    Workers.each(records.keySet(), Steps::remove);
+    accounts.forEach(each -> each.migration().ledger().deleteIfEmpty());
+    report.say(
+        records.isEmpty()
+            ? "There is no migration to abort"
+            : "Aborted: the origin has its configuration, and the copies of "
+                + Report.count(records.size(), "stream")
+                + " are removed");
+    if (!switched().isEmpty()) {
+      report.say("These stay switched: " + switched());
     }
+  }
+
+  void revert() {
+    requireNone(Phase.FENCED, "a switch is unfinished; run 'switch' or 'abort'");
+    requireNone(Phase.OPENING, "a switch is unfinished; run 'switch'");
+    Map<StreamRef, StreamRecord> records = records(each -> each.phase().isDecided());
+    if (records.isEmpty()) {
+      throw new MigrationException("the target records no finished switch");
+    }
+    new Reversal(new Flow(records), new Findings(report, options::acceptsLoss), report).run();
   }
 }

@@ -69,7 +69,7 @@ class SwitchTest extends TwoSides {
     migrate("switch --max-wait 60s", "The streams were", () -> target.publish("events", "first"))
         .expect(0);
 
-    assertFalse(origin.config("QUEUE").has("sources"));
+    assertEquals(2, origin.config("QUEUE").objects("sources").size());
     assertEquals("first", target.work("QUEUE", "worker"));
     target.publish("log", "second");
     assertEquals("second", target.work("QUEUE", "worker"));
@@ -120,7 +120,7 @@ class SwitchTest extends TwoSides {
     origin.consumer("FAR", "paused", ",'pause_until':'" + OWN_PAUSE + "'");
     List<JsonObject> configs = List.of(origin.config("JOBS"), origin.config("FAR"));
     crashWhileFenced();
-    assertFalse(origin.config("FAR").has("sources"));
+    assertEquals(configs.get(1), origin.config("FAR"));
     target.restart();
     migrate("copy").expect(1, "a switch is unfinished");
     migrate("abort --streams JOBS").expect(0, "2 streams");

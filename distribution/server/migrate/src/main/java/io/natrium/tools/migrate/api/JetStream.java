@@ -2,10 +2,12 @@ package io.natrium.tools.migrate.api;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.natrium.spi.json.JsonException;
 import io.natrium.spi.json.JsonObject;
 import io.natrium.spi.subject.Subjects;
 import io.natrium.tools.migrate.client.Client;
 import io.natrium.tools.migrate.client.Inbox;
+import io.natrium.tools.migrate.client.MigrationException;
 import io.natrium.tools.migrate.client.NoRoomException;
 import io.natrium.tools.migrate.client.RejectedException;
 import io.natrium.tools.migrate.client.Reply;
@@ -28,6 +30,7 @@ public final class JetStream {
   private static final Set<Integer> PASSING =
       Set.of(10004, 10008, 10009, 10041, 10104, 10118, 10119, 10164, 10167);
 
+  private static final Duration PROBE_TIME = Duration.ofSeconds(3);
   private static final int NO_PEERS = 10005;
   private static final int NO_ROOM = 10023;
 
@@ -128,6 +131,41 @@ public final class JetStream {
       e.expect(absent);
       return Optional.empty();
     }
+  }
+
+  /** Asks once for something that need not exist, be reachable or be permitted. */
+  public Optional<JsonObject> probe(String subject) {
+    try {
+      return Optional.of(exchange(subject, "", "", PROBE_TIME));
+    } catch (MigrationException | JsonException e) {
+      if (Thread.currentThread().isInterrupted()) {
+        throw e;
+      }
+      return Optional.empty();
+    }
+  }
+
+  /** The user and its account; empty if the server does not say. */
+  public JsonObject user() {
+    serverInfo(); // a failure to connect is not a missing permission
+    return probe("$SYS.REQ.USER.INFO").orElse(Json.EMPTY).object("data");
+  }
+
+  /** The stream that a mirror or source names, if it answers. */
+  public Optional<StreamInfo> upstream(JsonObject source) {
+    long askedAt = System.nanoTime();
+    String api = source.object("external").text("api");
+    String subject = (api.isEmpty() ? prefix : api) + ".STREAM.INFO." + source.text("name");
+    return Optional.of(subject)
+        .filter(Subjects::isValidLiteral)
+        .flatMap(this::probe)
+        .filter(info -> info.has("created"))
+        .map(info -> new StreamInfo(info, askedAt));
+  }
+
+  /** Whether stream info says how far a source is, as from nats-server 2.15 on. */
+  public boolean reportsPositions() {
+    return !serverInfo().text("version").matches("2\\.1[0-4]\\..*");
   }
 
   public List<String> streamNames() {

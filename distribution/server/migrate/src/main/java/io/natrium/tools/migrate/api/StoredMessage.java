@@ -67,6 +67,10 @@ public record StoredMessage(
         && new String(content, ISO_8859_1).contains("\r\nNats-Marker-Reason: MaxAge\r\n");
   }
 
+  public boolean hasHeader(String name) {
+    return new String(content, 0, headerLength, ISO_8859_1).contains("\r\n" + name + ':');
+  }
+
   /** The checksum that the target computes for its copy. */
   public int checksum() {
     CRC32C crc = new CRC32C();

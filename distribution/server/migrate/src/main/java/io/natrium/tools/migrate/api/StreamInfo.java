@@ -35,6 +35,11 @@ public record StreamInfo(JsonObject json, long askedAt) {
     return config().text("retention").equals(retention);
   }
 
+  /** Whether it holds keys or objects. */
+  public boolean isBucket() {
+    return name().startsWith("KV_") || name().startsWith("OBJ_");
+  }
+
   public long messages() {
     return json.object("state").number("messages");
   }
@@ -77,6 +82,19 @@ public record StreamInfo(JsonObject json, long askedAt) {
         .filter(state -> key(state).equals(key(source)))
         .findFirst()
         .orElse(Json.EMPTY);
+  }
+
+  /**
+   * Whether a source has nothing left to copy, and has heard from its stream since a {@code
+   * System.nanoTime()}.
+   */
+  public boolean isDrained(JsonObject source, long since) {
+    JsonObject state = stateOf(source);
+    long active = state.number("active", -1);
+    return state.number("lag") == 0
+        && !state.has("error")
+        && active >= 0
+        && askedAt - active - since > 0;
   }
 
   private static List<Object> key(JsonObject source) {

@@ -39,9 +39,7 @@ public record CatchUp(Migration migration, List<StreamCopy> copies) {
             each(
                 copy -> {
                   copy.append();
-                  migration
-                      .report()
-                      .say(copy.name() + ": " + copy.verify(OriginReader.Need.MESSAGES));
+                  migration.report().say(copy.name(), copy.verify(OriginReader.Need.MESSAGES));
                 }));
   }
 

@@ -4,9 +4,26 @@ import java.io.PrintStream;
 import java.util.Locale;
 import java.util.regex.Pattern;
 
-/** Prints what the command does. Thread: any. */
-public record Report(PrintStream out) {
+/**
+ * Prints what the command does. Thread: any.
+ *
+ * @param account empty unless the run has several
+ */
+public record Report(PrintStream out, String account) {
   private static final Pattern INVISIBLE = Pattern.compile("[\\p{Cc}\\p{Cf}]");
+
+  public Report(PrintStream out) {
+    this(out, "");
+  }
+
+  /** What a stream is called in the output. */
+  public String name(String stream) {
+    return account.isEmpty() ? stream : account + '/' + stream;
+  }
+
+  public void say(String stream, String text) {
+    say(name(stream) + ": " + text);
+  }
 
   /** Prints a line. Names and errors come from servers, and must not control the terminal. */
   public void say(String line) {

@@ -12,16 +12,18 @@ import io.natrium.tools.migrate.client.RejectedException;
 import io.natrium.tools.migrate.client.UnavailableException;
 import io.natrium.tools.migrate.copy.Migration;
 import io.natrium.tools.migrate.copy.StreamCopy;
+import io.natrium.tools.migrate.flow.Flow;
+import io.natrium.tools.migrate.flow.StreamRef;
 import io.natrium.tools.migrate.state.Configs;
 import io.natrium.tools.migrate.state.Ledger;
 import io.natrium.tools.migrate.state.StreamRecord;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Queue;
-import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -40,63 +42,43 @@ public record Fence(Migration migration) {
   /** nats-server confirms a pause before its cluster has it. */
   private static final Duration SETTLING = Duration.ofMillis(300);
 
-  /** Records the configuration and replaces the subjects. */
-  void raise(StreamCopy copy, Set<String> moved) {
-
+  /** Records the configuration, replaces the subjects, and removes some sources. */
+  void raise(StreamCopy copy, List<JsonObject> removed) {
     StreamInfo origin = copy.refresh();
     JsonObject config = copy.config();
-    if (Configs.fencedBy(origin.config()).isEmpty()) {
-      migration
-          .ledger()
-          .update(
-              copy.record()
-                  .config(config)
-                  .sources(config.objects("sources").stream().map(origin::stateOf).toList()));
+    List<Long> positions = new ArrayList<>();
+    for (JsonObject source : config.objects("sources")) {
+      positions.add(origin.stateOf(source).number("seq", copy.record().position(positions.size())));
     }
-    if (config.has("sources")) {
+    migration.ledger().update(copy.record().config(config).positions(positions));
+    if (isRaised(copy, removed)) {
+      return;
+    }
+    // The operator needs both if the target is lost.
+    if (Configs.takesPublishes(origin.config())) {
       migration
           .report()
-          .say(
-              copy.name()
-                  + ": removing its "
-                  + Json.text(
-                      Map.of(
-                          "sources",
-                          config.objects("sources").stream().map(JsonObject::members).toList())));
+          .say(copy.name(), "replacing its subjects " + String.join(" ", config.texts("subjects")));
     }
-    if (!isRaised(copy, moved)) {
-      if (config.has("subjects")) { // the operator needs them if the target is lost
-        migration
-            .report()
-            .say(
-                copy.name()
-                    + ": replacing its subjects "
-                    + String.join(" ", config.texts("subjects")));
-      }
-      migration
-          .origin()
-          .update(Configs.fenced(config, migration.ledger().run(), innerSources(config, moved)));
-    }
+    removed.forEach(
+        each ->
+            migration
+                .report()
+                .say(copy.name(), "removing its source " + Json.text(each.members())));
+    List<JsonObject> kept =
+        origin.config().objects("sources").stream()
+            .filter(each -> !removed.contains(each))
+            .toList();
+    migration.origin().update(Configs.fenced(config, copy.record().run(), kept));
   }
 
-  /**
-   * Sources among the fenced streams run dry by themselves, so they stay until the switch is
-   * decided. Removing one drops what an interest stream holds for it, and may lose its position.
-   */
-  private static List<JsonObject> innerSources(JsonObject config, Set<String> moved) {
-    return config.objects("sources").stream()
-        .filter(source -> moved.contains(StreamInfo.localName(source)))
-        .toList();
-  }
-
-  /** Whether nothing from outside the fence could enter the stream at its last refresh. */
-  boolean isRaised(StreamCopy copy, Set<String> moved) {
+  /** Whether {@link #raise} had nothing to do at the last refresh. */
+  boolean isRaised(StreamCopy copy, List<JsonObject> removed) {
     JsonObject config = copy.origin().config();
     boolean hasNoPublishers =
-        config.texts("subjects").isEmpty()
-            || Configs.fencedBy(config).equals(migration.ledger().run());
+        config.texts("subjects").isEmpty() || Configs.fencedBy(config).equals(copy.record().run());
     return config.flag("sealed")
-        || (hasNoPublishers && innerSources(config, moved).equals(config.objects("sources")));
+        || (hasNoPublishers && config.objects("sources").stream().noneMatch(removed::contains));
   }
 
   void pause(StreamCopy copy) {
@@ -111,16 +93,15 @@ public record Fence(Migration migration) {
     if (!pauses.equals(copy.record().pauses())) {
       migration.ledger().write(copy.record().pauses(pauses));
     }
-    Workers.each(running, each -> pause(copy.name(), each, Configs.FENCE_PAUSE));
+    Workers.each(
+        running, each -> pause(migration.origin(), copy.name(), each, Configs.FENCE_PAUSE));
   }
 
-  private void pause(String stream, ConsumerInfo consumer, String until) {
-    migration
-        .origin()
-        .request(
-            "CONSUMER.PAUSE." + stream + '.' + consumer.name(),
-            until.isEmpty() ? Map.of() : Map.of("pause_until", until),
-            RejectedException.CONSUMER_NOT_FOUND);
+  static void pause(JetStream side, String stream, ConsumerInfo consumer, String until) {
+    side.request(
+        "CONSUMER.PAUSE." + stream + '.' + consumer.name(),
+        until.isEmpty() ? Map.of() : Map.of("pause_until", until),
+        RejectedException.CONSUMER_NOT_FOUND);
   }
 
   static boolean isRunning(ConsumerInfo consumer) {
@@ -173,18 +154,6 @@ public record Fence(Migration migration) {
     }
   }
 
-  /** Removes the remaining sources of a stream whose switch is decided. */
-  void complete(StreamRecord record) {
-    if (record.config().has("sources") && !record.config().flag("sealed")) {
-      find(record)
-          .ifPresent(
-              origin ->
-                  migration
-                      .origin()
-                      .update(Configs.fenced(origin.config(), record.run(), List.of())));
-    }
-  }
-
   private Optional<StreamInfo> find(StreamRecord record) {
     return migration
         .origin()
@@ -196,21 +165,23 @@ public record Fence(Migration migration) {
   }
 
   /**
-   * Restores subjects, sources and pauses, and needs only the origin for it.
+   * Restores subjects, sources and pauses, receivers first, and needs only the origin for it.
    *
    * @param isOurs whether the fence of a run may be lifted
    */
-  public void lift(List<StreamRecord> records, Predicate<String> isOurs) {
+  public static void lift(Flow flow, Predicate<String> isOurs) {
     Queue<String> failures = new ConcurrentLinkedQueue<>();
-    Workers.each(
-        records,
-        record -> {
-          try {
-            lift(record, isOurs);
-          } catch (MigrationException e) { // the other streams must not stay fenced for this one
-            failures.add(e.reason());
-          }
-        });
+    for (List<StreamRef> group : flow.openingOrder()) {
+      Workers.each(
+          group,
+          each -> {
+            try {
+              new Fence(each.migration()).lift(each.record(), isOurs);
+            } catch (MigrationException e) { // the other streams must not stay fenced for this one
+              failures.add(e.reason());
+            }
+          });
+    }
     if (!failures.isEmpty()) {
       throw new MigrationException(
           String.join("; ", failures.stream().distinct().limit(3).toList()));
@@ -239,7 +210,7 @@ public record Fence(Migration migration) {
     List<ConsumerInfo> consumers;
     try {
       if (!run.isEmpty()) {
-        migration.origin().update(Configs.unfenced(origin.config(), record));
+        migration.origin().update(Configs.lifted(origin.config(), record));
       }
     } finally { // also if another stream has taken the subjects
       consumers = migration.origin().consumers(origin, each -> resume(record, each));
@@ -249,7 +220,7 @@ public record Fence(Migration migration) {
 
   private void resume(StreamRecord record, ConsumerInfo consumer) {
     if (isHeld(consumer)) {
-      pause(record.stream(), consumer, record.pauses().text(consumer.name()));
+      pause(migration.origin(), record.stream(), consumer, record.pauses().text(consumer.name()));
     }
   }
 }

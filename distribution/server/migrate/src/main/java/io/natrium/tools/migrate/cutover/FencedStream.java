@@ -5,14 +5,18 @@ import io.natrium.tools.migrate.api.ConsumerInfo;
 import io.natrium.tools.migrate.api.Json;
 import io.natrium.tools.migrate.api.StoredMessage;
 import io.natrium.tools.migrate.api.StreamInfo;
+import io.natrium.tools.migrate.client.MigrationException;
 import io.natrium.tools.migrate.copy.Migration;
 import io.natrium.tools.migrate.copy.StreamCopy;
+import io.natrium.tools.migrate.finding.Finding;
+import io.natrium.tools.migrate.flow.Flow;
+import io.natrium.tools.migrate.flow.StreamRef;
 import io.natrium.tools.migrate.read.OriginReader;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.Set;
 
 /**
  * One stream during a switch, and since when its origin has been still. Owner: one thread at a
@@ -30,19 +34,29 @@ final class FencedStream {
   private final Migration migration;
   private final Fence fence;
   private final StreamCopy copy;
-  private final Set<String> moved;
+  private final Flow flow;
+  private final StreamRef ref;
+  private List<JsonObject> removedSources = List.of();
+  private long fencedAt;
+  private long republished = Long.MAX_VALUE;
   private OptionalLong lastGiven = OptionalLong.empty();
-  private long stillAt = -1;
-  private long stillSince;
+  private long stillAt;
+  private long stillSince = System.nanoTime();
   private JsonObject finalConfig = Json.EMPTY;
   private long finalCount;
   private List<ConsumerInfo> finalConsumers = List.of();
 
-  FencedStream(Migration migration, StreamCopy copy, Set<String> moved) {
-    this.migration = migration;
+  FencedStream(Flow flow, StreamRef ref, StreamCopy copy) {
+    this.flow = flow;
+    this.ref = ref;
     this.copy = copy;
-    this.moved = moved;
+    migration = ref.migration();
     fence = new Fence(migration);
+    stillAt = copy.origin().last();
+  }
+
+  StreamRef ref() {
+    return ref;
   }
 
   StreamCopy copy() {
@@ -54,15 +68,34 @@ final class FencedStream {
     return stillSince;
   }
 
-  void fence() {
-    fence.raise(copy, moved);
+  void pause() {
+    fence.pause(copy);
+  }
+
+  void awaitWorkers(long deadline) {
+    new ConsumerCopies(migration).awaitWorkers(copy, deadline);
+  }
+
+  void fence(int stage) {
+    copy.refresh();
+    // The order of the fence, and the recorded positions, follow from these.
+    for (String field : List.of("subjects", "sources", "republish")) {
+      if (stage < Flow.DECIDED
+          && !Objects.equals(
+              copy.config().members().get(field), flow.config(ref).members().get(field))) {
+        throw new MigrationException("a client has changed the " + field + " of " + ref);
+      }
+    }
+    removedSources = stage < Flow.DECIDED ? List.of() : flow.outsideSources(ref);
+    fence.raise(copy, removedSources);
     lastGiven = fence.lastGiven(copy.refresh());
     stillAt = copy.origin().last();
     stillSince = System.nanoTime();
+    fencedAt = stillSince;
   }
 
   /** Copies what is new, and says why the origin does not count as still yet. */
-  Optional<String> follow() {
+  Optional<String> follow(int stage) {
     copy.append();
     StreamInfo origin = copy.origin();
     if (hasGrown()) {
@@ -70,12 +103,42 @@ final class FencedStream {
     }
     if (origin.last() < lastGiven.orElse(0)) {
       lastGiven = fence.lastGiven(origin); // an election may have dropped them
-      return Optional.of(copy.name() + " has publishes that wait for its replicas");
+      return Optional.of(ref + " has publishes that wait for its replicas");
     }
 
-    return origin.askedAt() - stillSince < quiet().toNanos()
-        ? Optional.of(growth())
-        : Optional.empty();
+    long since = flow.driesAt(ref) <= stage ? stillSince : fencedAt;
+    return origin.askedAt() - since < quiet().toNanos() ? Optional.of(growth()) : Optional.empty();
+  }
+
+  /** Whether a moved stream has messages that it has yet to copy and republish. */
+  boolean isBehind() {
+    return copy.config().has("republish")
+        && StreamInfo.upstreams(copy.config()).stream()
+            .anyMatch(
+                source ->
+                    flow.upstream(ref, source).isPresent()
+                        && copy.origin().stateOf(source).number("lag") > 0);
+  }
+
+  /** Notes that a stream to which it republishes is about to close. */
+  void receiverCloses() {
+    republished = Math.min(republished, stillAt);
+  }
+
+  /** Reports what it has stored since then, as from a schedule. */
+  void reportUnsent() {
+    if (stillAt > republished) {
+      for (StreamRef receiver : flow.receivers(ref)) {
+        Finding finding =
+            Finding.Kind.AT_RISK.of(
+                receiver.name(),
+                ref + " has stored them during the fence",
+                "republish those after " + republished);
+        migration
+            .report()
+            .say("Warning: " + receiver + ": " + finding.count(stillAt - republished).text());
+      }
+    }
   }
 
   private Duration quiet() {
@@ -95,13 +158,13 @@ final class FencedStream {
     }
     copy.refresh();
     return hasGrown()
-        ? Optional.of(copy.name() + " has messages after " + copy.last() + " at the origin")
+        ? Optional.of(ref + " has messages after " + copy.last() + " at the origin")
         : Optional.empty();
   }
 
   private String growth() {
     JsonObject config = copy.config();
-    return copy.name()
+    return ref
         + " still gets messages"
         + (config.flag("allow_msg_schedules")
             ? ", probably from a schedule"
@@ -118,7 +181,7 @@ final class FencedStream {
     long after = stillAt;
     stillAt = origin.last();
     if (origin.config().has("mirror")
-        && !moved.contains(StreamInfo.localName(origin.config().object("mirror")))) {
+        && flow.links(ref, origin.config().object("mirror")).isEmpty()) {
       return false;
     }
     long markers = 0;
@@ -148,12 +211,12 @@ final class FencedStream {
   /** What has changed at the origin since {@link #finish} began. */
   Optional<String> change() {
     List<ConsumerInfo> consumers = migration.origin().consumers(copy.origin());
-    if (!copy.refresh().config().equals(finalConfig) || !fence.isRaised(copy, moved)) {
-      return Optional.of("a client updates stream " + copy.name());
+    if (!copy.refresh().config().equals(finalConfig) || !fence.isRaised(copy, removedSources)) {
+      return Optional.of("a client updates stream " + ref);
     }
     if (consumers.stream().anyMatch(Fence::isRunning)
         || !definitions(consumers).equals(definitions(finalConsumers))) {
-      return Optional.of("a client changes the consumers of " + copy.name());
+      return Optional.of("a client changes the consumers of " + ref);
     }
     boolean keepsAll =
         copy.origin().hasRetention("limits")
@@ -161,7 +224,7 @@ final class FencedStream {
             && !finalConfig.flag("allow_msg_ttl")
             && StreamInfo.upstreams(finalConfig).isEmpty();
     if (keepsAll && copy.origin().messages() < finalCount) {
-      return Optional.of("a client removes messages from " + copy.name());
+      return Optional.of("a client removes messages from " + ref);
     }
     return hasGrown() ? Optional.of(growth()) : Optional.empty();
   }

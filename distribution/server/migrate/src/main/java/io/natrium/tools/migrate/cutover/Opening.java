@@ -1,6 +1,5 @@
 package io.natrium.tools.migrate.cutover;
 
-import io.natrium.spi.json.JsonObject;
 import io.natrium.tools.migrate.api.JetStream;
 import io.natrium.tools.migrate.api.Retry;
 import io.natrium.tools.migrate.api.StreamInfo;
@@ -8,59 +7,88 @@ import io.natrium.tools.migrate.api.Workers;
 import io.natrium.tools.migrate.client.MigrationException;
 import io.natrium.tools.migrate.client.RejectedException;
 import io.natrium.tools.migrate.client.UnavailableException;
-import io.natrium.tools.migrate.copy.Migration;
 import io.natrium.tools.migrate.copy.Report;
 import io.natrium.tools.migrate.copy.StreamCopy;
+import io.natrium.tools.migrate.flow.Flow;
+import io.natrium.tools.migrate.flow.StreamRef;
 import io.natrium.tools.migrate.state.Configs;
 import io.natrium.tools.migrate.state.Ledger;
 import io.natrium.tools.migrate.state.Phase;
-import io.natrium.tools.migrate.state.StreamRecord;
-import java.util.ArrayList;
+import io.natrium.tools.migrate.state.TakenOverException;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 
 /**
  * Carries out a switch that is decided. It can be repeated, and is never undone. Owner: the main
  * thread.
  */
-public record Opening(Migration migration, List<StreamRecord> records) {
+public final class Opening {
+  private final Flow flow;
+  private final Report report;
+  private final Map<StreamRef, Long> openedAt = new ConcurrentHashMap<>();
+
+  public Opening(Flow flow, Report report) {
+    this.flow = flow;
+    this.report = report;
+  }
+
   /**
-   * Opens the copies, and needs only the target for it. An interest stream opens after the streams
-   * that copy it, or it would drop the first publishes before they have their consumers.
+   * Finishes the switch of a former run.
+   *
+   * @param acceptsLoss whether a stream may open without its tail if that cannot be copied
    */
-  public void open() {
-    migration.report().say("Opening " + Report.count(records.size(), "stream") + " at the target");
-    List<StreamRecord> closed = new ArrayList<>(records);
-    while (!closed.isEmpty()) {
-      List<StreamRecord> ready =
-          closed.stream().filter(each -> readers(each, closed).isEmpty()).toList();
-      List<StreamRecord> next =
-          ready.isEmpty() ? List.copyOf(closed) : ready; // a cycle has no first
-      Workers.each(
-          next,
-          each -> {
-            if (!ready.isEmpty()) {
-              readers(each, records).forEach(reader -> awaitConsumer(reader, each.stream()));
-            }
-            open(each);
-          });
-      closed.removeAll(new HashSet<>(next));
+  public void resume(Waits waits, Predicate<StreamRef> acceptsLoss) {
+    requireFence();
+    Set<StreamRef> emptied = ConcurrentHashMap.newKeySet();
+    Workers.each(
+        flow.streams(),
+        each -> {
+          if (mayBeEmptied(each)) {
+            emptied.add(each);
+          }
+        });
+    reload(emptied, waits).finish(any -> true);
+    List<StreamRef> tails = tails();
+    if (!tails.isEmpty()) {
+      try {
+        Closing closing = reload(flow.streams(), waits);
+        copyTails(closing);
+        closing.reportUnsent();
+      } catch (MigrationException e) {
+        if (e instanceof TakenOverException || Thread.currentThread().isInterrupted()) {
+          throw e;
+        }
+        if (!tails.stream().allMatch(acceptsLoss)) {
+          throw new MigrationException(
+              "%s. Run 'switch' again, or open %s without their last messages with --accept-loss"
+                  .formatted(e.reason(), tails),
+              e);
+        }
+        tails.forEach(
+            each -> report.say("Warning: " + each + ": may miss messages: " + e.reason()));
+        forgetTails();
+      }
     }
+    open();
+    finish();
   }
 
   /** Fails if somebody has given the origin its clients back while the target was away. */
-  public void requireFence() {
+  private void requireFence() {
     List<Optional<StreamInfo>> streams;
     try {
-      streams = Workers.map(records, each -> migration.origin().findStream(each.stream()));
+      streams =
+          Workers.map(
+              flow.streams().stream().filter(each -> !each.record().hasTail()).toList(),
+              each -> each.migration().origin().findStream(each.name()));
     } catch (MigrationException e) {
-      migration
-          .report()
-          .say("Warning: cannot check that the origin is still fenced: " + e.reason());
+      report.say("Warning: cannot check that the origin is still fenced: " + e.reason());
       return;
     }
     for (StreamInfo each : streams.stream().flatMap(Optional::stream).toList()) {
@@ -74,86 +102,123 @@ public record Opening(Migration migration, List<StreamRecord> records) {
     }
   }
 
-  /** Copies again what a restart of the target has taken from memory streams since the decision. */
-  public void refill() {
+  /** A restart of the target empties a memory stream. */
+  private static boolean mayBeEmptied(StreamRef stream) {
+    return stream
+        .migration()
+        .target()
+        .findStream(stream.name())
+        .map(copy -> !copy.copyOf().isEmpty() && copy.config().text("storage").equals("memory"))
+        .orElse(true);
+  }
+
+  private Closing reload(Collection<StreamRef> streams, Waits waits) {
+    Map<StreamRef, StreamCopy> copies = new ConcurrentHashMap<>();
     Workers.each(
-        records,
-        record -> {
-          Optional<StreamInfo> found = migration.target().findStream(record.stream());
-          if (found.map(Opening::mayBeEmptied).orElse(true)) {
-            StreamCopy copy = new StreamCopy(migration, migration.origin().stream(record.stream()));
-            FencedStream stream = new FencedStream(migration, copy, Set.of());
-            copy.append();
-            stream.finish();
-            new SourcePositions(migration, Map.of(copy.name(), stream)).store();
-          }
+        streams,
+        each -> {
+          each.migration().throttle().lift();
+          StreamCopy copy =
+              new StreamCopy(each.migration(), each.migration().origin().stream(each.name()));
+          copy.append();
+          copies.put(each, copy);
         });
+    return new Closing(flow, copies, waits);
   }
 
-  private static boolean mayBeEmptied(StreamInfo copy) {
-    return !copy.copyOf().isEmpty() && copy.config().text("storage").equals("memory");
+  private List<StreamRef> tails() {
+    return flow.streams().stream().filter(each -> each.record().hasTail()).toList();
   }
 
-  private static List<StreamRecord> readers(StreamRecord upstream, List<StreamRecord> among) {
-    return upstream.config().text("retention").equals("interest")
-        ? among.stream().filter(each -> !sourcesOf(each, upstream.stream()).isEmpty()).toList()
-        : List.of();
-  }
-
-  /** A source with a consumer of the user's has it already. */
-  private static List<JsonObject> sourcesOf(StreamRecord reader, String upstream) {
-    return StreamInfo.upstreams(reader.config()).stream()
-        .filter(source -> StreamInfo.localName(source).equals(upstream) && !source.has("consumer"))
-        .toList();
-  }
-
-  private void awaitConsumer(StreamRecord reader, String upstream) {
-    Retry retry = migration.target().retry();
-    Predicate<StreamInfo> lacksOne =
-        info ->
-            sourcesOf(reader, upstream).stream()
-                .anyMatch(source -> info.stateOf(source).number("active") < 0);
-    while (migration.target().findStream(reader.stream()).filter(lacksOne).isPresent()) {
-      retry.after(
-          new MigrationException(reader.stream() + " cannot copy " + upstream + " at the target"));
+  void copyTails(Closing closing) {
+    if (!tails().isEmpty()) {
+      report.say(
+          "Decided; copying the rest of "
+              + Report.count(tails().size(), "stream")
+              + " fed from outside");
+      closing.afterDecision();
+      forgetTails();
     }
   }
 
-  private void open(StreamRecord record) {
-    JetStream target = migration.target();
+  private void forgetTails() {
+    Workers.each(tails(), each -> each.write(each.record().phase(Phase.OPENING).tail(false)));
+  }
+
+  /** Opens the copies, and needs only the target for it. */
+  void open() {
+    report.say("Opening " + Report.count(flow.streams().size(), "stream") + " at the target");
+    Set<StreamRef> opened = new HashSet<>();
+    for (List<StreamRef> group : flow.openingOrder()) {
+      Workers.each(
+          group,
+          each -> {
+            flow.interested(each).stream()
+                .filter(link -> opened.contains(link.reader()))
+                .forEach(this::awaitConsumer);
+            open(each);
+          });
+      opened.addAll(group);
+    }
+  }
+
+  private void open(StreamRef stream) {
+    JetStream target = stream.migration().target();
     Retry retry = target.retry();
-    StreamInfo copy = target.stream(record.stream());
+    StreamInfo copy = target.stream(stream.name());
     while (!copy.copyOf().isEmpty()) {
+      openedAt.put(stream, copy.last());
       try {
         target.attempt(
-            "STREAM.UPDATE." + record.stream(),
-            Configs.opened(copy, record).members(),
+            "STREAM.UPDATE." + stream.name(),
+            Configs.opened(copy, stream.record()).members(),
             retry.answerTime());
         return;
       } catch (UnavailableException
           | RejectedException e) { // an earlier attempt may have opened it
         retry.after(e);
       }
-      copy = target.stream(record.stream());
+      copy = target.stream(stream.name());
     }
   }
 
-  /** Removes the last sources at the origin, and records the end. */
-  public void finish() {
+  private void awaitConsumer(Flow.Link link) {
+    JetStream target = link.reader().migration().target();
+    Retry retry = target.retry();
     try {
-      Workers.each(records, new Fence(migration)::complete);
+      while (target
+          .findStream(link.reader().name())
+          .filter(info -> info.stateOf(link.source()).number("active") < 0)
+          .isPresent()) {
+        retry.after(
+            new MigrationException(
+                link.reader() + " cannot copy " + link.upstream() + " at the target"));
+      }
     } catch (MigrationException e) {
-      migration
-          .report()
-          .say("Warning: fenced streams at the origin keep their sources: " + e.reason());
+      if (link.isProven() || Thread.currentThread().isInterrupted()) {
+        throw e;
+      }
+      report.say("Warning: " + link.reader() + ": may miss messages: " + e.reason());
     }
+  }
+
+  /** Records the end. */
+  void finish() {
     Workers.each(
-        records, each -> migration.ledger().write(each.phase(Phase.OPENING).phase(Phase.SWITCHED)));
-    migration
-        .report()
-        .say(
-            "Switched "
-                + Report.count(records.size(), "stream")
-                + ". Move the clients to the target now.");
+        flow.streams(),
+        each -> {
+          if (each.record().phase() != Phase.SWITCHED) {
+            each.write(
+                each.record()
+                    .phase(Phase.OPENING)
+                    .phase(Phase.SWITCHED)
+                    .last(openedAt.getOrDefault(each, -1L)));
+          }
+        });
+    report.say("The origin still answers gets, with old values. Run 'status' before you stop it.");
+    report.say(
+        "Switched "
+            + Report.count(flow.streams().size(), "stream")
+            + ". Move the clients to the target now.");
   }
 }

@@ -1,33 +1,86 @@
 package io.natrium.tools.migrate.cutover;
 
 import io.natrium.spi.json.JsonObject;
+import io.natrium.tools.migrate.api.JetStream;
+import io.natrium.tools.migrate.api.Retry;
 import io.natrium.tools.migrate.api.StreamInfo;
 import io.natrium.tools.migrate.api.Workers;
-import io.natrium.tools.migrate.copy.Migration;
 import io.natrium.tools.migrate.copy.StreamCopy;
+import io.natrium.tools.migrate.flow.Flow;
+import io.natrium.tools.migrate.flow.StreamRef;
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Tells the target where mirrors and sources go on, so that they neither skip nor repeat a message.
  * Owner: the main thread.
  *
- * @param streams those of the switch, by name
+ * @param streams those of the switch
  */
-record SourcePositions(Migration migration, Map<String, FencedStream> streams) {
+record SourcePositions(Flow flow, Map<StreamRef, FencedStream> streams) {
+  /** Longer than the second between the heartbeats of an idle source. */
+  private static final Duration HEARTBEAT = Duration.ofMillis(1_500);
+
+  private @Nullable FencedStream upstream(FencedStream reader, JsonObject source) {
+    return flow.upstream(reader.ref(), source).map(streams::get).orElse(null);
+  }
+
+  /**
+   * Records how far the outside sources are if the origin does not say: one that is drained before
+   * and after a heartbeat has all that its stream had.
+   */
+  void infer(FencedStream stream) {
+    StreamCopy copy = stream.copy();
+    JetStream origin = stream.ref().migration().origin();
+    List<JsonObject> outside = flow.outsideSources(stream.ref());
+    if (outside.isEmpty() || origin.reportsPositions()) {
+      return;
+    }
+    StreamInfo before = copy.refresh();
+    List<JsonObject> sources = flow.config(stream.ref()).objects("sources");
+    List<Long> ends =
+        Workers.map(
+            sources,
+            source ->
+                outside.contains(source)
+                        && before.isDrained(source, before.askedAt() - HEARTBEAT.toNanos())
+                    ? origin.upstream(source).map(StreamInfo::last).orElse(0L)
+                    : 0L);
+    if (ends.stream().anyMatch(end -> end > 0)) {
+      long asked = System.nanoTime();
+      Retry.sleep(HEARTBEAT);
+      StreamInfo after = copy.refresh();
+      stream
+          .ref()
+          .write(
+              copy.record()
+                  .positions(
+                      IntStream.range(0, sources.size())
+                          .mapToObj(
+                              i ->
+                                  after.isDrained(sources.get(i), asked)
+                                          && ends.get(i) >= sources.get(i).number("opt_start_seq")
+                                      ? ends.get(i)
+                                      : 0L)
+                          .toList()));
+    }
+  }
+
   /** A source whose position is not known yet. */
-  Optional<String> unknown() {
-    for (FencedStream stream : streams.values()) {
+  Optional<String> unknown(List<FencedStream> among) {
+    for (FencedStream stream : among) {
       StreamInfo origin = stream.copy().origin();
       for (JsonObject source : origin.config().objects("sources")) {
-        FencedStream upstream = streams.get(StreamInfo.localName(source));
+        FencedStream upstream = upstream(stream, source);
         if (upstream != null
             && needsDraining(origin, source, upstream)
-            && !isDrained(origin, source, upstream)) {
+            && !origin.isDrained(source, upstream.stillSince())) {
           return Optional.of(
               origin.name() + " has not caught up with its source " + source.text("name"));
         }
@@ -49,23 +102,13 @@ record SourcePositions(Migration migration, Map<String, FencedStream> streams) {
         && !upstream.copy().origin().hasRetention("workqueue");
   }
 
-  /** A lag of 0 counts only if the upstream has been heard since its last message. */
-  private static boolean isDrained(StreamInfo origin, JsonObject source, FencedStream upstream) {
-    JsonObject state = origin.stateOf(source);
-    long active = state.number("active", -1);
-    return state.number("lag") == 0
-        && !state.has("error")
-        && active >= 0
-        && origin.askedAt() - active - upstream.stillSince() > 0;
-  }
-
-  /** Stores the positions, which must be known. */
-  void store() {
+  /** Stores the positions, which must be known, and with them the creation times. */
+  void store(List<FencedStream> among) {
     // Markers still flow, so a stream may have been copied later than its upstream.
     for (int depth = 0; depth < streams.size() && !behind().isEmpty(); depth++) {
       Workers.each(behind(), StreamCopy::append);
     }
-    Workers.each(streams.values(), stream -> store(stream.copy()));
+    Workers.each(among, this::storeOne);
   }
 
   private Set<StreamCopy> behind() {
@@ -73,7 +116,7 @@ record SourcePositions(Migration migration, Map<String, FencedStream> streams) {
     for (FencedStream stream : streams.values()) {
       StreamInfo origin = stream.copy().origin();
       for (JsonObject source : StreamInfo.upstreams(origin.config())) {
-        FencedStream upstream = streams.get(StreamInfo.localName(source));
+        FencedStream upstream = upstream(stream, source);
         long reached =
             origin.config().has("mirror") ? origin.last() : origin.stateOf(source).number("seq");
         if (upstream != null && upstream.copy().last() < reached) {
@@ -84,29 +127,30 @@ record SourcePositions(Migration migration, Map<String, FencedStream> streams) {
     return behind;
   }
 
-  private void store(StreamCopy copy) {
+  private void storeOne(FencedStream stream) {
+    StreamCopy copy = stream.copy();
     List<JsonObject> sources = copy.config().objects("sources");
-    if (!sources.isEmpty()) {
-      List<Map<String, Object>> positions =
-          IntStream.range(0, sources.size())
-              .mapToObj(i -> position(copy, sources.get(i), i))
-              .toList();
-      migration
-          .target()
-          .request(
-              "STANDBY.SOURCES." + copy.name(),
-              Map.of("origin", copy.record().created(), "sources", positions));
-    }
+    List<Map<String, Object>> positions =
+        IntStream.range(0, sources.size())
+            .mapToObj(i -> position(stream, sources.get(i), i))
+            .toList();
+    stream
+        .ref()
+        .migration()
+        .target()
+        .request(
+            "STANDBY.SOURCES." + copy.name(),
+            Map.of("origin", copy.record().created(), "sources", positions));
   }
 
-  private Map<String, Object> position(StreamCopy copy, JsonObject source, int index) {
-    FencedStream upstream = streams.get(StreamInfo.localName(source));
+  private Map<String, Object> position(FencedStream stream, JsonObject source, int index) {
+    StreamCopy copy = stream.copy();
+    FencedStream upstream = upstream(stream, source);
     if (upstream == null) {
-      List<JsonObject> recorded = copy.record().sources();
-      return Map.of("seq", index < recorded.size() ? recorded.get(index).number("seq") : 0);
+      return Map.of("seq", copy.record().position(index));
     }
     if (needsDraining(copy.origin(), source, upstream)
-        && isDrained(copy.origin(), source, upstream)) {
+        && copy.origin().isDrained(source, upstream.stillSince())) {
       return Map.of(
           "seq",
           Math.max(upstream.copy().last(), source.number("opt_start_seq") - 1),

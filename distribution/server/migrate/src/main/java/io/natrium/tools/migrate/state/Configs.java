@@ -5,6 +5,7 @@ import io.natrium.tools.migrate.api.ConsumerInfo;
 import io.natrium.tools.migrate.api.Json;
 import io.natrium.tools.migrate.api.StreamInfo;
 import io.natrium.tools.migrate.client.MigrationException;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -62,6 +63,24 @@ public final class Configs {
       restored = Json.with(restored, field, record.config().members().get(field));
     }
     return restored;
+  }
+
+  /**
+   * The update that lifts a fence. nats-server forgets the position of a removed source, so that
+   * comes back with a start sequence.
+   */
+  public static JsonObject lifted(JsonObject config, StreamRecord record) {
+    JsonObject restored = unfenced(config, record);
+    List<Map<String, Object>> sources = new ArrayList<>();
+    for (JsonObject source : restored.objects("sources")) {
+      long position = record.position(sources.size());
+      boolean needsStart =
+          position > 0 && !source.has("consumer") && !config.objects("sources").contains(source);
+      JsonObject started =
+          Json.with(Json.with(source, "opt_start_time", null), "opt_start_seq", position + 1);
+      sources.add((needsStart ? started : source).members());
+    }
+    return Json.with(restored, "sources", sources.isEmpty() ? null : sources);
   }
 
   /** A consumer without the pause of a fence. */

@@ -28,17 +28,19 @@ public final class Ledger {
   public static final String STREAM = "NATRIUM_MIGRATION";
 
   private static final String PREFIX = "_NATRIUM.MIGRATION.";
+  public static final String SUBJECTS = PREFIX + '*';
+  private static final int MAX_REPLICAS = 3;
   private static final String WRITER = "writer";
   private static final long RESERVED_BYTES = 16 << 20;
 
   private final JetStream target;
-  private final String run = UUID.randomUUID().toString().substring(0, 8);
+  private final String run;
   private final Map<String, StreamRecord> records = new ConcurrentSkipListMap<>();
   private final Map<String, Long> revisions = new ConcurrentHashMap<>();
 
-  /** Reads the records. */
-  public Ledger(JetStream target) {
+  private Ledger(JetStream target, String run) {
     this.target = target;
+    this.run = run;
     if (exists()) {
       Optional<StoredMessage> next = target.next(STREAM, 0);
       while (next.isPresent()) {
@@ -48,23 +50,32 @@ public final class Ledger {
         next = target.next(STREAM, next.get().sequence());
       }
     }
+  }
+
+  /** Reads the records of each account for a new run. */
+  public static List<Ledger> read(List<JetStream> targets) {
+    String run = UUID.randomUUID().toString().substring(0, 8);
+    List<Ledger> ledgers = targets.stream().map(each -> new Ledger(each, run)).toList();
     // One record decides a switch for all of its streams.
     Set<String> decided =
-        all().stream()
+        ledgers.stream()
+            .flatMap(each -> each.all().stream())
             .filter(each -> each.phase().isDecided())
             .map(StreamRecord::run)
             .collect(Collectors.toSet());
-    records.replaceAll(
-        (name, each) ->
-            each.phase() == Phase.FENCED && decided.contains(each.run())
-                ? each.phase(Phase.OPENING)
-                : each);
+    for (Ledger ledger : ledgers) {
+      ledger.records.replaceAll(
+          (name, each) ->
+              each.phase() == Phase.FENCED && decided.contains(each.run())
+                  ? each.phase(Phase.OPENING)
+                  : each);
+    }
+    return ledgers;
   }
 
   private boolean exists() {
     Optional<StreamInfo> stream = target.findStream(STREAM);
-    if (stream.isPresent()
-        && !stream.get().config().texts("subjects").equals(List.of(PREFIX + '*'))) {
+    if (stream.isPresent() && !stream.get().config().texts("subjects").equals(List.of(SUBJECTS))) {
       throw new MigrationException(
           "the target has a stream " + STREAM + " that is not the command's");
     }
@@ -93,31 +104,37 @@ public final class Ledger {
     return find(stream).orElseThrow();
   }
 
-  /** Creates the stream of the records if it is missing. */
+  /** The stream of the records, for copies with up to so many replicas. */
+  public static JsonObject config(long replicas, boolean needsMaxBytes) {
+    return new JsonObject(
+        Map.of(
+            "name",
+            STREAM,
+            "description",
+            "The progress of natrium migrate",
+            "subjects",
+            List.of(SUBJECTS),
+            "max_msgs_per_subject",
+            1L,
+            "max_bytes",
+            needsMaxBytes ? RESERVED_BYTES : -1L,
+            "storage",
+            "file",
+            "discard",
+            "new",
+            "num_replicas",
+            Math.min(MAX_REPLICAS, replicas)));
+  }
+
+  /** Creates that stream if it is missing. */
   public void create(long replicas) {
-    if (exists()) {
-      return;
-    }
-    JsonObject config =
-        new JsonObject(
-            Map.of(
-                "name",
-                STREAM,
-                "description",
-                "The progress of natrium migrate",
-                "subjects",
-                List.of(PREFIX + '*'),
-                "max_msgs_per_subject",
-                1,
-                "discard",
-                "new",
-                "num_replicas",
-                replicas));
-    if (target
-        .request("STREAM.CREATE." + STREAM, config.members(), RejectedException.MAX_BYTES_REQUIRED)
-        .isEmpty()) {
-      target.request(
-          "STREAM.CREATE." + STREAM, Json.with(config, "max_bytes", RESERVED_BYTES).members());
+    String request = "STREAM.CREATE." + STREAM;
+    if (!exists()
+        && target
+            .request(
+                request, config(replicas, false).members(), RejectedException.MAX_BYTES_REQUIRED)
+            .isEmpty()) {
+      target.request(request, config(replicas, true).members());
     }
   }
 

@@ -11,16 +11,19 @@ public enum Phase {
   /** The target serves clients. */
   SWITCHED,
   /** The origin is being restored, and the copy removed. */
-  ABORTING;
+  ABORTING,
+  /** After a finished switch, the target is being fenced and the origin restored. */
+  REVERTING;
 
   /** Returns the next phase, or throws if that cannot follow. */
   Phase to(Phase next) {
     boolean isAllowed =
         switch (this) {
           case COPYING -> next == FENCED || next == ABORTING;
-          case FENCED -> next != SWITCHED;
+          case FENCED -> next != SWITCHED && next != REVERTING;
           case OPENING -> next == SWITCHED;
-          case SWITCHED, ABORTING -> false;
+          case SWITCHED -> next == REVERTING;
+          case ABORTING, REVERTING -> false;
         };
     if (!isAllowed && next != this) {
       throw new IllegalStateException("A stream that is " + this + " cannot become " + next);
@@ -30,6 +33,6 @@ public enum Phase {
 
   /** Whether the stream belongs to the target. */
   public boolean isDecided() {
-    return this == OPENING || this == SWITCHED;
+    return this == OPENING || this == SWITCHED || this == REVERTING;
   }
 }

@@ -73,6 +73,42 @@ public record StreamRecord(JsonObject json) {
     return with("run", id);
   }
 
+  /** The accounts of that run, in order; empty if it had one. */
+  public List<String> accounts() {
+    return json.texts("accounts");
+  }
+
+  public StreamRecord accounts(List<String> names) {
+    return with("accounts", names);
+  }
+
+  /** Whether the operator has said that it stores subjects of another account. */
+  public boolean isImporter() {
+    return json.flag("importer");
+  }
+
+  public StreamRecord importer(boolean isImporter) {
+    return with("importer", isImporter);
+  }
+
+  /** Whether messages enter it until after the decision, and those are not copied yet. */
+  public boolean hasTail() {
+    return json.flag("tail");
+  }
+
+  public StreamRecord tail(boolean hasTail) {
+    return with("tail", hasTail);
+  }
+
+  /** The sequence at which the copy was opened; -1 if that is not recorded. */
+  public long last() {
+    return json.number("last", -1);
+  }
+
+  public StreamRecord last(long sequence) {
+    return with("last", sequence);
+  }
+
   /** Fields that the configuration at the target has in place of the origin's. */
   public JsonObject overrides() {
     return json.object("overrides");
@@ -102,12 +138,13 @@ public record StreamRecord(JsonObject json) {
     return with("pauses", pauses.members());
   }
 
-  /** How far the sources were before the fence removed any, in the order of the configuration. */
-  public List<JsonObject> sources() {
-    return json.objects("sources");
+  /** How far a source of the configuration was before the fence removed any; 0 if unknown. */
+  public long position(int index) {
+    List<JsonObject> states = json.objects("sources");
+    return index < states.size() ? states.get(index).number("seq") : 0;
   }
 
-  public StreamRecord sources(List<JsonObject> states) {
-    return with("sources", states.stream().map(JsonObject::members).toList());
+  public StreamRecord positions(List<Long> sequences) {
+    return with("sources", sequences.stream().map(each -> Map.of("seq", each)).toList());
   }
 }

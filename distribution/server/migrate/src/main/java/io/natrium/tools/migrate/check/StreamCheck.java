@@ -1,0 +1,172 @@
+package io.natrium.tools.migrate.check;
+
+import static io.natrium.tools.migrate.finding.Finding.Kind.AT_RISK;
+import static io.natrium.tools.migrate.finding.Finding.Kind.MISSED;
+import static io.natrium.tools.migrate.finding.Finding.Kind.NOTE;
+import static io.natrium.tools.migrate.finding.Finding.Kind.REFUSED;
+
+import io.natrium.spi.json.JsonObject;
+import io.natrium.spi.subject.Subjects;
+import io.natrium.tools.migrate.api.ConsumerInfo;
+import io.natrium.tools.migrate.api.Json;
+import io.natrium.tools.migrate.client.RejectedException;
+import io.natrium.tools.migrate.copy.Migration;
+import io.natrium.tools.migrate.cutover.ConsumerCopies;
+import io.natrium.tools.migrate.finding.Finding;
+import io.natrium.tools.migrate.flow.Flow;
+import io.natrium.tools.migrate.flow.StreamRef;
+import io.natrium.tools.migrate.state.Configs;
+import io.natrium.tools.migrate.state.Ledger;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+
+/** Checks one stream and its consumers. Thread: any. */
+record StreamCheck(Migration migration, Flow flow, Consumer<Finding> out) {
+  private static final String LEAVE_OUT = ", or leave it out with --streams";
+
+  void run(Candidate stream) {
+    String name = stream.name();
+    if (stream
+        .atTarget()
+        .filter(other -> !other.copyOf().equals(stream.record().created()))
+        .isPresent()) {
+      out.accept(
+          REFUSED.of(
+              name,
+              "the target has another stream of this name",
+              "delete it and stop any controller that creates it" + LEAVE_OUT));
+      return;
+    }
+    if (stream.hasForeignFence()) {
+      out.accept(
+          REFUSED.of(
+              name, "an earlier migration has fenced it", "give it its subjects back" + LEAVE_OUT));
+      return;
+    }
+    JsonObject config = stream.standby();
+    for (String subject : config.texts("subjects")) {
+      if (Subjects.overlap(subject, Ledger.SUBJECTS)
+          || Subjects.overlap(subject, Configs.fenceSubject("*", "*"))) {
+        out.accept(
+            REFUSED.of(
+                name,
+                "its subject " + subject + " overlaps _NATRIUM.>, which the command needs",
+                "narrow it for the migration"));
+        return;
+      }
+    }
+    List<ConsumerInfo> consumers = migration.origin().consumers(stream.origin());
+    askTarget(name, config, stream.origin().bytes(), consumers);
+    checkConfig(stream, config);
+    if (stream.origin().hasRetention("interest")) {
+      consumers.forEach(each -> checkInterest(stream, each));
+    }
+    new ConsumerCopies(migration).predict(stream.origin(), consumers).forEach(out);
+  }
+
+  private void askTarget(String name, JsonObject config, long bytes, List<ConsumerInfo> consumers) {
+    List<Map<String, Object>> durables =
+        consumers.stream()
+            .filter(ConsumerInfo::isDurable)
+            .map(each -> Map.<String, Object>of("config", each.config().members()))
+            .toList();
+    String request = "STANDBY.CHECK." + name;
+    String what = "";
+    try {
+      migration.target().request(request, Map.of("config", config.members(), "bytes", bytes));
+      what = "a consumer does not fit: ";
+      for (List<Map<String, Object>> part : new ConsumerCopies(migration).requests(durables)) {
+        migration.target().request(request, Map.of("config", config.members(), "consumers", part));
+      }
+    } catch (RejectedException e) {
+      String remedy =
+          switch (e.code()) {
+            case RejectedException.NOT_CLUSTERED -> "use --replicas 1";
+            case RejectedException.SUBJECT_OVERLAP ->
+                "change the subjects of " + overlapping(config) + " at the target";
+            default -> "change that at the target" + LEAVE_OUT;
+          };
+      out.accept(REFUSED.of(name, what + e.reason().replace(request + " (", "it ("), remedy));
+    }
+  }
+
+  private String overlapping(JsonObject config) {
+    return config.texts("subjects").stream()
+        .flatMap(
+            subject ->
+                migration
+                    .target()
+                    .request("STREAM.NAMES", Map.of("subject", subject))
+                    .texts("streams")
+                    .stream())
+        .filter(other -> !other.equals(config.text("name")))
+        .distinct()
+        .collect(Collectors.joining(", "));
+  }
+
+  private void checkConfig(Candidate stream, JsonObject config) {
+    String name = stream.name();
+    if (config.flag("allow_msg_schedules")) {
+      out.accept(
+          NOTE.of(
+              name,
+              "the switch is undone if a schedule fires every second or two",
+              "remove such a schedule, and publish it again at the target"));
+    }
+    if (config.flag("no_ack")) {
+      out.accept(
+          AT_RISK.of(
+              name,
+              "it has no_ack, so its publishers do not notice the fence",
+              "stop them for the switch"));
+    }
+    if (config.flag("allow_msg_counter")
+        && stream.origin().config().number("num_replicas") > 1
+        && !migration.origin().serverInfo().has("natrium")) {
+      out.accept(
+          AT_RISK.of(
+              name,
+              "nats-server does not report increments in flight, and the fence waits one second for them",
+              "run 'status' after the switch"));
+    }
+    if (!config.object("placement").members().isEmpty() && stream.copy().isEmpty()) {
+      out.accept(
+          NOTE.of(
+              name,
+              "the target needs servers for its placement "
+                  + Json.text(config.object("placement").members()),
+              "otherwise use --no-placement"));
+    }
+  }
+
+  /** An interest stream drops what only a consumer that does not move is waiting for. */
+  private void checkInterest(Candidate stream, ConsumerInfo consumer) {
+    if (consumer.isDurable()
+        || flow.readers(stream.ref()).stream().anyMatch(link -> feeds(consumer, link.reader()))) {
+      return;
+    }
+    long waiting =
+        consumer.json().number("num_pending") + consumer.json().number("num_ack_pending");
+    boolean isSource = !consumer.copyingStream().isEmpty();
+    Finding finding =
+        (waiting > 0 && isSource ? MISSED : AT_RISK)
+            .of(
+                stream.name(),
+                "the interest stream holds nothing at the target for "
+                    + (isSource ? "the stream " + consumer.copyingStream() : "this consumer")
+                    + " until it returns",
+                "let it catch up, and move it before the publishers");
+    out.accept(finding.consumer(consumer.name()).count(waiting > 0 ? waiting : Finding.UNKNOWN));
+  }
+
+  /** A leaf node may have a stream with the name of a moved one. */
+  private static boolean feeds(ConsumerInfo consumer, StreamRef reader) {
+    JsonObject metadata = consumer.config().object("metadata");
+    String domain = metadata.text("_nats.src.domain", metadata.text("_nats.mirror.domain"));
+    return consumer.copyingStream().equals(reader.name())
+        && (domain.isEmpty()
+            || domain.equals(reader.migration().origin().request("INFO", Map.of()).text("domain")));
+  }
+}
