@@ -5,7 +5,7 @@ set -u
 here=$(cd "$(dirname "$0")" && pwd)
 server=${1:?usage: run.sh SERVER [CASE...]}
 shift
-[ $# -gt 0 ] || set -- "$here"/{cluster,edge,fleet,heap,identity,load,operator,order,parity,release,storage,store,topology,upstream,use}_*.py
+[ $# -gt 0 ] || set -- "$here"/{cluster,edge,fleet,heap,identity,load,move,operator,order,parity,release,storage,store,topology,upstream,use}_*.py
 passed=0 failed=0
 for case in "$@"; do
   name=$(basename "$case" .py)
