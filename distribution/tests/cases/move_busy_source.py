@@ -1,4 +1,4 @@
-"""A hub sources a busy device and republishes. Each reading arrives once through an undo, a kill after the decision, and a revert."""
+"""A hub sources a busy device. Each reading arrives once through an undo, a kill after the decision, and a revert."""
 
 import signal
 
@@ -7,15 +7,17 @@ from move_lib import HUB, REFERENCE, Move, interrupt, is_fenced, leaf, payloads,
 from parity_lib import until
 from peer import check, done
 
+HISTORY = 2000
 move = Move(base=HUB)
 old, new = move.clients()
 site = leaf(move.origin, exe=REFERENCE)
 Worker(site, None).stream("READINGS", subjects=["readings"])
+Worker(site, None).fill_stream("readings", HISTORY)
 old.insist("$JS.site.API.INFO")
-old.stream("BILLS", subjects=["bills"])
+old.stream("BILLS", sources=[{"name": "RELAY"}])
 # Without consumers it keeps no message, and so no header that has its position.
 old.stream("ALL", subjects=["local"], retention="interest", sources=[{"name": "READINGS", "external": {"api": "$JS.site.API"}}])
-old.stream("RELAY", subjects=["relay"], republish={"src": "readings", "dest": "bills"}, sources=[{"name": "READINGS", "external": {"api": "$JS.site.API"}}])
+old.stream("RELAY", subjects=["relay"], sources=[{"name": "READINGS", "external": {"api": "$JS.site.API"}}])
 with publishing(Worker(site, None), "readings"):
     interrupt(move.begin("switch"), lambda: is_fenced(old, "RELAY"))
     interrupt(move.begin("switch"), lambda: "sources" not in old.api("STREAM.INFO.RELAY")["config"], signal.SIGKILL)
@@ -28,7 +30,7 @@ def compare(side: str, js: Worker) -> None:
     until(lambda: all(js.state(name)["last_seq"] >= len(readings) for name in ("ALL", "BILLS")), True, 90)
     for name in ("RELAY", "BILLS"):
         check(f"{name} has each reading once at the {side}", payloads(js, name) == readings, f"{js.state(name)['messages']} of {len(readings)}")
-    check("ALL has skipped none", (last := js.state("ALL")["last_seq"]) >= len(readings), last)
+    check("ALL skips none, and does not start over", len(readings) <= (last := js.state("ALL")["last_seq"]) < len(readings) + HISTORY, last)
 
 
 site = leaf(move.target, site, exe=REFERENCE)

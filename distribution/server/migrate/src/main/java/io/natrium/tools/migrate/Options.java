@@ -32,17 +32,17 @@ final class Options {
         abort   restores the origin and removes the copies
         revert  after a switch: fences the target, and restores the origin
 
-        --streams PATTERN  only these streams, such as 'ORDERS,KV_*'
-        --and              begins the flags of another account; give exporters first
-        --importers NAMES  with --and: these streams store imported subjects, and close last
+        --streams PATTERN    only these streams, such as 'ORDERS,KV_*'
+        --and                begins the flags of another account; give exporters first
+        --importers NAMES    with --and: these streams store imported subjects, and close last
         --accept-loss NAMES  goes on although these streams would miss messages
-        --verify           with copy and status: compares all messages by checksums
-        --rate SIZE        reads at most so much per second from the origin, such as 20MB
-        --replicas N       gives the copies this number of replicas
-        --no-placement     drops the cluster and tags of the streams' placement
-        --drain TIME       with switch: how long workers may finish their messages in flight (5s)
-        --max-wait TIME    with switch: how long the fenced origin may keep changing (5s)
-        --timeout TIME     how long to retry without progress (30s)
+        --verify             with copy and status: compares all messages by checksums
+        --rate SIZE          reads at most so much per second from the origin, such as 20MB
+        --replicas N         gives the copies this number of replicas
+        --no-placement       drops the cluster and tags of the streams' placement
+        --drain TIME         with switch: how long workers may finish their messages in flight (5s)
+        --max-wait TIME      with switch: how long the fenced origin may keep changing (5s)
+        --timeout TIME       how long to retry without progress (30s)
 
       Each side takes these flags of the nats CLI after --from- or --to-, as in --from-creds FILE,
       or as variables, as in NATRIUM_TO_PASSWORD: context, user, password, token, creds, nkey, jwt,

@@ -200,16 +200,16 @@ record FlowCheck(Migration migration, Flow flow, Consumer<Finding> out) {
     List<String> late = new ArrayList<>();
     for (Candidate each : moved) {
       if (Configs.takesPublishes(flow.config(each.ref())) && !each.origin().isBucket()) {
-        boolean isDeclared = each.record().isImporter() && othersUntil < Integer.MAX_VALUE;
+        boolean isDeclared = each.record().isImporter() && flow.hasImporters();
         (isDeclared || flow.closesAt(each.ref()) > othersUntil ? late : early).add(each.name());
       }
     }
-    if (!early.isEmpty()) {
+    if (!early.isEmpty() && !flow.hasImporters()) {
       out.accept(
           AT_RISK.of(
               String.join(", ", early),
-              "the command cannot see whether their subjects are imported",
-              "if so, add the exporting account with --and, and name them in --importers"));
+              "the command cannot see imports and exports",
+              "switch accounts that share these subjects together, with --and and --importers"));
     }
     if (!late.isEmpty()) {
       out.accept(

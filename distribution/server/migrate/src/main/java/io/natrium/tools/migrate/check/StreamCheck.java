@@ -1,7 +1,6 @@
 package io.natrium.tools.migrate.check;
 
 import static io.natrium.tools.migrate.finding.Finding.Kind.AT_RISK;
-import static io.natrium.tools.migrate.finding.Finding.Kind.MISSED;
 import static io.natrium.tools.migrate.finding.Finding.Kind.NOTE;
 import static io.natrium.tools.migrate.finding.Finding.Kind.REFUSED;
 
@@ -14,7 +13,6 @@ import io.natrium.tools.migrate.copy.Migration;
 import io.natrium.tools.migrate.cutover.ConsumerCopies;
 import io.natrium.tools.migrate.finding.Finding;
 import io.natrium.tools.migrate.flow.Flow;
-import io.natrium.tools.migrate.flow.StreamRef;
 import io.natrium.tools.migrate.state.Configs;
 import io.natrium.tools.migrate.state.Ledger;
 import java.util.List;
@@ -143,30 +141,23 @@ record StreamCheck(Migration migration, Flow flow, Consumer<Finding> out) {
 
   /** An interest stream drops what only a consumer that does not move is waiting for. */
   private void checkInterest(Candidate stream, ConsumerInfo consumer) {
-    if (consumer.isDurable()
-        || flow.readers(stream.ref()).stream().anyMatch(link -> feeds(consumer, link.reader()))) {
+    if (consumer.isDurable() || flow.feedsMoved(stream.ref(), consumer)) {
       return;
     }
     long waiting =
         consumer.json().number("num_pending") + consumer.json().number("num_ack_pending");
-    boolean isSource = !consumer.copyingStream().isEmpty();
     Finding finding =
-        (waiting > 0 && isSource ? MISSED : AT_RISK)
-            .of(
+        consumer.config().flag("sourcing")
+            ? NOTE.of(
                 stream.name(),
-                "the interest stream holds nothing at the target for "
-                    + (isSource ? "the stream " + consumer.copyingStream() : "this consumer")
-                    + " until it returns",
-                "let it catch up, and move it before the publishers");
+                "the target holds messages for the stream "
+                    + consumer.copyingStream()
+                    + ", which does not move",
+                "connect that to the target, or delete this consumer there")
+            : AT_RISK.of(
+                stream.name(),
+                "it does not move, and the interest stream drops what only it waits for",
+                "make it durable");
     out.accept(finding.consumer(consumer.name()).count(waiting > 0 ? waiting : Finding.UNKNOWN));
-  }
-
-  /** A leaf node may have a stream with the name of a moved one. */
-  private static boolean feeds(ConsumerInfo consumer, StreamRef reader) {
-    JsonObject metadata = consumer.config().object("metadata");
-    String domain = metadata.text("_nats.src.domain", metadata.text("_nats.mirror.domain"));
-    return consumer.copyingStream().equals(reader.name())
-        && (domain.isEmpty()
-            || domain.equals(reader.migration().origin().request("INFO", Map.of()).text("domain")));
   }
 }

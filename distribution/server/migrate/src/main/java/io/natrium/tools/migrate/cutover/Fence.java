@@ -48,7 +48,8 @@ public record Fence(Migration migration) {
     JsonObject config = copy.config();
     List<Long> positions = new ArrayList<>();
     for (JsonObject source : config.objects("sources")) {
-      positions.add(origin.stateOf(source).number("seq", copy.record().position(positions.size())));
+      positions.add(
+          Math.max(origin.stateOf(source).number("seq"), copy.record().position(positions.size())));
     }
     migration.ledger().update(copy.record().config(config).positions(positions));
     if (isRaised(copy, removed)) {

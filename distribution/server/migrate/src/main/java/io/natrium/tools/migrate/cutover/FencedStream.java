@@ -5,6 +5,7 @@ import io.natrium.tools.migrate.api.ConsumerInfo;
 import io.natrium.tools.migrate.api.Json;
 import io.natrium.tools.migrate.api.StoredMessage;
 import io.natrium.tools.migrate.api.StreamInfo;
+import io.natrium.tools.migrate.api.Workers;
 import io.natrium.tools.migrate.client.MigrationException;
 import io.natrium.tools.migrate.copy.Migration;
 import io.natrium.tools.migrate.copy.StreamCopy;
@@ -13,7 +14,9 @@ import io.natrium.tools.migrate.flow.Flow;
 import io.natrium.tools.migrate.flow.StreamRef;
 import io.natrium.tools.migrate.read.OriginReader;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -204,8 +207,37 @@ final class FencedStream {
     finalCount = copy.origin().messages();
     finalConsumers = migration.origin().consumers(copy.origin());
     new ConsumerCopies(migration).store(copy, finalConsumers);
+    if (copy.origin().hasRetention("interest")) {
+      Workers.each(
+          finalConsumers.stream()
+              .filter(each -> each.config().flag("sourcing") && !each.config().flag("direct"))
+              .toList(),
+          this::holdFor);
+    }
     copy.prune();
     copy.append();
+  }
+
+  /**
+   * Makes an interest stream keep its messages for a source that does not move. That takes the
+   * consumer over when it connects, and skips what it has.
+   */
+  private void holdFor(ConsumerInfo consumer) {
+    if (flow.feedsMoved(ref, consumer)) {
+      return;
+    }
+    Map<String, Object> config = new HashMap<>(consumer.config().members());
+    long floor = consumer.json().object("ack_floor").number("stream_seq");
+    if (floor > 0) {
+      config.remove("opt_start_time");
+      config.putAll(Map.of("deliver_policy", "by_start_sequence", "opt_start_seq", floor + 1));
+    }
+    config.put("deliver_subject", "_NATRIUM.HELD." + consumer.name());
+    migration
+        .target()
+        .request(
+            "CONSUMER.CREATE." + copy.name() + '.' + consumer.name(),
+            Map.of("stream_name", copy.name(), "config", config));
   }
 
   /** What has changed at the origin since {@link #finish} began. */

@@ -39,7 +39,9 @@ record SourcePositions(Flow flow, Map<StreamRef, FencedStream> streams) {
     StreamCopy copy = stream.copy();
     JetStream origin = stream.ref().migration().origin();
     List<JsonObject> outside = flow.outsideSources(stream.ref());
-    if (outside.isEmpty() || origin.reportsPositions()) {
+    // nats-server leaves out what an interest stream has dropped at once.
+    if (outside.isEmpty()
+        || (origin.reportsPositions() && !copy.origin().hasRetention("interest"))) {
       return;
     }
     StreamInfo before = copy.refresh();
@@ -67,7 +69,7 @@ record SourcePositions(Flow flow, Map<StreamRef, FencedStream> streams) {
                                   after.isDrained(sources.get(i), asked)
                                           && ends.get(i) >= sources.get(i).number("opt_start_seq")
                                       ? ends.get(i)
-                                      : 0L)
+                                      : copy.record().position(i))
                           .toList()));
     }
   }

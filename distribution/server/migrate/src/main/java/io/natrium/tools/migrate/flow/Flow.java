@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.natrium.spi.json.JsonObject;
 import io.natrium.spi.subject.Subjects;
+import io.natrium.tools.migrate.api.ConsumerInfo;
 import io.natrium.tools.migrate.api.StreamInfo;
 import io.natrium.tools.migrate.api.Workers;
 import io.natrium.tools.migrate.copy.Migration;
@@ -264,6 +265,29 @@ public final class Flow {
     return config(upstream).text("retention").equals("interest")
         ? readers(upstream).stream().filter(each -> !each.source().has("consumer")).toList()
         : List.of();
+  }
+
+  /**
+   * Whether a consumer belongs to a moved stream, which creates it again at the target. A leaf node
+   * may have a stream of the same name.
+   */
+  public boolean feedsMoved(StreamRef upstream, ConsumerInfo consumer) {
+    JsonObject metadata = consumer.config().object("metadata");
+    String domain = metadata.text("_nats.src.domain", metadata.text("_nats.mirror.domain"));
+    String account = metadata.text("_nats.src.acc", metadata.text("_nats.mirror.acc"));
+    return readers(upstream).stream()
+        .map(Link::reader)
+        .filter(reader -> reader.name().equals(consumer.copyingStream()))
+        .map(reader -> reader.migration().origin())
+        .anyMatch(
+            origin ->
+                domain.equals(origin.request("INFO", Map.of()).text("domain"))
+                    && account.equals(origin.user().text("account", account)));
+  }
+
+  /** Whether the operator has named the streams that store imported subjects. */
+  public boolean hasImporters() {
+    return hasImporters;
   }
 
   private List<StreamRef> opensAfter(StreamRef stream) {
