@@ -42,7 +42,6 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -212,11 +211,6 @@ final class AccountControl
   @Override
   public Set<String> configured() {
     return accounts.options().accounts().keySet();
-  }
-
-  @Override
-  public Set<String> names() {
-    return accounts.all().stream().map(Account::name).collect(Collectors.toSet());
   }
 
   @Override

@@ -29,11 +29,6 @@ public interface Accounts {
    */
   Set<String> configured();
 
-  /** Names of all accounts at this moment, also of those that plugins have added. */
-  default Set<String> names() {
-    return configured();
-  }
-
   /** Name of the account of the server itself, empty if it has none. */
   String system();
 

@@ -143,11 +143,6 @@ public record HostedContext(
     }
 
     @Override
-    public Set<String> names() {
-      return target.names();
-    }
-
-    @Override
     public String system() {
       return target.system();
     }

@@ -4,13 +4,15 @@ import io.natrium.mqtt.retained.RetainedMessages;
 import io.natrium.mqtt.time.Monotonic;
 import io.natrium.spi.Registration;
 import io.natrium.spi.account.Accounts;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Finds the accounts that have streams of MQTT, so that their wills do not wait for a client. A
@@ -19,7 +21,7 @@ import java.util.function.Function;
  */
 final class AccountDiscovery {
 
-  private static final long SCAN_MILLIS = 2000;
+  private static final long SCAN_MILLIS = 10_000;
   private static final long MIN_PAUSE_MILLIS = 1000;
   private static final long MAX_PAUSE_MILLIS = 300_000;
 
@@ -29,8 +31,9 @@ final class AccountDiscovery {
   private final Accounts accounts;
   private final Function<String, MqttAccount> open;
   private final Executor thread;
-  private final Map<String, Candidate> byName = new HashMap<>();
+  private final Map<String, Candidate> byName = new ConcurrentHashMap<>();
   private final Set<Candidate> subscribed = new HashSet<>();
+  private final Set<String> added = ConcurrentHashMap.newKeySet();
   private long scanAt = Long.MIN_VALUE;
 
   private final class Candidate {
@@ -74,21 +77,33 @@ final class AccountDiscovery {
     this.thread = thread;
   }
 
+  /** The server has a new account, or one that is back with other subscriptions. Thread: any. */
+  void onAccount(String name) {
+    added.add(name);
+  }
+
+  /** The accounts that it knows. Thread: any. */
+  Set<String> names() {
+    return Stream.concat(added.stream(), byName.keySet().stream()).collect(Collectors.toSet());
+  }
+
   void onTime() {
     long now = Monotonic.millis();
+    for (String name : added) {
+      added.remove(name);
+      forget(name);
+      if (accounts.spec(name).isPresent() && !name.equals(accounts.system())) {
+        byName.put(name, new Candidate(name));
+      }
+    }
     if (now >= scanAt) {
       scanAt = now + SCAN_MILLIS;
-      Set<String> names = accounts.names();
-      byName.keySet().stream().filter(name -> !names.contains(name)).toList().forEach(this::forget);
-      names.stream()
-          .filter(name -> !name.equals(accounts.system()))
-          .forEach(name -> byName.computeIfAbsent(name, Candidate::new));
+      byName.keySet().stream().filter(name -> accounts.spec(name).isEmpty()).forEach(this::forget);
     }
     subscribed.forEach(each -> each.ask(now));
   }
 
-  /** An account is gone; one that comes back has other subscriptions. */
-  void forget(String name) {
+  private void forget(String name) {
     Candidate gone = byName.remove(name);
     if (gone != null) {
       gone.watches.forEach(Registration::close);

@@ -101,7 +101,6 @@ public final class MqttAccounts {
         (name, account) -> {
           if (known.spec(name).isEmpty() && byName.remove(name, account)) {
             account.abandon();
-            thread.execute(() -> discovery.forget(name));
           }
         });
   }
@@ -176,6 +175,16 @@ public final class MqttAccounts {
             .map(MqttAccount::close)
             .map(CompletionStage::toCompletableFuture)
             .toArray(CompletableFuture<?>[]::new));
+  }
+
+  /** Tells of an account of the server, which may have sessions from before. */
+  public void onAccount(String name) {
+    discovery.onAccount(name);
+  }
+
+  /** The accounts that it was told of. */
+  public Set<String> names() {
+    return discovery.names();
   }
 
   /** The accounts that have streams of MQTT, also before their first client. */

@@ -26,9 +26,11 @@ public final class SessionAdmin {
         .accounts()
         .offer(
             new Accounts.Offer(SessionDeletion.SUBJECT, List.of(), true),
-            account ->
-                Optional.of(
-                    new SessionDeletion(account, accounts, cluster, deadlines, thread)::onRequest));
+            account -> {
+              accounts.onAccount(account);
+              return Optional.of(
+                  new SessionDeletion(account, accounts, cluster, deadlines, thread)::onRequest);
+            });
   }
 
   static String checkedId(String clientId) {

@@ -115,7 +115,7 @@ final class SessionsDocument implements MonitorEndpoint {
           "more than " + MAX_ACCOUNTS + " accounts use MQTT: name one in \"account\"");
     }
     boolean mayMissSome = watched.isEmpty() || Monotonic.millis() - startedAt < DISCOVERY_MILLIS;
-    return mayMissSome && known.names().size() <= MAX_UNDISCOVERED ? known.names() : watched;
+    return mayMissSome && accounts.names().size() <= MAX_UNDISCOVERED ? accounts.names() : watched;
   }
 
   /** The timer of the deadlines ends with the plugin. */
