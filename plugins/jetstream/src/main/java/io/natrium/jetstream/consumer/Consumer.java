@@ -63,7 +63,7 @@ final class Consumer {
 
     pending = state.pending();
     this.name = name;
-    String place = context.stream() + '.' + name + '.';
+
     ConsumerParts parts = new ConsumerParts(context, name, state, group);
     redeliveries = parts.redeliveries();
     upcoming = parts.upcoming();
@@ -83,7 +83,10 @@ final class Consumer {
                 state,
                 () ->
                     context.flowPrefix().get()
-                        + place
+                        + context.stream()
+                        + '.'
+                        + name
+                        + '.'
                         + DomainMark.beforeQuestion(context.mark().getAsInt()),
                 now);
     receivers = pull ? requests : subscribers;

@@ -84,7 +84,7 @@ final class ConsumerIndex {
     int from = 0;
     while (from < subject.length && !Subjects.isToken(subject, from, subject.length, '>')) {
       int end = Subjects.tokenEnd(subject, from, subject.length);
-      node = node.child(new ByteKey(subject, from, end));
+      node = node.child(new ByteKey(Arrays.copyOfRange(subject, from, end), 0, end - from));
       from = end + 1;
     }
     if (from < subject.length) {
@@ -189,7 +189,10 @@ final class ConsumerIndex {
 
     private static final FilterGroup[] NONE = {};
 
-    private final Map<ByteKey, Node> next = new HashMap<>(2);
+    /** Shared by all leaves, and never changed. */
+    private static final Map<ByteKey, Node> LEAF = new HashMap<>();
+
+    private Map<ByteKey, Node> next = LEAF;
     private final Node parent;
     private final ByteKey token;
     private Node wildcard;
@@ -202,6 +205,7 @@ final class ConsumerIndex {
     }
 
     private Node child(ByteKey key) {
+      next = next == LEAF ? new HashMap<>(2) : next;
       Node child = next.computeIfAbsent(key, any -> new Node(this, key));
       wildcard = next.get(ANY);
       return child;

@@ -40,6 +40,8 @@ final class Dispatcher {
   /** A run also ends after so many messages that are gone or given up. */
   private static final int MAX_SKIPPED = 2048;
 
+  private static final AckSubject NO_SUBJECT = new AckSubject(new byte[0], 0);
+
   private final ConsumerParts parts;
   private final ConsumerContext context;
   private final ConsumerState state;
@@ -55,8 +57,8 @@ final class Dispatcher {
   private final DeliveryGate gate;
   private final Receivers receivers;
   private ConsumerConfig config;
-  private String ackPrefix;
-  private AckSubject ackSubject;
+  private String ackPrefix = "";
+  private AckSubject ackSubject = NO_SUBJECT;
   private @Nullable KeyOrder order;
   private long sentBytes;
 
@@ -82,8 +84,7 @@ final class Dispatcher {
     reader = parts.reader();
     waiter = reader.waiter();
     record = context.record();
-    ackPrefix = context.ackPrefix().get();
-    ackSubject = ackSubject(ackPrefix, parts);
+
     boolean replays = config.replayPolicy() == ReplayPolicy.ORIGINAL;
     pacing = new Pacing(context.largest(), replays ? context.messages().lastSequence() : 0);
   }
@@ -92,6 +93,14 @@ final class Dispatcher {
     return new AckSubject(
         (prefix + parts.context().stream() + '.' + parts.name() + '.').getBytes(UTF_8),
         parts.context().mark().getAsInt());
+  }
+
+  /** Most sessions of a large fleet are absent, and need no memory for deliveries. */
+  private void shrink() {
+    ackPrefix = "";
+    ackSubject = NO_SUBJECT;
+    pending.shrink();
+    state.progress().shrink();
   }
 
   private void followAckPrefix() {
@@ -129,7 +138,11 @@ final class Dispatcher {
    * @param max how many messages at most
    */
   TurnResult run(long now, int max, boolean isPaused) {
-    followAckPrefix();
+    if (receivers instanceof PushSubscribers subscribers && !subscribers.isActive()) {
+      shrink();
+    } else {
+      followAckPrefix();
+    }
     reader.onTime(now);
     heapDue = heapDue <= now ? NEVER : heapDue;
     pacing.restart();

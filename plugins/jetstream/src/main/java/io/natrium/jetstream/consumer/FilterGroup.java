@@ -5,6 +5,7 @@ import io.natrium.jetstream.index.Lookup;
 import io.natrium.jetstream.index.Waiter;
 import io.natrium.jetstream.messages.StoredMessages;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 
 /**
@@ -22,12 +23,12 @@ final class FilterGroup {
 
   private final List<String> subjects;
   private final StoredMessages.Filter filter;
-  private final List<ScheduledConsumer> members = new ArrayList<>();
-  private final List<Upcoming> counted = new ArrayList<>();
+  private final List<ScheduledConsumer> members = new ArrayList<>(0);
+  private final List<Upcoming> counted = new ArrayList<>(0);
 
-  private final List<ScheduledConsumer> hungry = new ArrayList<>();
-  private final List<ScheduledConsumer> full = new ArrayList<>();
-  private final List<ScheduledConsumer> watching = new ArrayList<>();
+  private final List<ScheduledConsumer> hungry = new ArrayList<>(0);
+  private final List<ScheduledConsumer> full = new ArrayList<>(0);
+  private final List<ScheduledConsumer> watching = new ArrayList<>(0);
   private final Evictions evictions = new Evictions();
   private long stored;
   private long lastSearch;
@@ -178,7 +179,9 @@ final class FilterGroup {
   /** A message was stored that matches. */
   void onStored(long sequence) {
     if (recentAfter != Long.MAX_VALUE) {
-      recent = recent.length == 0 ? new long[RECENT] : recent;
+      if (stored >= recent.length && recent.length < RECENT) {
+        recent = Arrays.copyOf(recent, stored == 0 ? 1 : RECENT);
+      }
       recentAfter = Math.max(recentAfter, recent[(int) (stored % RECENT)]);
       recent[(int) (stored % RECENT)] = sequence;
     }

@@ -19,7 +19,7 @@ final class PendingMessages {
    */
   static final long HELD = 1;
 
-  private static final int SMALLEST = 16;
+  private static final int SMALLEST = 2;
   private static final int KEPT = 1 << 10;
   private static final int SLOT = 28;
   private static final int QUEUED = 1 << 31;
@@ -378,6 +378,13 @@ final class PendingMessages {
     redelivered = 0;
     withheld = 0;
     if (room > KEPT) {
+      shrink();
+    }
+  }
+
+  /** Gives back the ring if it is empty. */
+  void shrink() {
+    if (size == 0 && room > 0) {
       pages = new Page[1];
       room = 0;
       hasNodes = false;

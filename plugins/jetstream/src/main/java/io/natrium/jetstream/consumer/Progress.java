@@ -51,9 +51,11 @@ final class Progress {
   private static final int KIND_BITS = 4;
   private static final int TIME = 14;
   private static final int REPEAT = 15;
+  private static final byte[] NO_BYTES = {};
+  private static final long[] NO_STEPS = {};
 
-  private final Packed packed = new Packed();
-  private final long[] last = new long[Step.ALL.length];
+  private Packed packed = new Packed(NO_BYTES, 0, 0);
+  private long[] last = NO_STEPS;
   private long time;
   private long code = -1;
   private long repeats;
@@ -69,6 +71,9 @@ final class Progress {
       packed.put(TIME);
       packed.putSigned(when - time);
       time = when;
+    }
+    if (last == NO_STEPS) {
+      last = new long[Step.ALL.length];
     }
     int kind = step.ordinal();
     long distance = sequence - last[kind];
@@ -90,6 +95,14 @@ final class Progress {
     add(Step.DEAD, sequence, when);
     packed.put(reason.getBytes(UTF_8));
     code = -1;
+  }
+
+  /** Gives back its memory if it is empty. */
+  void shrink() {
+    if (isEmpty() && last != NO_STEPS) {
+      packed = new Packed(NO_BYTES, 0, 0);
+      last = NO_STEPS;
+    }
   }
 
   private void endRepeats() {

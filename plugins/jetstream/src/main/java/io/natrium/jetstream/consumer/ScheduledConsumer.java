@@ -43,7 +43,7 @@ final class ScheduledConsumer extends ConsumerSchedule.Entry {
   private final ObjLongConsumer<ScheduledConsumer> onInactive;
 
   /** Its configuration, kept because all streams wait while a checkpoint writes every consumer. */
-  private byte[] json;
+  private ConfigTemplate template;
 
   /** Bytes that the budget of the heap counts for it. */
   private long weight;
@@ -104,7 +104,8 @@ final class ScheduledConsumer extends ConsumerSchedule.Entry {
     budget = heap;
     order.set(isOrdered);
     delay.configured();
-    json = ConsumerRecord.json(config(), order.isOn());
+    byte[] json = ConsumerRecord.json(config(), order.isOn());
+    template = ConfigTemplate.of(json, config());
     weight = weight(json);
     heap.add(weight);
     count();
@@ -165,7 +166,7 @@ final class ScheduledConsumer extends ConsumerSchedule.Entry {
   }
 
   byte[] json() {
-    return json;
+    return template.fill(config());
   }
 
   Consumer consumer() {

@@ -19,8 +19,10 @@ final class WaitingPulls {
   /** Bounds what a consumer adds to its record. */
   private static final int MAX_BYTES = 256 << 10;
 
+  private static final Map<String, Integer> NONE = Map.of();
+
   /** How many requests wait on each subject. */
-  private final Map<String, Integer> counts = new LinkedHashMap<>();
+  private Map<String, Integer> counts = NONE;
 
   private Packed changes;
   private int bytes;
@@ -56,6 +58,7 @@ final class WaitingPulls {
   }
 
   private void count(byte[] reply, int by) {
+    counts = counts == NONE ? new LinkedHashMap<>() : counts;
     String key = new String(reply, ISO_8859_1);
     int before = counts.getOrDefault(key, 0);
     // A replica that was a follower of an earlier release may not know a request that ends.

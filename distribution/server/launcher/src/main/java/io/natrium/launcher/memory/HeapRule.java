@@ -29,6 +29,9 @@ final class HeapRule {
   /** More than the young generation, which a poll may find full or empty. */
   private static final long MIN_CONCURRENT_GARBAGE = 24L << 20;
 
+  /** Garbage beyond this may be a quarter of the live data, not half. */
+  private static final long LARGE_GARBAGE = 100L << 20;
+
   /** The bytes by which the heap may grow, given those that are alive. */
   private final LongUnaryOperator allowance;
 
@@ -47,7 +50,11 @@ final class HeapRule {
   /** For collections that stop nobody. They come sooner, and must end before the heap is full. */
   static HeapRule concurrent(long heap) {
     return new HeapRule(
-        live -> Math.max(MIN_CONCURRENT_GARBAGE, Math.min(live / 2, (heap - live) / 3)));
+        live ->
+            Math.max(
+                MIN_CONCURRENT_GARBAGE,
+                Math.min(
+                    Math.min(live / 2, Math.max(LARGE_GARBAGE, live / 4)), (heap - live) / 3)));
   }
 
   /**
