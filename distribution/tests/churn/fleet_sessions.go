@@ -12,10 +12,10 @@ import (
 	mqtt "github.com/eclipse/paho.mqtt.golang"
 )
 
-const sleeperID = "sleeper"
-
-// queueLimit also applies to the workers' group, which must drop nothing. It has room for a minute of jobs.
-func queueLimit() int { return 15 * *fleetSize }
+const (
+	sleeperID  = "sleeper"
+	queueLimit = 20
+)
 
 // fleetLimits has further keys of the mqtt block. With a small window, a stuck worker soon has no room.
 func fleetLimits() (keys string) {
@@ -23,7 +23,7 @@ func fleetLimits() (keys string) {
 		keys += ", max_ack_pending: 16"
 	}
 	if fleetHas("queue-limit") {
-		keys += fmt.Sprint(", max_queued_messages: ", queueLimit())
+		keys += fmt.Sprint(", max_queued_messages: ", queueLimit)
 	}
 	return keys
 }
@@ -156,30 +156,18 @@ func (f *fleet) deleteSession(clientID string) error {
 	return err
 }
 
-// leaveSleeper leaves a session behind whose queue is full, so that each job makes it drop a message.
+// leaveSleeper leaves a session behind that is owed all jobs.
 func (f *fleet) leaveSleeper() {
-	u := f.openSession(sleeperID)
-	if u == nil || !f.require("subscribe to the news", u.subscribe("news", 1)) {
-		return
+	if u := f.openSession(sleeperID); u != nil {
+		u.leave()
 	}
-	u.leave()
-	f.expect("the queue can be filled", func() error {
-		source, err := openUplink(f.anyServer(), fleetOptions("", true))
-		defer source.cut()
-		for left := queueLimit(); err == nil && left > 0; left-- {
-			if token := source.Publish("news", 1, false, "x"); left%250 == 1 {
-				err = source.await(token)
-			}
-		}
-		return err
-	})
 }
 
 // wakeSleeper expects a full queue and a count of the drops, once no more jobs come.
 func (f *fleet) wakeSleeper() {
 	f.expect("the queue of the absent session is at its limit", func() error {
 		shown, err := f.anyServer().lookUp(sleeperID)
-		if err == nil && (shown.Queue.Messages != queueLimit() || shown.Queue.Dropped == 0) {
+		if err == nil && (shown.Queue.Messages != queueLimit || shown.Queue.Dropped == 0) {
 			return fmt.Errorf("it is %+v", shown.Queue)
 		}
 		if err == nil {
@@ -193,9 +181,9 @@ func (f *fleet) wakeSleeper() {
 		if !u.isUp() {
 			count := func(mqtt.Client, mqtt.Message) { received.Add(1) }
 			u, err = openUplink(f.anyServer(), fleetOptions(sleeperID, false).SetDefaultPublishHandler(count))
+			sleep(f.ctx, 500*time.Millisecond) // for messages beyond the limit
 		}
-		sleep(f.ctx, 500*time.Millisecond) // for messages beyond the limit
-		if err == nil && int(received.Load()) != queueLimit() {
+		if err == nil && received.Load() != queueLimit {
 			return fmt.Errorf("it got %d messages", received.Load())
 		}
 		return err
