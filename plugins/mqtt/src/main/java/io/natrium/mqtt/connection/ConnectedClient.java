@@ -11,6 +11,7 @@ import io.natrium.mqtt.codec.SubscribePacket;
 import io.natrium.mqtt.inbound.ClientPublishes;
 import io.natrium.mqtt.outbound.ClientSubscriptions;
 import io.natrium.mqtt.session.SessionConsumer;
+import io.natrium.mqtt.session.StoredSession;
 import io.natrium.mqtt.stream.LoopPublisher;
 import io.natrium.mqtt.will.DeviceStatus;
 import io.natrium.spi.session.CloseReason;
@@ -104,12 +105,17 @@ final class ConnectedClient {
   CompletionStage<?> leave() {
     streams.flush();
     subscriptions.stop();
-    subscriptions.store(expiry);
+
     return publishes.end();
   }
 
   /** Whether the client has left with a normal DISCONNECT. */
   boolean isWillCancelled() {
     return willCancelled;
+  }
+
+  /** The stored session as the client has left it. */
+  StoredSession lastState() {
+    return subscriptions.lastState().keptFor(expiry);
   }
 }

@@ -498,7 +498,10 @@ final class Login implements Occupant {
 
   private CompletionStage<Void> depart(
       SessionOwner owner, Optional<AllowedWill> will, String reason) {
-    StoredSession state = lasting == null ? StoredSession.empty(id, owner) : lasting.state();
+    StoredSession state =
+        lasting == null
+            ? StoredSession.empty(id, owner)
+            : connected == null ? lasting.state() : connected.lastState();
     StoredSession session =
         state.with(
             state
@@ -516,7 +519,7 @@ final class Login implements Occupant {
 
   private CompletionStage<Void> release(StoredSession session) {
     return lasting
-        .release(session)
+        .save(session)
         .thenRun(
             () ->
                 session.will().ifPresent(delayed -> account.orphans().onDelayed(record, session)));

@@ -13,6 +13,7 @@ import io.natrium.mqtt.retained.RetainedMessages;
 import io.natrium.mqtt.session.LastingSession;
 import io.natrium.mqtt.session.SessionConsumer;
 import io.natrium.mqtt.session.SessionFilters;
+import io.natrium.mqtt.session.StoredSession;
 import io.natrium.mqtt.session.TopicSubscription;
 import io.natrium.mqtt.stream.StreamApi;
 import io.natrium.mqtt.stream.StreamException;
@@ -389,14 +390,8 @@ public final class ClientSubscriptions {
     }
   }
 
-  /**
-   * Stores the session after {@link #stop}.
-   *
-   * @param expiry seconds for which the session is kept; 0 deletes it
-   */
-  public CompletionStage<?> store(long expiry) {
-    return feed == null
-        ? CompletableFuture.completedStage(null)
-        : client.lasting().save(feed.withProgress(deliveries.receivedUpTo()).at("", expiry));
+  /** The stored session with what the client has acknowledged, after {@link #stop}. */
+  public StoredSession lastState() {
+    return feed.withProgress(deliveries.receivedUpTo());
   }
 }

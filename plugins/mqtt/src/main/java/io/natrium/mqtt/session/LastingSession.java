@@ -1,7 +1,6 @@
 package io.natrium.mqtt.session;
 
 import io.natrium.mqtt.stream.LatestRun;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -44,17 +43,8 @@ public final class LastingSession {
     return consumer;
   }
 
-  /** Stores a change. */
+  /** Stores a change. A session that has neither a server nor an expiry is deleted. */
   public CompletionStage<Void> save(StoredSession changed) {
-    if (changed.server().isEmpty()) { // the end follows the will
-      state = changed.with(state.presence());
-      return CompletableFuture.completedStage(null);
-    }
-    return release(changed);
-  }
-
-  /** Stores the end of the connection. A session without an expiry is deleted. */
-  public CompletionStage<Void> release(StoredSession changed) {
     state = changed;
     return writing.ask();
   }

@@ -108,11 +108,6 @@ public record StoredSession(
     return new StoredSession(clientId, owner, key, seconds, presence, progress, subscriptions);
   }
 
-  /** The same with its client at no server. */
-  public StoredSession at(String none, long newExpiry) {
-    return keptFor(newExpiry).with(presence.released(Optional.empty()));
-  }
-
   /** The same as that of another user. */
   public StoredSession ownedBy(SessionOwner changed) {
     return new StoredSession(clientId, changed, key, expiry, presence, progress, subscriptions);
