@@ -8,7 +8,8 @@ ACCOUNTS: dict[str, tuple[str, dict[str, int]]] = {
     "counted": ("max_streams: 2", {}),
     "reserved": ("max_file: 100MB, max_mem: 0, max_bytes_required: true", {"max_bytes": 50 << 20}),
 }
-move = Move("accounts {\n" + "".join(f"{name} {{ jetstream {{ {limits} }}, users: [{{user: {name}, password: p}}] }}\n" for name, (limits, _) in ACCOUNTS.items()) + "}")
+accounts = "".join(f"{name} {{ jetstream {{ {limits} }}, users: [{{user: {name}, password: p}}] }}\n" for name, (limits, _) in ACCOUNTS.items())
+move = Move(f"accounts {{ {accounts} }}")
 for name, (limits, config) in ACCOUNTS.items():
     old, new = move.clients(name)
     check("the origin has two streams", not any(problem(old.stream(stream, **config)) for stream in "AB"))

@@ -96,7 +96,9 @@ class FlowTest extends TwoSides {
     migrate("switch").expect(0);
     target.work("S", "c");
     target.fill("s", 2);
-    migrate("revert").expect(1, "S: misses 2 messages", "S > c: repeats up to 1 message");
+    target.stream("NEW", "'storage':'memory'");
+    migrate("revert")
+        .expect(1, "S: misses 2 messages", "S > c: repeats up to 1 message", "NEW: may miss");
     assertTrue(target.hasInterest("s"));
     crash("revert --accept-loss S", "Fencing");
     migrate("switch").expect(1, "a revert is unfinished");

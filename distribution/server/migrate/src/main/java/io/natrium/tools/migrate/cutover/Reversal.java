@@ -16,8 +16,10 @@ import io.natrium.tools.migrate.state.Configs;
 import io.natrium.tools.migrate.state.Ledger;
 import io.natrium.tools.migrate.state.Phase;
 import io.natrium.tools.migrate.state.StreamRecord;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
@@ -32,6 +34,9 @@ public record Reversal(Flow flow, Findings findings, Report report) {
           checkMessages(each);
           checkConsumers(each);
         });
+    List<Migration> accounts =
+        flow.streams().stream().map(StreamRef::migration).distinct().toList();
+    accounts.forEach(this::checkNewStreams);
     findings.print();
     findings.requireNoProblem("reverted");
     flow.streams().forEach(each -> each.write(each.record().phase(Phase.REVERTING)));
@@ -40,10 +45,7 @@ public record Reversal(Flow flow, Findings findings, Report report) {
     Workers.each(flow.streams(), this::checkMessages);
     Fence.lift(flow, run -> true);
     flow.streams().forEach(each -> each.migration().ledger().remove(each.name()));
-    flow.streams().stream()
-        .map(each -> each.migration().ledger())
-        .distinct()
-        .forEach(Ledger::deleteIfEmpty);
+    accounts.forEach(each -> each.ledger().deleteIfEmpty());
     findings.print();
     report.say(
         "Reverted "
@@ -52,6 +54,18 @@ public record Reversal(Flow flow, Findings findings, Report report) {
     if (findings.hasProblem()) {
       throw new MigrationException(
           "messages reached the target meanwhile; publish them again at the origin");
+    }
+  }
+
+  private void checkNewStreams(Migration account) {
+    Set<String> known = new HashSet<>(account.origin().streamNames());
+    for (String name : account.target().streamNames()) {
+      if (!known.contains(name) && !name.equals(Ledger.STREAM)) {
+        findings.add(
+            account,
+            Finding.Kind.AT_RISK.of(
+                name, "only the target has this stream", "restore its backup at the origin"));
+      }
     }
   }
 
