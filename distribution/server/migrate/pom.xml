@@ -16,6 +16,10 @@
       <artifactId>natrium-spi</artifactId>
       <scope>provided</scope>
     </dependency>
+    <dependency>
+      <groupId>io.natrium</groupId>
+      <artifactId>natrium-s2</artifactId>
+    </dependency>
   </dependencies>
   <build>
     <plugins>

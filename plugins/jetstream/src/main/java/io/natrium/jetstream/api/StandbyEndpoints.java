@@ -2,7 +2,6 @@ package io.natrium.jetstream.api;
 
 import io.natrium.jetstream.config.ArchivePolicy;
 import io.natrium.jetstream.config.ConsumerConfig;
-import io.natrium.jetstream.config.ConsumerConfigJson;
 import io.natrium.jetstream.config.ConsumerRules;
 import io.natrium.jetstream.config.ErrorCode;
 import io.natrium.jetstream.config.JsonFields;
@@ -23,7 +22,6 @@ import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
@@ -68,7 +66,7 @@ record StandbyEndpoints(Function<ApiCall, StreamRules> rules, BooleanSupplier is
                 new Request(
                     StreamConfigJson.read(config(fields)),
                     fields.unsigned("bytes"),
-                    snapshots(fields)));
+                    entries(fields).stream().map(StandbyConsumer::part).toList()));
     StreamConfig stream = rules.apply(call).replace(request.stream());
     long room = room(call, stream);
     ErrorCode.STREAM_FAILED.when(
@@ -133,8 +131,8 @@ record StandbyEndpoints(Function<ApiCall, StreamRules> rules, BooleanSupplier is
   }
 
   private static CompletionStage<Consumer<JsonOut>> consumers(ApiCall call) {
-    record Request(String origin, List<ConsumerSnapshot> consumers) {}
-    Request request = call.read(fields -> new Request(fields.text("origin"), snapshots(fields)));
+    record Request(String origin, List<StandbyConsumer> consumers) {}
+    Request request = call.read(fields -> new Request(fields.text("origin"), entries(fields)));
     StreamConfig stream = StreamEndpoints.config(call);
     AccountConsumers consumers = call.served().consumers();
     // In turn and together with the others, so that many requests cannot pass max_consumers.
@@ -145,7 +143,12 @@ record StandbyEndpoints(Function<ApiCall, StreamRules> rules, BooleanSupplier is
                     .thenCompose(
                         present -> {
                           List<ConsumerSnapshot> wanted =
-                              checked(call, stream, request.consumers());
+                              checked(
+                                  call,
+                                  stream,
+                                  request.consumers().stream()
+                                      .map(each -> each.joined(present))
+                                      .toList());
                           requireRoom(call, stream, present, wanted);
                           return consumers.replace(call.stream(), request.origin(), wanted);
                         }))
@@ -177,25 +180,10 @@ record StandbyEndpoints(Function<ApiCall, StreamRules> rules, BooleanSupplier is
         .toList();
   }
 
-  private static List<ConsumerSnapshot> snapshots(JsonFields fields) {
+  private static List<StandbyConsumer> entries(JsonFields fields) {
     List<JsonFields> all = fields.objects("consumers");
     ErrorCode.BAD_REQUEST.when(all.size() > MAX_CONSUMERS);
-    return all.stream().map(StandbyEndpoints::snapshot).toList();
-  }
-
-  /** A consumer that has settled everything up to a position, and has delivered nothing beyond. */
-  private static ConsumerSnapshot snapshot(JsonFields fields) {
-    ConsumerConfig config = ConsumerConfigJson.read(config(fields));
-    String name = config.durableName().isEmpty() ? config.name() : config.durableName();
-    ErrorCode.BAD_REQUEST.when(name.isEmpty() || !ConsumerRules.isLimited(config));
-    ConsumerSnapshot.Mark position =
-        new ConsumerSnapshot.Mark(fields.unsigned("consumer_seq"), fields.unsigned("stream_seq"));
-    return new ConsumerSnapshot(
-        config.toBuilder().name(name).build(),
-        position,
-        position,
-        new TreeMap<>(),
-        new TreeMap<>());
+    return all.stream().map(StandbyConsumer::read).toList();
   }
 
   /**

@@ -232,10 +232,13 @@ final class ConsumerAdmin {
       ErrorCode.CONSUMER_NAME_IN_USE.when(consumers.has(complete.name()));
       workQueue.check(complete.name(), complete);
       requireRoom(complete, 0);
+      ConsumerState state = new ConsumerState(each);
+      long lastsUntil = Math.min(each.lastsUntil(), messages.lastSequence());
+      if (lastsUntil >= state.next()) {
+        state.skipUntil(lastsUntil);
+      }
       consumers.restore(
-          new ConsumerRecord(
-              complete.name(), complete, context.clock().date(), new ConsumerState(each)),
-          now);
+          new ConsumerRecord(complete.name(), complete, context.clock().date(), state), now);
       host.log().writeAll(consumers.existing(complete.name()), now);
     }
   }

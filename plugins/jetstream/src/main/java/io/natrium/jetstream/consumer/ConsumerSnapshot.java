@@ -19,6 +19,8 @@ import java.util.TreeMap;
  *     pending was given up
  * @param date what the clock of the pending times showed at the backup, in ns since 1970; 0 if
  *     unknown
+ * @param lastsUntil up to where it delivers only the last message of each subject. A migration
+ *     knows that; a backup has 0
  */
 public record ConsumerSnapshot(
     ConsumerConfig config,
@@ -26,7 +28,19 @@ public record ConsumerSnapshot(
     Mark floor,
     SortedMap<Long, Pending> pending,
     SortedMap<Long, Long> redelivered,
-    long date) {
+    long date,
+    long lastsUntil) {
+
+  /** One that delivers every message from its position on. */
+  public ConsumerSnapshot(
+      ConsumerConfig config,
+      Mark delivered,
+      Mark floor,
+      SortedMap<Long, Pending> pending,
+      SortedMap<Long, Long> redelivered,
+      long date) {
+    this(config, delivered, floor, pending, redelivered, date, 0);
+  }
 
   /** One without a date. */
   public ConsumerSnapshot(
@@ -52,7 +66,10 @@ public record ConsumerSnapshot(
    * @param number of its first delivery
    * @param time of its last delivery, in ns since 1970
    */
-  public record Pending(long number, long time) {}
+  public record Pending(long number, long time) {
+    /** The time of a message that waits for its key. */
+    public static final long HELD = PendingMessages.HELD;
+  }
 
   static ConsumerSnapshot of(ScheduledConsumer consumer, long now) {
     ConsumerState state = consumer.consumer().state();
@@ -84,12 +101,13 @@ public record ConsumerSnapshot(
 
   /** The same state with another configuration. */
   public ConsumerSnapshot with(ConsumerConfig changed) {
-    return new ConsumerSnapshot(changed, delivered, floor, pending, redelivered, date);
+    return new ConsumerSnapshot(changed, delivered, floor, pending, redelivered, date, lastsUntil);
   }
 
   /** The same from a backup with a date. */
   public ConsumerSnapshot dated(long ofBackup) {
-    return new ConsumerSnapshot(config, delivered, floor, pending, redelivered, ofBackup);
+    return new ConsumerSnapshot(
+        config, delivered, floor, pending, redelivered, ofBackup, lastsUntil);
   }
 
   /**

@@ -1,11 +1,13 @@
 package io.natrium.tools.migrate;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.natrium.spi.json.JsonObject;
+import io.natrium.spi.session.Message;
 import io.natrium.testkit.Await;
 import io.natrium.tools.migrate.api.Json;
 import java.util.List;
@@ -25,7 +27,7 @@ class SwitchTest extends TwoSides {
   @Test
   void consumersCountersAndIdsGoOn() {
     jobs();
-    origin.pull("JOBS", "worker");
+    Message inFlight = origin.pull("JOBS", "worker");
     assertEquals("m3", origin.work("JOBS", "worker"));
     origin.stream("LOG", "'subjects':['log'],'duplicate_window':3600000000000");
     origin.publish("log", "old", "Nats-Msg-Id: one");
@@ -38,8 +40,9 @@ class SwitchTest extends TwoSides {
     origin.stream("SEALED", "'subjects':['sealed'],'sealed':true");
     List<JsonObject> configs = origin.streams().stream().map(origin::config).toList();
 
-    migrate("switch", "Fencing", () -> origin.publish("log", "last"))
+    migrate("switch --drain 1ms", "Fencing", () -> origin.publish("log", "last"))
         .expect(0, "Switched 4 streams");
+    target.send(Message.of(inFlight.reply(), null, null, "-NAK".getBytes(UTF_8)));
     assertEquals("m2", target.work("JOBS", "worker"));
     target.restart();
 

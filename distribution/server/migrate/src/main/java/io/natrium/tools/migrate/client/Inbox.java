@@ -37,6 +37,11 @@ public final class Inbox implements AutoCloseable {
     return connection.maxPayload();
   }
 
+  /** Where the messages with a tag arrive. */
+  public String subject(int tag) {
+    return prefix + tag;
+  }
+
   /** Sends a request whose replies will have a tag. */
   public void send(String subject, int tag, String body) {
     send(subject, tag, "", ByteBuffer.wrap(body.getBytes(UTF_8)));
@@ -45,7 +50,7 @@ public final class Inbox implements AutoCloseable {
   /** Likewise, with a header block in ASCII. The payload must not change afterwards. */
   public synchronized void send(String subject, int tag, String headers, ByteBuffer payload) {
     asked = subject;
-    connection.publish(subject, prefix + tag, headers, payload);
+    connection.publish(subject, subject(tag), headers, payload);
   }
 
   synchronized void add(Reply reply) {

@@ -2,49 +2,61 @@ package io.natrium.tools.migrate.cutover;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.natrium.spi.json.JsonObject;
 import io.natrium.tools.migrate.api.ConsumerInfo;
 import io.natrium.tools.migrate.api.JetStream;
 import io.natrium.tools.migrate.api.Json;
 import io.natrium.tools.migrate.api.Retry;
-import io.natrium.tools.migrate.api.StoredMessage;
 import io.natrium.tools.migrate.api.StreamInfo;
 import io.natrium.tools.migrate.api.Workers;
 import io.natrium.tools.migrate.client.RejectedException;
+import io.natrium.tools.migrate.consumer.Handover;
+import io.natrium.tools.migrate.consumer.Survey;
 import io.natrium.tools.migrate.copy.Migration;
 import io.natrium.tools.migrate.copy.Report;
 import io.natrium.tools.migrate.copy.StreamCopy;
 import io.natrium.tools.migrate.finding.Finding;
 import io.natrium.tools.migrate.state.Configs;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** Gives a copy the durable consumers of its origin, with their positions. Thread: any. */
+/** Gives a copy the durable consumers of its origin, with their states. Thread: any. */
 public record ConsumerCopies(Migration migration) {
   private static final int MAX_PER_REQUEST = 256;
-
-  /** A consumer and a message may have their times from different servers. */
-  private static final Duration CLOCK_SKEW = Duration.ofSeconds(1);
+  private static final int MAX_STATE_BYTES = 512 << 10;
+  private static final Duration POLL = Duration.ofMillis(100);
 
   /** What a switch would do to the consumers of a stream. It changes nothing. */
   public List<Finding> predict(StreamInfo origin, List<ConsumerInfo> consumers) {
+    List<Finding> findings = new ArrayList<>();
+    for (Handover each : Survey.of(migration, origin, consumers)) {
+      findings.addAll(each.findings());
+      if (each.consumer().takesAcks() && each.consumer().hasWorkers()) {
+        findings.add(
+            Finding.Kind.REPEATED
+                .of(
+                    origin.name(),
+                    "its workers go on with what they have fetched, and only acknowledgements within --drain count",
+                    "stop them first if they need longer")
+                .consumer(each.consumer().name()));
+      }
+    }
     List<String> ephemeral =
         consumers.stream()
             .filter(each -> !each.isDurable() && !each.isInternal())
             .map(ConsumerInfo::name)
             .toList();
-    return ephemeral.isEmpty()
-        ? List.of()
-        : List.of(
-            Finding.Kind.NOTE.of(
-                origin.name(),
-                Report.count(ephemeral.size(), "ephemeral consumer")
-                    + " will not be carried over: "
-                    + String.join(", ", ephemeral.stream().limit(5).toList()),
-                ""));
+    if (!ephemeral.isEmpty()) {
+      findings.add(
+          Finding.Kind.NOTE.of(
+              origin.name(),
+              Report.count(ephemeral.size(), "ephemeral consumer")
+                  + " will not be carried over: "
+                  + String.join(", ", ephemeral.stream().limit(5).toList()),
+              ""));
+    }
+    return findings;
   }
 
   /**
@@ -54,25 +66,17 @@ public record ConsumerCopies(Migration migration) {
    * @param deadline a {@code System.nanoTime()}
    */
   void awaitWorkers(StreamCopy copy, long deadline) {
-    long before = Long.MAX_VALUE;
-    while (System.nanoTime() - deadline < 0) {
-      long inFlight =
-          migration.origin().consumers(copy.origin()).stream()
-              .filter(ConsumerInfo::isDurable)
-              .mapToLong(each -> each.json().number("num_ack_pending"))
-              .sum();
-      if (inFlight == 0 || inFlight >= before) {
-        return;
-      }
-      before = inFlight;
-      Retry.sleep(Duration.ofMillis(200));
+    while (System.nanoTime() - deadline < 0
+        && migration.origin().consumers(copy.origin()).stream()
+            .anyMatch(each -> each.isDurable() && each.ackPending() > 0)) {
+      Retry.sleep(POLL);
     }
   }
 
-  /** Replaces the consumers of the copy. */
+  /** Replaces the consumers of the copy, and says what they will repeat. */
   void store(StreamCopy copy, List<ConsumerInfo> consumers) {
     JetStream target = migration.target();
-    List<ConsumerInfo> durables = consumers.stream().filter(ConsumerInfo::isDurable).toList();
+    List<Handover> handovers = Survey.of(migration, copy.origin(), consumers);
     // Those of an earlier attempt go first, since their filters may overlap the new ones.
     Workers.each(
         target.consumerNames(copy.name()),
@@ -81,12 +85,38 @@ public record ConsumerCopies(Migration migration) {
                 "CONSUMER.DELETE." + copy.name() + '.' + name,
                 Map.of(),
                 RejectedException.CONSUMER_NOT_FOUND));
-    for (List<Map<String, Object>> part :
-        requests(durables.stream().map(each -> entry(copy, each)).toList())) {
-      target.request(
-          "STANDBY.CONSUMERS." + copy.name(),
-          Map.of("origin", copy.record().created(), "consumers", part));
-    }
+    long maxBytes = Math.min(MAX_STATE_BYTES, target.serverInfo().number("max_payload") / 4);
+    List<List<Map<String, Object>>> entries =
+        handovers.stream()
+            .map(
+                each ->
+                    each.state()
+                        .entries(Configs.unfenced(each.consumer(), copy.record()), maxBytes))
+            .toList();
+    requests(entries.stream().map(parts -> parts.get(0)).toList())
+        .forEach(firsts -> send(copy, firsts));
+    entries.stream()
+        .flatMap(parts -> parts.stream().skip(1))
+        .forEach(part -> send(copy, List.of(part)));
+    handovers.stream()
+        .flatMap(each -> each.findings().stream())
+        .forEach(
+            each ->
+                migration
+                    .report()
+                    .say("Consumer " + each.name() + ": " + withoutRemedy(each).text()));
+  }
+
+  private void send(StreamCopy copy, List<Map<String, Object>> entries) {
+    migration
+        .target()
+        .request(
+            "STANDBY.CONSUMERS." + copy.name(),
+            Map.of("origin", copy.record().created(), "consumers", entries));
+  }
+
+  private static Finding withoutRemedy(Finding finding) {
+    return finding.kind().of(finding.stream(), finding.cause(), "").count(finding.count());
   }
 
   /** Splits consumers into parts that fit into a request each. */
@@ -106,38 +136,5 @@ public record ConsumerCopies(Migration migration) {
       bytes += size;
     }
     return parts;
-  }
-
-  private Map<String, Object> entry(StreamCopy copy, ConsumerInfo consumer) {
-    JsonObject delivered = consumer.json().object("delivered");
-    JsonObject floor = consumer.json().object("ack_floor");
-    long sequence =
-        (delivered.number("consumer_seq") == 0 ? delivered : floor).number("stream_seq");
-    if (sequence == 0 && delivered.number("stream_seq") > 0) {
-      sequence = Math.min(delivered.number("stream_seq") - 1, start(copy.name(), consumer) - 1);
-    }
-    return Map.of(
-        "config",
-        Configs.unfenced(consumer, copy.record()).members(),
-        "consumer_seq",
-        floor.number("consumer_seq"),
-        "stream_seq",
-        sequence);
-  }
-
-  /** Until its first acknowledgement, a consumer may show an ack floor of 0 wherever it began. */
-  private long start(String stream, ConsumerInfo consumer) {
-    JsonObject config = consumer.config();
-    String since =
-        config.text("deliver_policy").equals("new")
-            ? Instant.parse(consumer.json().text("created")).minus(CLOCK_SKEW).toString()
-            : config.text("opt_start_time");
-    return since.isEmpty()
-        ? config.number("opt_start_seq", 1)
-        : migration
-            .origin()
-            .get(stream, Map.of("start_time", since, "next_by_subj", ">"))
-            .map(StoredMessage::sequence)
-            .orElse(1L);
   }
 }
