@@ -30,6 +30,14 @@ class FlowTest extends TwoSides {
   }
 
   @Test
+  void aRunThatIsOvertakenBetweenStagesLeavesTheLaterOnesAlone() {
+    origin.stream("A", "'subjects':['a'],'republish':{'src':'a','dest':'b'}");
+    origin.stream("B", "'subjects':['b']");
+    migrate("switch", "A: replacing", () -> migrate("switch").expect(0)).expect(1, "another run");
+    assertFalse(origin.hasInterest("a") || origin.hasInterest("b"));
+  }
+
+  @Test
   void aStreamKeepsItsCreationTime() {
     origin.stream("S", "'subjects':['s']");
     migrate("switch").expect(0);

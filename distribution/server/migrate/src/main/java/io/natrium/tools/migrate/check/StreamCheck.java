@@ -113,6 +113,13 @@ record StreamCheck(Migration migration, Flow flow, Consumer<Finding> out) {
               "the switch is undone if a schedule fires every second or two",
               "remove such a schedule, and publish it again at the target"));
     }
+    if (config.flag("allow_msg_schedules") || config.has("subject_delete_marker_ttl")) {
+      out.accept(
+          NOTE.of(
+              name,
+              "its schedules or markers go on at the origin, and a leaf node that sources those skips as many messages at the target",
+              "disconnect such a leaf node before the switch"));
+    }
     if (config.flag("no_ack")) {
       out.accept(
           AT_RISK.of(

@@ -51,6 +51,7 @@ final class Closing {
     long deadline = System.nanoTime() + waits.drain().toNanos();
     Workers.each(streams.values(), each -> each.awaitWorkers(deadline));
     Workers.each(streams.values(), positions::infer);
+    Workers.each(streams.values(), each -> each.copy().append()); // publishers have gone on
     closedSince = System.nanoTime();
     close(select(any -> true), 0, Flow.DECIDED - 1, waits.stillness());
   }

@@ -51,7 +51,8 @@ public record Fence(Migration migration) {
       positions.add(
           Math.max(origin.stateOf(source).number("seq"), copy.record().position(positions.size())));
     }
-    migration.ledger().update(copy.record().config(config).positions(positions));
+    // This fails if a later run has taken the stream over during a wait.
+    migration.ledger().write(copy.record().config(config).positions(positions));
     if (isRaised(copy, removed)) {
       return;
     }
