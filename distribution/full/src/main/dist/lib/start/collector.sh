@@ -26,11 +26,13 @@ use_g1() {
     is_decided $word && return
   done
   # The heap follows the live data, not the time spent collecting.
-  prefer -Xms40m -XX:GCTimeRatio=1 -XX:MinHeapFreeRatio=5 -XX:MaxHeapFreeRatio=30
+  prefer -Xms40m -XX:GCTimeRatio=1 -XX:MinHeapFreeRatio=5 -XX:MaxHeapFreeRatio=20
   prefer -XX:-G1UseAdaptiveIHOP -XX:InitiatingHeapOccupancyPercent=100 -Dnatrium.heap.keeper=concurrent
   # Old garbage goes as fast as the pauses allow, which G1 works out only if the young size may vary.
   tuning="$tuning -XX:+UnlockExperimentalVMOptions"
   prefer -XX:NewSize=14m -XX:G1OldCSetRegionThresholdPercent=60 -XX:G1MixedGCCountTarget=16
+  # By default, up to a fifth of a large state stays as garbage between its objects.
+  prefer -XX:G1HeapWastePercent=1 -XX:G1MixedGCLiveThresholdPercent=93
 }
 
 use_serial() {

@@ -7,7 +7,9 @@ final class SequenceSet {
 
   private static final int SMALLEST = 8;
 
-  private long[] sorted = {};
+  private static final long[] NONE = {};
+
+  private long[] sorted = NONE;
   private int from;
   private int to;
 
@@ -74,7 +76,7 @@ final class SequenceSet {
   }
 
   void clear() {
-    sorted = new long[0];
+    sorted = NONE;
     from = 0;
     to = 0;
   }

@@ -22,7 +22,7 @@ public final class Waiter {
 
   private final long maxRetries;
   private final Runnable task;
-  private final Runnable whenLoaded = () -> ReadQueue.resume(this);
+  private @Nullable Runnable whenLoaded;
   private State state = State.IDLE;
 
   /** Loads that have failed in a row. */
@@ -71,6 +71,9 @@ public final class Waiter {
 
   /** The callback for a load. Call {@link #suspend} if the load has taken it. */
   public Runnable whenLoaded() {
+    if (whenLoaded == null) {
+      whenLoaded = () -> ReadQueue.resume(this);
+    }
     return whenLoaded;
   }
 

@@ -6,7 +6,9 @@ public final class SequenceQueue {
   private static final int SMALLEST = 16;
   private static final int KEPT = 1 << 10;
 
-  private long[] ring = {};
+  private static final long[] NONE = {};
+
+  private long[] ring = NONE;
   private int head;
   private int size;
 
@@ -51,7 +53,7 @@ public final class SequenceQueue {
     head = 0;
     size = 0;
     if (ring.length > KEPT) {
-      ring = new long[0];
+      ring = NONE;
     }
   }
 }

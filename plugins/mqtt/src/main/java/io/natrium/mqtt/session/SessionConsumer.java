@@ -28,6 +28,9 @@ public final class SessionConsumer {
   /** Null while there is no consumer. */
   private volatile Settings inForce;
 
+  /** A session that needs just those settings, or null. Most writes change only its progress. */
+  private volatile StoredSession followed;
+
   /** The first sequence of an imported session, 0 for any other. An update has to repeat it. */
   private volatile long start;
 
@@ -70,8 +73,15 @@ public final class SessionConsumer {
 
   /** Creates, updates or deletes the consumer, as the session needs it. */
   CompletionStage<?> follow(StoredSession session) {
+    StoredSession former = followed;
+    if (former != null
+        && former.subscriptions() == session.subscriptions()
+        && former.expiry() == session.expiry()) {
+      return CompletableFuture.completedStage(null);
+    }
     Settings wanted = settings(session);
-    if (Objects.equals(wanted, inForce)) {
+    followed = Objects.equals(wanted, inForce) ? session : null;
+    if (followed != null) {
       return CompletableFuture.completedStage(null);
     }
     CompletionStage<?> change =
@@ -167,7 +177,7 @@ public final class SessionConsumer {
   private CompletionStage<?> ask(String verb) {
     return inForce == null
         ? CompletableFuture.completedStage(null)
-        : api.request(operation(verb, name));
+        : api.run(operation(verb, name));
   }
 
   static CompletionStage<?> delete(StreamApi api, String key) {

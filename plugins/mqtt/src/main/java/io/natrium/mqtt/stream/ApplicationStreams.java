@@ -154,6 +154,9 @@ public final class ApplicationStreams {
    * @param isNew whether it begins now, so that it wants none of the stored messages
    */
   public CompletionStage<Void> source(List<StreamSubject> wanted, long since, boolean isNew) {
+    if (wanted.isEmpty()) {
+      return CompletableFuture.completedStage(null);
+    }
     Instant date = Instant.ofEpochMilli(since);
     List<CompletableFuture<?>> missing = new ArrayList<>();
     for (String stream : wanted.stream().map(StreamSubject::stream).distinct().toList()) {

@@ -1,5 +1,6 @@
 package io.natrium.mqtt.stream;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.natrium.spi.json.JsonObject;
@@ -93,6 +94,18 @@ public final class StreamApi {
   /** Asks for an operation that takes no fields. */
   public CompletionStage<JsonObject> request(String operation) {
     return ask(prefix + operation, null, NOTHING);
+  }
+
+  /** Asks for an operation whose answer is long, and matters only if it is a refusal. */
+  public CompletionStage<Void> run(String operation) {
+    return requests
+        .send(prefix + operation, null, NOTHING, timeout.get())
+        .thenAccept(
+            answer -> {
+              if (new String(answer.payload(), ISO_8859_1).contains("\"error\"")) {
+                checked(prefix + operation, answer);
+              }
+            });
   }
 
   /** Stores a message and gives its sequence. */

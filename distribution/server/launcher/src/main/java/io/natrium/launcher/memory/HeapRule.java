@@ -29,8 +29,8 @@ final class HeapRule {
   /** More than the young generation, which a poll may find full or empty. */
   private static final long MIN_CONCURRENT_GARBAGE = 24L << 20;
 
-  /** Garbage beyond this may be a quarter of the live data, not half. */
-  private static final long LARGE_GARBAGE = 100L << 20;
+  /** Garbage beyond this may be an eighth of the live data, not half. */
+  private static final long LARGE_GARBAGE = 64L << 20;
 
   /** The bytes by which the heap may grow, given those that are alive. */
   private final LongUnaryOperator allowance;
@@ -54,7 +54,7 @@ final class HeapRule {
             Math.max(
                 MIN_CONCURRENT_GARBAGE,
                 Math.min(
-                    Math.min(live / 2, Math.max(LARGE_GARBAGE, live / 4)), (heap - live) / 3)));
+                    Math.min(live / 2, Math.max(LARGE_GARBAGE, live / 8)), (heap - live) / 3)));
   }
 
   /**

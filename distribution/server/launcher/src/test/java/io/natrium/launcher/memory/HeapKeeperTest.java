@@ -148,7 +148,7 @@ class HeapKeeperTest {
 
   @Test
   void shouldStartAConcurrentCollectionEarlierTheFullerTheHeapIs() {
-    Map.of(10, 34, 200, 300, 700, 800)
+    Map.of(10, 34, 100, 150, 200, 264, 640, 720, 850, 900)
         .forEach(
             (alive, due) -> {
               HeapRule rule = HeapRule.concurrent(1000 * MIB);

@@ -53,7 +53,8 @@ public final class Batch {
 
   private void room(int size) {
     if (bytes.length - end < size) {
-      bytes = Arrays.copyOf(bytes, Math.max(end + size, bytes.length * 2));
+      int max = end + size <= BatchGroup.LARGE ? BatchGroup.LARGE : Integer.MAX_VALUE;
+      bytes = Arrays.copyOf(bytes, Math.max(end + size, Math.min(max, bytes.length * 2)));
     }
   }
 

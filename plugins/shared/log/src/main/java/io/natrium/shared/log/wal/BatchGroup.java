@@ -16,8 +16,11 @@ import org.jspecify.annotations.Nullable;
  */
 public final class BatchGroup {
 
-  /** Max bytes of a batch with several records. Arrays of this size are used again and again. */
-  private static final int LARGE = 512 << 10;
+  /**
+   * Max bytes of a batch with several records. Arrays of this size are used again and again, and
+   * four of them fit into a region of G1 with their headers.
+   */
+  static final int LARGE = (512 << 10) - 64;
 
   private final BatchPool pool;
   private final int key;
