@@ -10,6 +10,7 @@ import io.natrium.mqtt.stream.StoredPlace;
 import io.natrium.mqtt.stream.StreamException;
 import io.natrium.mqtt.time.MessageAges;
 import io.natrium.mqtt.time.Monotonic;
+import io.natrium.mqtt.will.Claim;
 import io.natrium.mqtt.will.Departure;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -167,17 +168,17 @@ public final class OrphanedSessions implements SessionWatch.Listener {
     if (!account.isOpen() || !identifiers.occupyIfFree(found.clientId(), caretaker)) {
       return CompletableFuture.completedStage(false);
     }
+    Claim claim = account.wills().claim(record);
     boolean hasWaited = due.reason() == Reason.DELAYED_WILL;
     if (found.will().isEmpty() || (!hasWaited && found.willDelay() > 0)) {
-      StoredSession left = found.with(found.presence().orphaned().released(found.will()));
+      StoredSession left = found.with(found.presence().endedBy(claim.number()));
       return caretaker
           .leaveAfter(record.release(left), identifiers, found.clientId())
           .thenApply(stored -> true);
     }
     StoredSession session = hasWaited ? found.after(waited(due, found)) : found;
     AllowedWill will = due.checked() == null ? found.will().get() : due.checked();
-    CompletionStage<Departure> taken =
-        account.wills().recover(account.wills().claim(record), session, will);
+    CompletionStage<Departure> taken = account.wills().recover(claim, session, will);
     caretaker.leaveAfter(taken.thenCompose(caretaker::await), identifiers, found.clientId());
     return taken.thenApply(departure -> true);
   }

@@ -442,6 +442,8 @@ final class Login implements Occupant {
           } else if (reason == ReasonCode.ADMINISTRATIVE_ACTION) {
             connection.end(reason, "an operator has deleted the session", CloseReason.KICKED);
           } else if (reason == ReasonCode.SERVER_BUSY) {
+            LOG.info(
+                "{} - closed, because another server has taken its session", connection.name());
             connection.end(
                 reason,
                 "another server has taken the session; connect again",

@@ -65,6 +65,11 @@ public record Presence(
         lastDisconnect);
   }
 
+  /** Another server ends the connection. The new claim tells the holder, should it be back. */
+  public Presence endedBy(long newClaim) {
+    return new Presence(phase, server, newClaim, will, lastDisconnect).orphaned().released(will);
+  }
+
   /** The same with a connection that has ended now. */
   public Presence disconnected(String reason) {
     return new Presence(

@@ -3,9 +3,11 @@ package io.natrium.mqtt.server;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.natrium.spi.json.JsonObject;
 import io.natrium.spi.session.InternalClient;
 import io.natrium.spi.subject.AccountHash;
 import io.natrium.testkit.Await;
@@ -19,7 +21,6 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -96,14 +97,18 @@ class WillsTest {
     }
   }
 
-  @Tag("long")
   @Test
   void shouldPublishTheWillsOfAServerThatStaysAway() throws Exception {
     try (MqttPeer witness = witness("away")) {
+      crash(server.connect(5).keep(1000).will("away", "wrong", 1000), "patient", "dead");
+      long claim = JsonObject.read(record("patient")).number("claim");
       crash(server.connect(5).keep(1000).will("away", "x", 1), "away", "dead");
       assertEquals("away x 0", witness.receive().text());
       Await.until("the will has left the record", () -> !record("away").contains("\"will\""));
       assertTrue(record("away").contains("Server Lost"));
+      Await.until("the other will waits", () -> record("patient").contains("Server Lost"));
+      // By that, a holder that is back knows to close its device, which can then cancel the will.
+      assertNotEquals(claim, JsonObject.read(record("patient")).number("claim"));
     }
   }
 
