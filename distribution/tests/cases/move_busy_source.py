@@ -1,4 +1,4 @@
-"""A hub sources a busy device. Each reading arrives once through an undo, a kill after the decision, and a revert."""
+"""A hub sources and mirrors a busy device. Each reading arrives once through an undo, a kill after the decision, and a revert."""
 
 import signal
 
@@ -18,6 +18,9 @@ old.stream("BILLS", sources=[{"name": "RELAY"}])
 # Without consumers it keeps no message, and so no header that has its position.
 old.stream("ALL", subjects=["local"], retention="interest", sources=[{"name": "READINGS", "external": {"api": "$JS.site.API"}}])
 old.stream("RELAY", subjects=["relay"], sources=[{"name": "READINGS", "external": {"api": "$JS.site.API"}}])
+old.stream("MIRROR", mirror={"name": "READINGS", "external": {"api": "$JS.site.API"}})
+old.stream("SECOND", mirror={"name": "MIRROR"})
+old.stream("LAST", sources=[{"name": "SECOND"}])
 with publishing(Worker(site, None), "readings"):
     interrupt(move.begin("switch"), lambda: is_fenced(old, "RELAY"))
     interrupt(move.begin("switch"), lambda: "sources" not in old.api("STREAM.INFO.RELAY")["config"], signal.SIGKILL)
@@ -27,8 +30,8 @@ readings = payloads(Worker(site, None), "READINGS")
 
 
 def compare(side: str, js: Worker) -> None:
-    until(lambda: all(js.state(name)["last_seq"] >= len(readings) for name in ("ALL", "BILLS")), True, 90)
-    for name in ("RELAY", "BILLS"):
+    until(lambda: all(js.state(name)["last_seq"] >= len(readings) for name in ("ALL", "BILLS", "LAST")), True, 90)
+    for name in ("RELAY", "BILLS", "LAST"):
         check(f"{name} has each reading once at the {side}", payloads(js, name) == readings, f"{js.state(name)['messages']} of {len(readings)}")
     check("ALL skips none, and does not start over", len(readings) <= (last := js.state("ALL")["last_seq"]) < len(readings) + HISTORY, last)
 

@@ -49,8 +49,16 @@ record FlowCheck(Migration migration, Flow flow, Consumer<Finding> out) {
               stream.name() + " republishes to it and is fed by it, so neither can close first",
               "break the loop for the switch"));
     }
-    boolean isOutsideMirror =
-        config.has("mirror") && flow.links(stream.ref(), config.object("mirror")).isEmpty();
+    boolean isOutsideMirror = flow.isOutsideMirror(stream.ref());
+    if (isOutsideMirror && !stream.origin().hasRetention("limits")) {
+      for (Flow.Link each : flow.readers(stream.ref())) {
+        out.accept(
+            AT_RISK.of(
+                stream.name(),
+                "no fence stops this mirror, or " + each.reader() + " from consuming it",
+                "switch while it is idle"));
+      }
+    }
     if (isOutsideMirror || config.flag("allow_msg_schedules")) {
       for (StreamRef each : flow.receivers(stream.ref())) {
         out.accept(

@@ -183,8 +183,7 @@ final class FencedStream {
     StreamInfo origin = copy.origin();
     long after = stillAt;
     stillAt = origin.last();
-    if (origin.config().has("mirror")
-        && flow.links(ref, origin.config().object("mirror")).isEmpty()) {
+    if (flow.isOutsideMirror(ref)) {
       return false;
     }
     long markers = 0;

@@ -106,6 +106,10 @@ record SourcePositions(Flow flow, Map<StreamRef, FencedStream> streams) {
 
   /** Stores the positions, which must be known, and with them the creation times. */
   void store(List<FencedStream> among) {
+    // These must not end before what was sourced from them.
+    Workers.each(
+        streams.values().stream().filter(each -> flow.isOutsideMirror(each.ref())).toList(),
+        each -> each.copy().append());
     // Markers still flow, so a stream may have been copied later than its upstream.
     for (int depth = 0; depth < streams.size() && !behind().isEmpty(); depth++) {
       Workers.each(behind(), StreamCopy::append);
@@ -148,7 +152,7 @@ record SourcePositions(Flow flow, Map<StreamRef, FencedStream> streams) {
   private Map<String, Object> position(FencedStream stream, JsonObject source, int index) {
     StreamCopy copy = stream.copy();
     FencedStream upstream = upstream(stream, source);
-    if (upstream == null) {
+    if (upstream == null || flow.outsideSources(stream.ref()).contains(source)) {
       return Map.of("seq", copy.record().position(index));
     }
     if (needsDraining(copy.origin(), source, upstream)

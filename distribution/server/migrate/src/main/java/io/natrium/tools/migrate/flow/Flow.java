@@ -23,6 +23,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -251,9 +252,23 @@ public final class Flow {
     return links(reader, source).stream().filter(Link::isProven).map(Link::upstream).findFirst();
   }
 
+  /** Whether it mirrors an outside stream, also through other mirrors. No fence stops that. */
+  public boolean isOutsideMirror(StreamRef stream) {
+    return reachable(List.of(stream), this::mirrored).stream()
+        .anyMatch(each -> config(each).has("mirror") && mirrored(each).isEmpty());
+  }
+
+  private List<StreamRef> mirrored(StreamRef stream) {
+    return links(stream, config(stream).object("mirror")).stream().map(Link::upstream).toList();
+  }
+
+  /** The sources that do not run dry, and are removed after the decision. */
   public List<JsonObject> outsideSources(StreamRef reader) {
+    // With another retention, the removal would drop what the mirror holds for the source.
+    Predicate<StreamRef> keepsFlowing =
+        each -> isOutsideMirror(each) && config(each).text("retention").equals("limits");
     return config(reader).objects("sources").stream()
-        .filter(each -> upstream(reader, each).isEmpty())
+        .filter(each -> upstream(reader, each).map(keepsFlowing::test).orElse(true))
         .toList();
   }
 
