@@ -317,8 +317,11 @@ public final class MqttAccount {
   /** Does what is due. Thread: the plugin's. */
   void onTime() {
     requests.expire();
+    if (!open) {
+      return; // the kernel may close the clients at any time now
+    }
     retained.onTime();
-    if (isOpen() && (isWatched() || (identifiers.size() > 0 && ready.get() != null))) {
+    if (isWatched() || (identifiers.size() > 0 && ready.get() != null)) {
       groups.onTime();
       queues.onTime();
     }

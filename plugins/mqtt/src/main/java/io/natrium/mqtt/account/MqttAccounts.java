@@ -171,10 +171,12 @@ public final class MqttAccounts {
   public CompletionStage<Void> close() {
     closed = true;
     return CompletableFuture.allOf(
-        byName.values().stream()
-            .map(MqttAccount::close)
-            .map(CompletionStage::toCompletableFuture)
-            .toArray(CompletableFuture<?>[]::new));
+            byName.values().stream()
+                .map(MqttAccount::close)
+                .map(CompletionStage::toCompletableFuture)
+                .toArray(CompletableFuture<?>[]::new))
+        // The plugin stops only after a tick that is under way.
+        .thenRunAsync(() -> {}, thread);
   }
 
   /** Tells of an account of the server, which may have sessions from before. */
