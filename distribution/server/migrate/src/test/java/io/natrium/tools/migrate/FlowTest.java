@@ -116,4 +116,15 @@ class FlowTest extends TwoSides {
     assertEquals("m1", origin.work("S", "c"));
     assertEquals(2, origin.publish("s", "back").number("seq"));
   }
+
+  @Test
+  void revertCountsWhatWasOpenAtTheSwitch() {
+    origin.stream("S", "'subjects':['s']");
+    origin.consumer("S", "c", "");
+    origin.fill("s", 2);
+    origin.pull("S", "c");
+    migrate("switch --drain 1ms").expect(0);
+    target.work("S", "c");
+    migrate("revert").expect(0, "S > c: repeats up to 2 messages");
+  }
 }

@@ -28,6 +28,7 @@ import java.util.function.Consumer;
 /** Checks what flows into and out of the moved streams of an account. Thread: any. */
 record FlowCheck(Migration migration, Flow flow, Consumer<Finding> out) {
   private static final Duration IDLE = Duration.ofSeconds(2);
+  private static final int MAX_NAMED = 5;
 
   void run(List<Candidate> moved) {
     Workers.each(moved, this::checkMoved);
@@ -209,10 +210,26 @@ record FlowCheck(Migration migration, Flow flow, Consumer<Finding> out) {
     for (Candidate each : moved) {
       if (Configs.takesPublishes(flow.config(each.ref())) && !each.origin().isBucket()) {
         boolean isDeclared = each.record().isImporter() && flow.hasImporters();
-        (isDeclared || flow.closesAt(each.ref()) > othersUntil ? late : early).add(each.name());
+        boolean isLast = flow.closesAt(each.ref()) > othersUntil;
+        if (isDeclared || isLast) {
+          late.add(each.name());
+        }
+        if (!isLast && (isDeclared || !flow.hasImporters())) {
+          early.add(each.name());
+        }
       }
     }
-    if (!early.isEmpty() && !flow.hasImporters()) {
+    if (!early.isEmpty() && othersUntil != Integer.MAX_VALUE) {
+      out.accept(
+          AT_RISK.of(
+              String.join(", ", early),
+              "the command cannot see imports, and closes them while "
+                  + laterStreams(moved, early)
+                  + " can still store or republish what they import",
+              flow.hasImporters()
+                  ? "if so, stop the publishers of those for the switch"
+                  : "if so, name them in --importers"));
+    } else if (!early.isEmpty()) {
       out.accept(
           AT_RISK.of(
               String.join(", ", early),
@@ -226,5 +243,23 @@ record FlowCheck(Migration migration, Flow flow, Consumer<Finding> out) {
               "they close last, and may import publishes that the exporter no longer acknowledges",
               "retry with the same Nats-Msg-Id"));
     }
+  }
+
+  /** Some streams of other accounts that send until the first of the named ones has closed. */
+  private String laterStreams(List<Candidate> moved, List<String> names) {
+    int first =
+        moved.stream()
+            .filter(each -> names.contains(each.name()))
+            .mapToInt(each -> flow.closesAt(each.ref()))
+            .min()
+            .orElseThrow();
+    List<String> later =
+        flow.streams().stream()
+            .filter(each -> !each.migration().equals(migration) && flow.sendsUntil(each) >= first)
+            .map(StreamRef::toString)
+            .toList();
+    return later.size() > MAX_NAMED
+        ? String.join(", ", later.subList(0, MAX_NAMED)) + " and others"
+        : String.join(", ", later);
   }
 }

@@ -34,7 +34,7 @@ record StreamCheck(Migration migration, Flow flow, Consumer<Finding> out) {
           REFUSED.of(
               name,
               "the target has another stream of this name",
-              "delete it and stop any controller that creates it" + LEAVE_OUT));
+              "delete it, as after a revert, and stop any controller that creates it" + LEAVE_OUT));
       return;
     }
     if (stream.hasForeignFence()) {

@@ -103,11 +103,17 @@ public record Reversal(Flow flow, Findings findings, Report report) {
   }
 
   private void checkConsumers(StreamRef stream) {
-    Map<String, Long> before = deliveries(stream.migration().origin(), stream);
-    deliveries(stream.migration().target(), stream)
+    Map<String, ConsumerInfo> before = durables(stream.migration().origin(), stream);
+    durables(stream.migration().target(), stream)
         .forEach(
-            (name, delivered) -> {
-              long repeated = delivered - before.getOrDefault(name, 0L);
+            (name, now) -> {
+              ConsumerInfo then = before.get(name);
+              // What was open at the switch is still open at the origin.
+              long repeated =
+                  then == null
+                      ? now.delivered().sequence()
+                      : Math.max(0, now.delivered().sequence() - then.delivered().sequence())
+                          + then.ackPending();
               if (repeated > 0) {
                 findings.add(
                     stream.migration(),
@@ -122,12 +128,10 @@ public record Reversal(Flow flow, Findings findings, Report report) {
             });
   }
 
-  private static Map<String, Long> deliveries(JetStream side, StreamRef stream) {
+  private static Map<String, ConsumerInfo> durables(JetStream side, StreamRef stream) {
     return side.findStream(stream.name()).map(side::consumers).orElse(List.of()).stream()
         .filter(ConsumerInfo::isDurable)
-        .collect(
-            Collectors.toMap(
-                ConsumerInfo::name, each -> each.json().object("delivered").number("stream_seq")));
+        .collect(Collectors.toMap(ConsumerInfo::name, each -> each));
   }
 
   private void fence(StreamRef stream) {

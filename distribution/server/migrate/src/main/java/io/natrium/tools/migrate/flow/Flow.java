@@ -69,7 +69,7 @@ public final class Flow {
     assignStages();
   }
 
-  /** Whether one stream republishes to subjects of another one of its account. */
+  /** Whether one stream republishes to subjects of another one. */
   public static boolean republishes(JsonObject sender, JsonObject receiver) {
     if (!sender.has("republish") || !Configs.takesPublishes(receiver)) {
       return false;
@@ -121,7 +121,8 @@ public final class Flow {
         continue;
       }
       for (StreamRef each : records.keySet()) {
-        if (each.migration().equals(sender.migration())
+        if ((each.migration().equals(sender.migration())
+                || (hasImporters && record(each).isImporter()))
             && !each.equals(sender)
             && republishes(config(sender), config(each))) {
           boolean isLoop = reachable(List.of(each), this::downstream).contains(sender);
@@ -162,7 +163,7 @@ public final class Flow {
       for (StreamRef each : tier) {
         closeAt(each, Configs.takesPublishes(config(each)) ? first : 0);
       }
-      for (StreamRef each : tier) {
+      for (StreamRef each : reachable(tier, this::downstream)) {
         first = Math.max(first, 1 + sendsUntil(each));
       }
     }
@@ -184,14 +185,22 @@ public final class Flow {
   /** A client cannot see imports, so they are taken to lead from each tier to the later ones. */
   private NavigableMap<Integer, List<StreamRef>> tiers() {
     return records.keySet().stream()
-        .collect(
-            Collectors.groupingBy(
-                each ->
-                    hasImporters && !record(each).isImporter()
-                        ? -1
-                        : accounts.indexOf(each.migration()),
-                TreeMap::new,
-                Collectors.toList()));
+        .collect(Collectors.groupingBy(this::tierOf, TreeMap::new, Collectors.toList()));
+  }
+
+  /** What an importer republishes may be exported again, so the others close after it. */
+  private int tierOf(StreamRef stream) {
+    int account = accounts.indexOf(stream.migration());
+    if (!hasImporters) {
+      return account;
+    }
+    if (!record(stream).isImporter()) {
+      return -1;
+    }
+    boolean sends =
+        reachable(List.of(stream), this::downstream).stream()
+            .anyMatch(each -> config(each).has("republish"));
+    return sends ? account : accounts.size() + account;
   }
 
   private StreamRecord record(StreamRef stream) {
