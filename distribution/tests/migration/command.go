@@ -13,6 +13,9 @@ import (
 	"time"
 )
 
+// drain is short, because some workers never finish.
+const drain = "500ms"
+
 // An execution is one run of a command.
 type execution struct {
 	process *os.Process
@@ -74,6 +77,9 @@ func (r *run) migrate(step string, faults []*fault, options ...string) *executio
 	r.note("%s begins", step)
 	arguments := []string{"migrate", step, "--from", r.origin.urls(*withFaults), "--to", r.target.urls(*withFaults),
 		"--timeout", fmt.Sprintf("%.0fs", patience.Seconds())}
+	if step == "switch" {
+		arguments = append(arguments, "--drain", drain)
+	}
 	e := r.execute(faults, installed("natrium"), append(arguments, options...)...)
 	r.report("%s: exit status %d after %.1f s, peak RSS %d MB", step, e.status, e.wall.Seconds(), e.peakKB>>10)
 	r.checkNoPassword("the output of "+step, strings.Join(e.lines, "\n"))

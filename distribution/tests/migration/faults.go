@@ -32,17 +32,19 @@ var (
 type blow string
 
 const (
-	killCommand   blow = "kill of the command"
-	killAtOrigin  blow = "kill of a leader of the origin"
-	killAtTarget  blow = "kill of a leader of the target"
-	cutFromOrigin blow = "cut from the origin"
-	cutFromTarget blow = "cut from the target"
+	killCommand      blow = "kill of the command"
+	interruptCommand blow = "Ctrl-C"
+	killAtOrigin     blow = "kill of a leader of the origin"
+	killAtTarget     blow = "kill of a leader of the target"
+	cutFromOrigin    blow = "cut from the origin"
+	cutFromTarget    blow = "cut from the target"
 )
 
 type fault struct {
 	phase  phase
 	blow   blow
-	after  int64 // bytes
+	after  int64         // bytes
+	delay  time.Duration // after those
 	length time.Duration
 	group  string // the stream whose leader dies, or "" for the meta group
 	hasHit bool
@@ -76,13 +78,15 @@ func (r *run) inject(ctx context.Context, f *fault, e *execution) {
 	}
 	for due := carried() + f.after; carried() < due && sleep(ctx, tick); {
 	}
-	if f.hasHit = ctx.Err() == nil; !f.hasHit {
+	if f.hasHit = sleep(ctx, f.delay); !f.hasHit {
 		return
 	}
 	r.report("fault: %v", f)
 	switch f.blow {
 	case killCommand:
 		r.note("kill: %v", e.process.Kill())
+	case interruptCommand:
+		r.note("interrupt: %v", e.process.Signal(syscall.SIGINT))
 	case killAtOrigin:
 		r.origin.killLeader(f)
 	case killAtTarget:

@@ -18,6 +18,8 @@ var (
 	pace          = flag.Duration("pace", 50*time.Millisecond, "pause of each stream's publisher between two messages")
 	firstSeed     = flag.Uint64("seed", 1, "the first seed")
 	seedCount     = flag.Uint64("seeds", 1, "number of seeds")
+	flowCount     = flag.Uint64("flows", 0, "also migrate so many random flows on the same servers, with the seeds from -seed on")
+	withCatalog   = flag.Bool("catalog", true, "migrate the streams of catalog.go")
 	withFaults    = flag.Bool("faults", false, "kill the command and leaders, and cut connections")
 	liveMarkers   = flag.Bool("markers", false, "have the origin write delete markers during the switch too")
 	maxDowntime   = flag.Duration("downtime", 0, "fail if a stream's first PubAck comes later after the fence; default no limit")
@@ -30,7 +32,8 @@ func main() {
 	flag.Parse()
 	isSize := func(servers int) bool { return servers == 1 || servers == 3 }
 	if *home == "" || flag.NArg() > 0 || !isSize(*originServers) || !isSize(*targetServers) ||
-		*targetServers < *originServers || *megabytes < 1 || *messageSize < 1 {
+		*targetServers < *originServers || *megabytes < 1 || *messageSize < 1 ||
+		*flowCount > 0 && (*withFaults || *speedRounds > 0 || *seedCount > 1) || *flowCount == 0 && !*withCatalog {
 		flag.Usage()
 		os.Exit(2)
 	}

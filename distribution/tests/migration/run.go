@@ -14,9 +14,10 @@ import (
 	"natrium.io/tests/rig"
 )
 
-// A run is one migration, with its own servers.
+// A run is one migration. It has its own servers, unless it is part of a trial.
 type run struct {
 	seed           uint64
+	label          string     // begins each line that it prints
 	random         *rand.Rand // for the main goroutine
 	begin          time.Time
 	dir            string
@@ -60,8 +61,10 @@ func (r *run) play() (passed bool) {
 		inParallel(r, r.sides(), (*side).start)
 		if *speedRounds > 0 {
 			r.compareSpeed()
+		} else if *withCatalog {
+			inParallel(r, []func(){r.checkMigration, r.checkFlows}, func(check func()) { check() })
 		} else {
-			r.checkMigration()
+			r.checkFlows()
 		}
 	})
 	r.cancel()
@@ -83,7 +86,7 @@ func (r *run) note(format string, values ...any) {
 
 func (r *run) report(format string, values ...any) {
 	r.note(format, values...)
-	fmt.Printf("%6.1f %s\n", time.Since(r.begin).Seconds(), fmt.Sprintf(format, values...))
+	fmt.Printf("%6.1f %s%s\n", time.Since(r.begin).Seconds(), r.label, fmt.Sprintf(format, values...))
 }
 
 // fail lets the run go on, so that it shows all that is wrong.

@@ -4,7 +4,7 @@ set -euo pipefail
 reference_version=${NATS_VERSION:-2.15.4}
 
 usage() {
-  echo "usage: $0 HOME/bin/nats-server ci|faults|speed|one [FLAG...]" >&2
+  echo "usage: $0 HOME/bin/nats-server ci|flows|faults|speed|one [FLAG...]" >&2
   exit 2
 }
 if [ $# -lt 2 ] || [ ! -f "$1" ] || [ ! -x "$1" ]; then usage; fi
@@ -14,7 +14,11 @@ home=$(dirname "$(dirname "$(realpath "$1")")")
 short_run="-XX:TieredStopAtLevel=1 ${NATRIUM_JAVA_OPTS:-}"
 case $2 in
   ci)
-    flags=(-size 4 -pace 200ms)
+    flags=(-size 4 -pace 200ms -flows 1)
+    export NATRIUM_JAVA_OPTS=$short_run
+    ;;
+  flows)
+    flags=(-catalog=false -flows 20 -pace 100ms)
     export NATRIUM_JAVA_OPTS=$short_run
     ;;
   faults)

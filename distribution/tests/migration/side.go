@@ -19,34 +19,42 @@ import (
 // A side is the origin or the target, with the checker's connection to it.
 type side struct {
 	*nats.Conn
-	run                     *run
-	name, program, password string
-	nodes                   []*node
-	relay                   rig.Relay // carries only the command's connections
+	run                           *run
+	name, program, user, password string
+	nodes                         []*node
+	relay                         rig.Relay // carries only the command's connections
 }
 
 type node struct {
-	name, client, route, monitor, relayed string
-	process                               *rig.Process
+	name, client, route, monitor, leaf, relayed string
+	process                                     *rig.Process
 }
 
 const serverConfig = `server_name: %s, listen: %s, http: %s
-jetstream { store_dir: %q, max_mem: 64MB }
+jetstream { store_dir: %q, max_mem: 64MB%s }
 authorization { timeout: 60 }
-accounts { APP { jetstream: enabled, users: [{user: app, password: %q}] } }
+accounts { APP { jetstream: enabled, users: [{user: app, password: %q}] } %s }
 `
 
 func (r *run) newSide(name, program string, size int) *side {
-	s := &side{run: r, name: name, program: program, password: rand.Text()}
+	s := &side{run: r, name: name, program: program, user: "app", password: rand.Text()}
 	var routes []string
 	for i := range size {
 		n := &node{name: fmt.Sprint(name, i)}
-		must(r.ports.Assign(&n.client, &n.route, &n.monitor, &n.relayed))
+		must(r.ports.Assign(&n.client, &n.route, &n.monitor, &n.leaf, &n.relayed))
 		must(s.relay.Forward(n.relayed, n.client))
 		s.nodes, routes = append(s.nodes, n), append(routes, n.route)
 	}
+	var domain, accounts string
+	for i := range *flowCount {
+		domain = ", domain: hub"
+		accounts += fmt.Sprintf(trialAccounts, r.seed+i, s.password)
+	}
 	for _, n := range s.nodes {
-		config := fmt.Sprintf(serverConfig, n.name, n.client, n.monitor, s.path(n, ".store"), s.password)
+		config := fmt.Sprintf(serverConfig, n.name, n.client, n.monitor, s.path(n, ".store"), domain, s.password, accounts)
+		if *flowCount > 0 {
+			config += fmt.Sprintf("leafnodes { listen: %s, authorization { timeout: 60 } }\n", n.leaf)
+		}
 		if size > 1 {
 			config += rig.ClusterBlock(name, n.route, routes, "no_advertise: true") // or the command would go around the relay
 		}
@@ -75,7 +83,7 @@ func (s *side) urls(isRelayed bool) string {
 		if isRelayed {
 			address = n.relayed
 		}
-		urls = append(urls, fmt.Sprintf("nats://app:%s@%s", s.password, address))
+		urls = append(urls, fmt.Sprintf("nats://%s:%s@%s", s.user, s.password, address))
 	}
 	return strings.Join(urls, ",")
 }
@@ -91,6 +99,17 @@ func (s *side) start() {
 		s.launch(n)
 	}
 	s.awaitHealth()
+	s.connect()
+}
+
+// as connects to the same servers as another user.
+func (s *side) as(r *run, user string) *side {
+	other := &side{run: r, name: s.name, user: user, password: s.password, nodes: s.nodes}
+	other.connect()
+	return other
+}
+
+func (s *side) connect() {
 	s.Conn = checked(nats.Connect(s.urls(false), nats.Timeout(*patience), nats.IgnoreDiscoveredServers(),
 		nats.MaxReconnects(-1), nats.ReconnectWait(200*time.Millisecond),
 		nats.ReconnectBufSize(-1), // a buffered publish could take effect at any later time
