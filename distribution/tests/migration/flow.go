@@ -195,6 +195,14 @@ func (s *stage) publish() {
 	s.acked = append(s.acked, id)
 }
 
+// publishLive spares the servers outside a fence, where the timing does not matter.
+func (s *stage) publishLive() {
+	for i := 0; i < 10 && s.fenced.Load() == nil; i++ {
+		sleep(s.ctx, *pace)
+	}
+	s.publish()
+}
+
 // see is called within record.
 func (s *stage) see(m storedMessage) {
 	if known, isKnown := s.stored[m.Sequence]; isKnown && string(known.Data) != string(m.Data) {
@@ -278,6 +286,14 @@ func (s *stage) audit() {
 	judge(s.run, s.String(), "repeats", doubles, s.forecast.repeats[s.String()].any())
 }
 
+// isAtOrigin is needed because nats-server can drop a message that was given up once the ack floor has passed it.
+func (s *stage) isAtOrigin(sequence int) bool {
+	var found struct{ Message *storedMessage }
+	s.home.before.insist("STREAM.MSG.GET."+s.name, object{"seq": sequence}, &found, codeNoMessage)
+	s.note("%v has %d at the origin: %t", s, sequence, found.Message != nil)
+	return found.Message != nil
+}
+
 // checkRetention expects a consumed stream to end with just the messages that were given up.
 func (s *stage) checkRetention() {
 	s.expect(s.String(), func() error {
@@ -290,7 +306,7 @@ func (s *stage) checkRetention() {
 	})
 	present := s.read(s.home.after)
 	for _, c := range s.readers {
-		gone := slices.DeleteFunc(c.givenUp(), func(sequence int) bool { return slices.Contains(present, sequence) })
+		gone := slices.DeleteFunc(c.givenUp(), func(sequence int) bool { return slices.Contains(present, sequence) || !s.isAtOrigin(sequence) })
 		judge(s.run, c.String(), "no longer holds", gone, s.forecast.misses[c.String()].any())
 	}
 }

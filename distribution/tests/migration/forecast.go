@@ -56,6 +56,6 @@ func judge[T cmp.Ordered](r *run, name, verb string, messages []T, allowed int) 
 	if len(messages) > allowed {
 		r.fail("%s %s %d messages, and may do so with %d: %v", name, verb, len(messages), allowed, messages[:min(20, len(messages))])
 	} else if len(messages) > 0 {
-		r.report("as foreseen, %s %s %d messages", name, verb, len(messages))
+		r.note("as foreseen, %s %s %d messages", name, verb, len(messages))
 	}
 }

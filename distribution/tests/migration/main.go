@@ -12,7 +12,7 @@ var (
 	home          = flag.String("home", "", "the Natrium installation that has the command and runs the target")
 	originProgram = flag.String("origin", "nats-server", "the origin's executable, or natrium")
 	originServers = flag.Int("origin-servers", 3, "1 or 3")
-	targetServers = flag.Int("target-servers", 3, "1 or 3, and no fewer than the origin has")
+	targetServers = flag.Int("target-servers", 3, "1 or 3; for the catalog, no fewer than the origin has")
 	megabytes     = flag.Int("size", 8, "megabytes that the origin holds before the first copy")
 	messageSize   = flag.Int("message", 2048, "mean payload in bytes")
 	pace          = flag.Duration("pace", 50*time.Millisecond, "pause of each stream's publisher between two messages")
@@ -32,7 +32,7 @@ func main() {
 	flag.Parse()
 	isSize := func(servers int) bool { return servers == 1 || servers == 3 }
 	if *home == "" || flag.NArg() > 0 || !isSize(*originServers) || !isSize(*targetServers) ||
-		*targetServers < *originServers || *megabytes < 1 || *messageSize < 1 ||
+		*withCatalog && *targetServers < *originServers || *megabytes < 1 || *messageSize < 1 ||
 		*flowCount > 0 && (*withFaults || *speedRounds > 0 || *seedCount > 1) || *flowCount == 0 && !*withCatalog {
 		flag.Usage()
 		os.Exit(2)

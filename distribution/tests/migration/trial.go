@@ -47,10 +47,10 @@ jetstream { store_dir: %q, domain: site }
 leafnodes { remotes: [%s] }
 `
 
-// checkFlows runs two trials at a time, since each mostly waits.
+// checkFlows runs several trials at a time, since each mostly waits.
 func (r *run) checkFlows() {
 	var begun atomic.Uint64
-	r.inLanes(2, func(int) {
+	r.inLanes(3, func(int) {
 		for i := begun.Add(1); i <= *flowCount && r.ctx.Err() == nil; i = begun.Add(1) {
 			if t := r.newTrial(r.seed + i - 1); t.play() {
 				t.report("passed")
@@ -182,7 +182,7 @@ func (t *trial) move() {
 	}
 	var publishers []func()
 	for _, s := range t.publishers() {
-		publishers = append(publishers, t.repeat(*pace, s.publish))
+		publishers = append(publishers, t.repeat(*pace, s.publishLive))
 	}
 	wanted := []configs{t.accounts[0].before.configs(), t.accounts[1].before.configs()}
 	t.forecast = readForecast(t.require("status").lines)
@@ -194,6 +194,11 @@ func (t *trial) move() {
 	t.require("switch")
 	inParallel(t.run, publishers, func(stop func()) { stop() })
 	for i, p := range t.accounts {
+		for _, s := range t.stages {
+			if s.home == p {
+				wanted[i][s.name+".num_replicas"] = fmt.Sprint(min(*originServers, *targetServers))
+			}
+		}
 		p.after.checkConfigs(wanted[i])
 	}
 	if t.site != nil {
@@ -225,12 +230,16 @@ func (t *trial) command(step string, faults ...*fault) *execution {
 			arguments = append(arguments, "--and")
 		}
 		arguments = append(arguments, "--from", p.before.urls(false), "--to", p.after.urls(false))
+		if step != "abort" && *targetServers < *originServers {
+			arguments = append(arguments, "--replicas", "1")
+		}
 		if step != "abort" && slices.ContainsFunc(t.stages, func(s *stage) bool { return s.home == p && s.feed == imported }) {
 			arguments = append(arguments, "--importers", string(imported)+"*")
 		}
 	}
 	t.note("%s begins", step)
 	e := t.execute(faults, installed("natrium"), arguments...)
+	t.fenced.Store(nil)
 	t.checkNoPassword("the output of "+step, strings.Join(e.lines, "\n"))
 	return e
 }

@@ -104,7 +104,11 @@ public record ConsumerCopies(Migration migration) {
             each ->
                 migration
                     .report()
-                    .say("Consumer " + each.name() + ": " + withoutRemedy(each).text()));
+                    .say(
+                        "Consumer "
+                            + migration.report().name(each.name())
+                            + ": "
+                            + withoutRemedy(each).text()));
   }
 
   private void send(StreamCopy copy, List<Map<String, Object>> entries) {
