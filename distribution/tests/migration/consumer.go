@@ -31,8 +31,9 @@ type consumerInfo struct {
 	Floor  struct {
 		Sequence int `json:"stream_seq"`
 	} `json:"ack_floor"`
-	Pending    int `json:"num_pending"`
-	AckPending int `json:"num_ack_pending"`
+	Pending     int `json:"num_pending"`
+	Redelivered int `json:"num_redelivered"`
+	AckPending  int `json:"num_ack_pending"`
 }
 
 func newConsumer(s *stream, d durable) *consumer {

@@ -286,14 +286,6 @@ func (s *stage) audit() {
 	judge(s.run, s.String(), "repeats", doubles, s.forecast.repeats[s.String()].any())
 }
 
-// isAtOrigin is needed because nats-server can drop a message that was given up once the ack floor has passed it.
-func (s *stage) isAtOrigin(sequence int) bool {
-	var found struct{ Message *storedMessage }
-	s.home.before.insist("STREAM.MSG.GET."+s.name, object{"seq": sequence}, &found, codeNoMessage)
-	s.note("%v has %d at the origin: %t", s, sequence, found.Message != nil)
-	return found.Message != nil
-}
-
 // checkRetention expects a consumed stream to end with just the messages that were given up.
 func (s *stage) checkRetention() {
 	s.expect(s.String(), func() error {
@@ -306,7 +298,7 @@ func (s *stage) checkRetention() {
 	})
 	present := s.read(s.home.after)
 	for _, c := range s.readers {
-		gone := slices.DeleteFunc(c.givenUp(), func(sequence int) bool { return slices.Contains(present, sequence) || !s.isAtOrigin(sequence) })
+		gone := slices.DeleteFunc(c.givenUp(), func(sequence int) bool { return slices.Contains(present, sequence) || !c.isKeptAtOrigin(sequence) })
 		judge(s.run, c.String(), "no longer holds", gone, s.forecast.misses[c.String()].any())
 	}
 }

@@ -201,6 +201,15 @@ func (c *reader) givenUp() (sequences []int) {
 	return sequences
 }
 
+// isKeptAtOrigin is needed because a cluster of nats-server can forget that a message was given up, and then drops it.
+func (c *reader) isKeptAtOrigin(sequence int) bool {
+	var info consumerInfo
+	var found struct{ Message *storedMessage }
+	c.stage.home.before.insist("CONSUMER.INFO."+c.path(), nil, &info)
+	c.stage.home.before.insist("STREAM.MSG.GET."+c.stage.name, object{"seq": sequence}, &found, codeNoMessage)
+	return found.Message != nil && (info.Redelivered > 0 || c.maxDeliver == 1)
+}
+
 // audit judges what the target has delivered by itself. Then it asks for the open messages.
 func (c *reader) audit() {
 	s := c.stage
