@@ -72,6 +72,20 @@ class ConsumerStateTest extends TwoSides {
   }
 
   @Test
+  void noAckOfAllOvertakesWhatWasInFlight() {
+    stream("limits", "", 3);
+    origin.api(
+        "CONSUMER.CREATE.S.all",
+        "{'stream_name':'S','config':{'durable_name':'all','ack_policy':'all'}}");
+    origin.work("S", "all");
+    origin.pull("S", "all");
+
+    migrate(SWITCH).expect(0, "S > all: repeats up to 1 message:");
+
+    assertEquals("m2", target.work("S", "all"));
+  }
+
+  @Test
   void heldMessagesStayBehindTheirKeys() {
     stream("limits", ",'metadata':{'natrium.order_by':'subject'}", 2);
     origin.publish("s.b", "other");

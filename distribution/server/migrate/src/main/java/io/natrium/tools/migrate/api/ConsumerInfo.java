@@ -66,6 +66,10 @@ public record ConsumerInfo(JsonObject json) {
     return config().object("metadata").has("natrium.order_by");
   }
 
+  public boolean acksEach() {
+    return config().text("ack_policy").equals("explicit");
+  }
+
   public boolean takesAcks() {
     return !config().text("ack_policy").equals("none");
   }

@@ -79,6 +79,18 @@ public record ConsumerState(
     return equals(at(floor));
   }
 
+  /** Goes on at its first pending message, which it must have. */
+  ConsumerState rewound() {
+    long first =
+        open.entrySet().stream()
+            .filter(each -> each.getValue().fate() != Fate.GIVEN_UP)
+            .findFirst()
+            .orElseThrow()
+            .getKey();
+    Mark position = new Mark(floor.number(), first - 1);
+    return new ConsumerState(position, position, open.headMap(first), lastsUntil);
+  }
+
   ConsumerState withLastsUntil(long sequence) {
     return new ConsumerState(floor, delivered, open, sequence);
   }

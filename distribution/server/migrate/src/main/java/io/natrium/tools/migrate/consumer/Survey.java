@@ -83,6 +83,13 @@ public final class Survey {
       if (stream.hasRetention("interest") && consumer.mayHaveGivenUp()) {
         state = state.withGivenUp(givenUp(consumer, state.floor().sequence(), findings));
       }
+    } else if (state.inFlight() > 0 && !consumer.acksEach()) {
+      // The acknowledgement of a newer message would settle what a worker may have dropped.
+      findings.add(
+          REPEATED
+              .of(stream.name(), "what is in flight is delivered again at once", FINISH)
+              .count(state.open().size()));
+      state = state.rewound();
     } else if (state.inFlight() > 0) {
       findings.add(
           REPEATED
@@ -163,7 +170,7 @@ public final class Survey {
     long floor = consumer.floor().sequence();
     boolean isProved =
         consumer.ackPending() == 1
-            && consumer.config().text("ack_policy").equals("explicit")
+            && consumer.acksEach()
             && consumer.config().number("max_deliver") <= 0
             && consumer.redelivered() == 0
             && !consumer.ordersKeys()
