@@ -86,6 +86,19 @@ class ConsumerStateTest extends TwoSides {
   }
 
   @Test
+  void anOpenInitialMessageComesAgainAlthoughItWasReplaced() {
+    withoutSnapshots();
+    stream("limits", "", 1);
+    origin.consumer("S", "lasts", ",'deliver_policy':'last_per_subject','filter_subject':'s.*'");
+    origin.pull("S", "lasts");
+    origin.publish("s.a", "newer");
+
+    migrate(SWITCH).expect(0);
+
+    assertEquals("m1", target.work("S", "lasts"));
+  }
+
+  @Test
   void heldMessagesStayBehindTheirKeys() {
     stream("limits", ",'metadata':{'natrium.order_by':'subject'}", 2);
     origin.publish("s.b", "other");

@@ -27,6 +27,7 @@ import java.util.concurrent.TimeUnit;
 public final class Survey {
   private static final String FINISH =
       "let its workers finish first, or give them a longer --drain";
+  private static final String CATCH_UP = "let it catch up first";
 
   private final StreamInfo stream;
   private final History history;
@@ -98,23 +99,7 @@ public final class Survey {
     }
     if (consumer.startsAt("last_per_subject")
         && stream.config().number("max_msgs_per_subject") != 1) {
-      long position = state.delivered().sequence();
-      state = state.withLastsUntil(history.lastsUntil(consumer, position));
-      if (state.lastsUntil() > position
-          && consumer.json().number("num_pending") + consumer.ackPending() > 0) {
-        findings.add(
-            Finding.Kind.AT_RISK.of(
-                stream.name(),
-                "it passes over an initial message whose subject has got a newer one",
-                "let it catch up first"));
-      }
-      if (history.isCreationUnclear(consumer, position)) {
-        findings.add(
-            REPEATED.of(
-                stream.name(),
-                "it may also get older messages than the last of each subject",
-                "let it catch up first"));
-      }
+      state = state.withLastsUntil(lastsUntil(consumer, state, findings));
     }
     if (takesOnlyFloors && !state.isFloor()) {
       state = ConsumerState.at(state.floor());
@@ -123,6 +108,32 @@ public final class Survey {
     }
     return new Handover(
         consumer, state, findings.stream().map(each -> each.consumer(consumer.name())).toList());
+  }
+
+  private long lastsUntil(ConsumerInfo consumer, ConsumerState state, List<Finding> findings) {
+    long position = state.delivered().sequence();
+    long until = history.lastsUntil(consumer, position);
+    // One that starts over could pass over a message that it has delivered, and that is still open.
+    boolean startsOver =
+        until > position && state.delivered().number() < consumer.delivered().number();
+    if (startsOver || history.isCreationUnclear(consumer, position)) {
+      findings.add(
+          REPEATED.of(
+              stream.name(),
+              "it may also get older messages than the last of each subject",
+              CATCH_UP));
+    }
+    if (startsOver) {
+      return 0;
+    }
+    if (until > position && consumer.json().number("num_pending") > 0) {
+      findings.add(
+          Finding.Kind.AT_RISK.of(
+              stream.name(),
+              "it passes over an initial message whose subject has got a newer one",
+              CATCH_UP));
+    }
+    return until;
   }
 
   private ConsumerState infer(ConsumerInfo consumer, List<Finding> findings) {
