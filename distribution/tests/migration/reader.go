@@ -143,8 +143,13 @@ func (c *reader) drawState() {
 	}[c.random.IntN(4)]
 	var said []string
 	for left, last := c.random.IntN(16)-2, finish; left > 0 || last == retry; left-- {
-		c.pull(at, 1, time.Second)
-		m := checked(deliveries.NextMsg(*patience))
+		var m *nats.Msg
+		// The subscriptions of a new consumer may not have reached this server yet.
+		must(c.stage.eventually("a pull of "+c.String(), func() (err error) {
+			c.pull(at, 1, time.Second)
+			m, err = deliveries.NextMsg(*patience)
+			return err
+		}))
 		if last = answers[c.random.IntN(len(answers))]; !c.take(at, m, last) {
 			break
 		}
