@@ -82,9 +82,9 @@ class SharedGroupsTest {
   void shouldGiveNoOldMessagesAfterACleanStart() throws IOException {
     member(server.connect(4).keep(1), "restarts", "clean").leave();
     publish("clean", 3);
-    try (MqttPeer anew = member(server.connect(4), "restarts", "clean")) {
-      anew.publish("clean", "new", 1, false);
-      assertEquals("clean new 1", anew.receive().text());
+    try (MqttPeer again = member(server.connect(4), "restarts", "clean")) {
+      again.publish("clean", "new", 1, false);
+      assertEquals("clean new 1", again.receive().text());
     }
   }
 
