@@ -156,6 +156,18 @@ public final class Survey {
       open.put(only.getAsLong(), new Open(Fate.PENDING, floor.number() + 1, 0, ackWait));
       return new ConsumerState(floor, delivered, open, 0);
     }
+    // nats-server replicates the skip to the stream's end before it delivers the last initial
+    // message.
+    if (consumer.startsAt("last_per_subject")
+        && floor.sequence() > 0
+        && !consumer.filters().contains(">")
+        && stream.json().object("cluster").has("replicas")) {
+      findings.add(
+          Finding.Kind.AT_RISK.of(
+              stream.name(),
+              "its ack floor may have passed its last initial message while that is open",
+              FINISH));
+    }
     long position = floor.sequence() > 0 ? floor.sequence() : history.beforeStart(consumer);
     findings.add(
         REPEATED
