@@ -329,7 +329,11 @@ final class Login implements Occupant {
     StoredSession state =
         session
             .keptFor(connect.sessionExpiry())
-            .with(session.presence().orphaned().connected(accounts.server(), fresh.number(), will));
+            .with(
+                session
+                    .presence()
+                    .orphaned()
+                    .connected(accounts.server(), fresh.number(), will.filter(this::isStorable)));
     if (clean) {
       await(record.save(state), saved -> enter(false, SessionConsumer.Position.NONE));
       return;
@@ -340,6 +344,16 @@ final class Login implements Occupant {
             new SessionConsumer(account.api(), state.key(), accounts.options().sessions()),
             state);
     await(lasting.open(), position -> enter(former.isPresent(), position));
+  }
+
+  private boolean isStorable(AllowedWill will) {
+    boolean fits = AllowedWill.fitsRecord(will.message(), connection.session().rights());
+    if (!fits) {
+      LOG.warn(
+          "{} - a will of over half the max payload is not stored, so it has no delay and a crash loses it",
+          connection.name());
+    }
+    return fits;
   }
 
   /** The will of the CONNECT, empty if the client may not publish it now. */

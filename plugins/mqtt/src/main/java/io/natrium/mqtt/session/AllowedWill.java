@@ -22,6 +22,8 @@ import java.util.concurrent.ThreadLocalRandom;
 public record AllowedWill(
     Message message, String mapped, String user, long delay, long id, boolean isRecovered) {
 
+  private static final int ALWAYS_STORED = 16 << 10;
+
   /** Checks a will; empty if the client may not publish it. Thread: the client's loop. */
   public static Optional<AllowedWill> of(Message will, long delay, long id, PeerRights rights) {
     String mapped = rights.mapped(will.subject());
@@ -31,8 +33,17 @@ public record AllowedWill(
             && rights.mayPublish(subject, 0, subject.length)
             && will.headerLength() + will.payloadLength() <= rights.maxPayload();
     return allowed
-        ? Optional.of(new AllowedWill(will, mapped, rights.user(), delay, id, false))
+        ? Optional.of(
+            new AllowedWill(
+                will, mapped, rights.user(), fitsRecord(will, rights) ? delay : 0, id, false))
         : Optional.empty();
+  }
+
+  /**
+   * A record is read in Base64 twice over, and a link may end over a message above the max payload.
+   */
+  public static boolean fitsRecord(Message will, PeerRights rights) {
+    return will.buffer().length <= Math.max(ALWAYS_STORED, rights.maxPayload() / 2);
   }
 
   /** Bytes of its message. */

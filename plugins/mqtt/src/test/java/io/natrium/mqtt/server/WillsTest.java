@@ -228,4 +228,17 @@ class WillsTest {
     server.connect(4).open("polite").leave();
     assertEquals("state 100", last(server, "$MQTT_rmsgs", "$MQTT.rmsgs.polite"));
   }
+
+  @Test
+  void shouldKeepARecordWithinTheMaxPayload(@TempDir Path store) throws Exception {
+    String large = "x".repeat(60_000);
+    try (MqttServer small = MqttServer.start(store, "", "max_payload: 64KB");
+        MqttPeer witness = small.connect(4).open("")) {
+      witness.subscribe("large", 0);
+      MqttPeer device = small.connect(5).keep(1000).will("large", large, 1000).open("large");
+      assertTrue(small.state("$MQTT_sess").number("bytes") < 1000);
+      device.cut();
+      assertEquals("large " + large + " 0", witness.receive().text());
+    }
+  }
 }
