@@ -89,7 +89,7 @@ final class AccountDiscovery {
 
   void onTime() {
     long now = Monotonic.millis();
-    for (String name : added) {
+    for (String name : List.copyOf(added)) {
       added.remove(name);
       forget(name);
       if (accounts.spec(name).isPresent() && !name.equals(accounts.system())) {
