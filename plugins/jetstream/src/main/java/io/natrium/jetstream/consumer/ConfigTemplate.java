@@ -5,8 +5,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.natrium.jetstream.config.ConsumerConfig;
 import java.util.Arrays;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The JSON of a consumer's configuration without its names and subjects, so that consumers which
@@ -19,10 +19,12 @@ final class ConfigTemplate {
   /** JSON has no bytes below a space, so each of them can stand for one text. */
   private static final int MAX_TEXTS = ' ';
 
-  private static final int MAX_SHARED_BYTES = 2048;
+  private static final int MAX_SHARED_BYTES = 512;
 
-  /** The latest templates by their hashes. A race between shards only costs some sharing. */
-  private static final AtomicReferenceArray<ConfigTemplate> RECENT = new AtomicReferenceArray<>(64);
+  /** The latest templates of one stream, by their hashes. Owned by the stream's thread. */
+  static final class Recent {
+    private final @Nullable ConfigTemplate[] slots = new ConfigTemplate[16];
+  }
 
   private final byte[] bytes;
 
@@ -33,7 +35,7 @@ final class ConfigTemplate {
   /**
    * Makes the template of a configuration from its JSON, which has no white space between tokens.
    */
-  static ConfigTemplate of(byte[] json, ConsumerConfig config) {
+  static ConfigTemplate of(byte[] json, ConsumerConfig config, Recent recent) {
     byte[][] texts = texts(config);
     byte[] bytes = new byte[json.length];
     int length = 0;
@@ -42,7 +44,7 @@ final class ConfigTemplate {
       bytes[length++] = text < 0 ? json[at] : (byte) text;
       at += text < 0 ? 1 : texts[text].length;
     }
-    return shared(new ConfigTemplate(Arrays.copyOf(bytes, length)));
+    return shared(new ConfigTemplate(Arrays.copyOf(bytes, length)), recent);
   }
 
   private static int find(byte[][] texts, byte[] json, int at) {
@@ -58,14 +60,14 @@ final class ConfigTemplate {
     return -1;
   }
 
-  private static ConfigTemplate shared(ConfigTemplate made) {
-    int slot = Arrays.hashCode(made.bytes) & RECENT.length() - 1;
-    ConfigTemplate known = RECENT.get(slot);
+  private static ConfigTemplate shared(ConfigTemplate made, Recent recent) {
+    int slot = Arrays.hashCode(made.bytes) & recent.slots.length - 1;
+    ConfigTemplate known = recent.slots[slot];
     if (known != null && Arrays.equals(known.bytes, made.bytes)) {
       return known;
     }
     if (made.bytes.length <= MAX_SHARED_BYTES) {
-      RECENT.set(slot, made);
+      recent.slots[slot] = made;
     }
     return made;
   }

@@ -22,6 +22,7 @@ final class ConsumerHost {
   private final ConsumerContext context;
   private final ConsumerSchedule schedule;
   private final @Nullable QueueTrimmer queues;
+  private final ConfigTemplate.Recent templates = new ConfigTemplate.Recent();
   private StreamConfig config;
   private ConsumerLog log;
   private long latest;
@@ -55,6 +56,10 @@ final class ConsumerHost {
   /** Whether a consumer is one of the {@link MqttQueues}. */
   boolean isQueue(ConsumerConfig consumer) {
     return queues != null && MqttQueues.includes(consumer);
+  }
+
+  ConfigTemplate.Recent templates() {
+    return templates;
   }
 
   ConsumerContext context() {

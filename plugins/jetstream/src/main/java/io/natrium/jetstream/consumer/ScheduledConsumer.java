@@ -105,7 +105,7 @@ final class ScheduledConsumer extends ConsumerSchedule.Entry {
     order.set(isOrdered);
     delay.configured();
     byte[] json = ConsumerRecord.json(config(), order.isOn());
-    template = ConfigTemplate.of(json, config());
+    template = ConfigTemplate.of(json, config(), host.templates());
     weight = weight(json);
     heap.add(weight);
     count();

@@ -14,6 +14,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class ConfigTemplateTest {
 
+  private final ConfigTemplate.Recent recent = new ConfigTemplate.Recent();
+
   private static ConsumerConfig config(String name, List<String> filters) {
     JsonOut json =
         new JsonOut()
@@ -34,8 +36,8 @@ class ConfigTemplateTest {
         .known();
   }
 
-  private static ConfigTemplate template(ConsumerConfig config) {
-    return ConfigTemplate.of(ConsumerRecord.json(config, false), config);
+  private ConfigTemplate template(ConsumerConfig config) {
+    return ConfigTemplate.of(ConsumerRecord.json(config, false), config, recent);
   }
 
   @ParameterizedTest
