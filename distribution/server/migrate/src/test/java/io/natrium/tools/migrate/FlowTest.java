@@ -1,11 +1,13 @@
 package io.natrium.tools.migrate;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.natrium.testkit.Await;
 import java.util.List;
+import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Test;
 
 class FlowTest extends TwoSides {
@@ -126,5 +128,24 @@ class FlowTest extends TwoSides {
     migrate("switch --drain 1ms").expect(0);
     target.work("S", "c");
     migrate("revert").expect(0, "S > c: repeats up to 2 messages");
+  }
+
+  @Test
+  void abortOpensTheReceiverOfAMirrorBeforeItsStream() {
+    origin.stream("S", "'subjects':['s']");
+    origin.stream("M", "'mirror':{'name':'S'},'republish':{'src':'s','dest':'r'}");
+    origin.stream("R", "'subjects':['r'],'republish':{'src':'r','dest':'t'}");
+    origin.stream("T", "'subjects':['t']");
+    crash("switch", "T: replacing");
+    assertFalse(origin.hasInterest("s") || origin.hasInterest("r"));
+    FutureTask<Boolean> receiverWasOpen =
+        new FutureTask<>(
+            () -> {
+              Await.until("S takes publishes", () -> origin.hasInterest("s"));
+              return origin.hasInterest("r");
+            });
+    new Thread(receiverWasOpen).start();
+    migrate("abort").expect(0);
+    assertTrue(assertDoesNotThrow(() -> receiverWasOpen.get()));
   }
 }

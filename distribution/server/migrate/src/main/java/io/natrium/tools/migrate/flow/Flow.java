@@ -314,9 +314,12 @@ public final class Flow {
     return hasImporters;
   }
 
+  /** Its mirrors and sources run behind a fence, so their receivers count like its own. */
   private List<StreamRef> opensAfter(StreamRef stream) {
-    return Stream.concat(receivers(stream).stream(), interested(stream).stream().map(Link::reader))
-        .toList();
+    Stream<StreamRef> fed =
+        reachable(List.of(stream), this::downstream).stream()
+            .flatMap(each -> receivers(each).stream());
+    return Stream.concat(fed, interested(stream).stream().map(Link::reader)).toList();
   }
 
   /** Groups that open one after the other, receivers first. */
