@@ -1,5 +1,6 @@
 """A paused process fails no plugin, a failed plugin restarts, and a server without a transport exits."""
 
+import re
 import signal
 import socket
 import tempfile
@@ -16,6 +17,9 @@ public class Slow implements ServerPlugin {
     rest(10);
     context.sessions().internal("A", "slow").subscribe("rest.*", null, order -> rest(Integer.parseInt(order.subject().substring(5))));
   }
+  final java.util.concurrent.CompletableFuture<Void> drained = new java.util.concurrent.CompletableFuture<>();
+  public java.util.concurrent.CompletionStage<Void> drain(DrainReason reason, java.time.Duration grace) { return grace.isZero() ? drained : null; }
+  public void stop() { drained.completeExceptionally(new IllegalStateException("stopped")); }
   static void rest(int tenths) {
     for (int i = 0; i < tenths; i++) java.util.concurrent.locks.LockSupport.parkNanos(100_000_000);
   }
@@ -44,6 +48,7 @@ with Server(CONFIG + "plugin_restarts: 1", args=["--plugins_dir", plugins], read
 
     client.send("PUB rest.30 0\r\n\r\n")
     check("a plugin that blocks fails and restarts", server.wait_for("Plugin slow restarted", 30))
+    check("a drain that its stop cuts short is no further failure", "drain failed" not in server.log())
     check("the server is healthy again", page(server, "/healthz")[0] == 200)
     admin = fail(server, "slow")
     check("its restarts are bounded", server.wait_for("Plugin slow stays down", 30))
@@ -70,5 +75,6 @@ with Server(CONFIG + LISTENERS.format(**ports), args=["--plugins_dir", plugins],
         with socket.create_connection(("127.0.0.1", port), 30) as peer:
             if plugin in ("leafnode", "cluster", "gateway", "tcp"):
                 check("and greets", peer.recv(4) == b"INFO")
-    check("each needs one restart", "(2 of 5)" not in server.log() and "Exception" not in server.log())
+    trouble = re.findall(r"(?:.*\n){0,2}.*(?:\(2 of 5\)|Exception).*(?:\n\s+at .*){0,12}", server.log())
+    check("each needs one restart", not trouble, "\n".join(trouble))
 done()

@@ -88,9 +88,11 @@ public final class MqttPlugin implements ServerPlugin {
     }
     MqttAccounts draining = accounts; // the next start may come before the port is closed
     CompletionStage<Void> stopped = open.stopAccepting();
-    return reason == DrainReason.LAME_DUCK
-        ? stopped
-        : stopped.thenCompose(done -> draining.close());
+    if (reason == DrainReason.LAME_DUCK) {
+      return stopped;
+    }
+    draining.stopTimers();
+    return stopped.thenCompose(done -> draining.close());
   }
 
   @Override

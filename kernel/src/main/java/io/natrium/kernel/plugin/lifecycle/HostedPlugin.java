@@ -464,14 +464,17 @@ final class HostedPlugin {
       stage.whenComplete(
           (nothing, failure) -> {
             if (failure != null) {
-              LOG.warn("Plugin {}: drain failed: {}", id, Failures.describe(failure));
+              // After the grace it must fail, because the plugin loses its threads and clients.
+              if (!done.isDone()) {
+                LOG.warn("Plugin {}: drain failed: {}", id, Failures.describe(failure));
+              }
               LOG.debug("Plugin {}: drain threw", id, failure);
             }
             done.complete(null);
           });
       long left = grace.toNanos() - (System.nanoTime() - began);
       environment.turn().await(done, Duration.ofNanos(Math.max(0, left)), null);
-      return done.isDone();
+      return !done.complete(null);
     }
   }
 

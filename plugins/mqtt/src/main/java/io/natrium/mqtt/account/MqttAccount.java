@@ -314,11 +314,16 @@ public final class MqttAccount {
         first -> new LoopPublisher(client, newInbox(), loop, this::timeout, requests::domain));
   }
 
+  /** Thread: the plugin's. */
+  void expireRequests() {
+    requests.expire();
+  }
+
   /** Does what is due. Thread: the plugin's. */
   void onTime() {
     requests.expire();
     if (!open) {
-      return; // the kernel may close the clients at any time now
+      return;
     }
     retained.onTime();
     if (isWatched() || (identifiers.size() > 0 && ready.get() != null)) {

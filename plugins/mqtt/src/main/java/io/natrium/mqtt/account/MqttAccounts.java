@@ -43,7 +43,7 @@ public final class MqttAccounts {
   private final WaitingPackets waiting;
   private final HeapMeter wills;
   private final AccountDiscovery discovery;
-  private volatile boolean closed;
+  private boolean draining; // guarded by this
   private final Map<IoLoop, LoopMemory> memories = new ConcurrentHashMap<>();
   private final Map<String, MqttAccount> byName = new ConcurrentHashMap<>();
   private volatile Optional<UserDirectory> directory = Optional.empty();
@@ -81,15 +81,17 @@ public final class MqttAccounts {
     return waiting;
   }
 
-  private void tick() {
+  private synchronized void tick() {
     try {
+      if (draining) {
+        byName.values().forEach(MqttAccount::expireRequests);
+        return;
+      }
       MessageAges.SYSTEM.check();
       forgetRemoved();
       byName.values().forEach(MqttAccount::onTime);
       directory.map(UserDirectory::users).ifPresent(this::follow);
-      if (!closed) {
-        discovery.onTime();
-      }
+      discovery.onTime();
     } catch (RuntimeException failure) { // a timer that throws never runs again
       LOG.error("A timer of MQTT failed", failure);
     }
@@ -167,16 +169,21 @@ public final class MqttAccounts {
     byName.values().forEach(account -> account.identifiers().requirePinned(keys));
   }
 
+  /**
+   * Waits for a tick that is under way, and lets later ones only expire requests. Without a grace,
+   * the kernel closes the plugin's clients as soon as the call of its drain returns.
+   */
+  public synchronized void stopTimers() {
+    draining = true;
+  }
+
   /** Tells all clients that the server goes away; completes when they are gone. */
   public CompletionStage<Void> close() {
-    closed = true;
     return CompletableFuture.allOf(
-            byName.values().stream()
-                .map(MqttAccount::close)
-                .map(CompletionStage::toCompletableFuture)
-                .toArray(CompletableFuture<?>[]::new))
-        // The plugin stops only after a tick that is under way.
-        .thenRunAsync(() -> {}, thread);
+        byName.values().stream()
+            .map(MqttAccount::close)
+            .map(CompletionStage::toCompletableFuture)
+            .toArray(CompletableFuture<?>[]::new));
   }
 
   /** Tells of an account of the server, which may have sessions from before. */
