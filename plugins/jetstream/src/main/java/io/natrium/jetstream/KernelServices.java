@@ -1,7 +1,7 @@
 package io.natrium.jetstream;
 
-import io.natrium.jetstream.consumer.AckForm;
-import io.natrium.jetstream.consumer.DomainMark;
+import io.natrium.jetstream.consumer.protocol.AckForm;
+import io.natrium.jetstream.consumer.protocol.DomainMark;
 import io.natrium.spi.account.AccountChanges;
 import io.natrium.spi.link.GatewayDomains;
 import io.natrium.spi.plugin.Declaration;

@@ -16,7 +16,7 @@ import io.natrium.jetstream.config.ErrorCode;
 import io.natrium.jetstream.config.StreamConfig;
 import io.natrium.jetstream.config.StreamConfigJson;
 import io.natrium.jetstream.config.StreamRules;
-import io.natrium.jetstream.consumer.ConsumerSnapshot;
+import io.natrium.jetstream.consumer.state.ConsumerSnapshot;
 import io.natrium.jetstream.messages.StreamInfo;
 import io.natrium.jetstream.stream.AccountStreams;
 import io.natrium.jetstream.stream.StreamLifecycle.Access;

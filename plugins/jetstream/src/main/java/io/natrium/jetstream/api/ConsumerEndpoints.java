@@ -13,7 +13,7 @@ import io.natrium.jetstream.config.StreamConfig;
 import io.natrium.jetstream.consumer.AccountConsumers;
 import io.natrium.jetstream.consumer.AccountConsumers.Action;
 import io.natrium.jetstream.consumer.AccountConsumers.Listing;
-import io.natrium.jetstream.consumer.ConsumerInfo;
+import io.natrium.jetstream.consumer.info.ConsumerInfo;
 import io.natrium.spi.account.ReadLimit;
 import io.natrium.spi.json.JsonException;
 import io.natrium.spi.json.JsonOut;

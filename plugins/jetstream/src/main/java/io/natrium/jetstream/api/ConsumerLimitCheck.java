@@ -4,7 +4,7 @@ import io.natrium.jetstream.config.ConsumerConfig;
 import io.natrium.jetstream.config.ConsumerLimits;
 import io.natrium.jetstream.config.ErrorCode;
 import io.natrium.jetstream.consumer.AccountConsumers;
-import io.natrium.jetstream.consumer.ConsumerInfo;
+import io.natrium.jetstream.consumer.info.ConsumerInfo;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 

@@ -10,7 +10,7 @@ import io.natrium.jetstream.config.Storage;
 import io.natrium.jetstream.config.StreamConfigJson;
 import io.natrium.jetstream.config.Versions;
 import io.natrium.jetstream.consumer.AccountConsumers;
-import io.natrium.jetstream.consumer.ConsumerInfo;
+import io.natrium.jetstream.consumer.info.ConsumerInfo;
 import io.natrium.jetstream.messages.StreamInfo;
 import io.natrium.jetstream.messages.VersionCounts;
 import io.natrium.jetstream.meta.StreamId;

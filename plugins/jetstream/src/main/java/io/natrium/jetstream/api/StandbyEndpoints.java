@@ -11,7 +11,7 @@ import io.natrium.jetstream.config.StreamConfigJson;
 import io.natrium.jetstream.config.StreamRules;
 import io.natrium.jetstream.config.StreamSource;
 import io.natrium.jetstream.consumer.AccountConsumers;
-import io.natrium.jetstream.consumer.ConsumerSnapshot;
+import io.natrium.jetstream.consumer.state.ConsumerSnapshot;
 import io.natrium.jetstream.source.HostedSources;
 import io.natrium.jetstream.stream.CopyingStream;
 import io.natrium.spi.json.JsonOut;

@@ -3,7 +3,7 @@ package io.natrium.jetstream.api;
 import io.natrium.jetstream.cluster.GroupJson;
 import io.natrium.jetstream.cluster.StreamCatalog;
 import io.natrium.jetstream.config.StreamConfigJson;
-import io.natrium.jetstream.consumer.ConsumerInfo;
+import io.natrium.jetstream.consumer.info.ConsumerInfo;
 import io.natrium.jetstream.meta.Assignment;
 import io.natrium.jetstream.meta.StreamId;
 import io.natrium.jetstream.time.WallClock;
@@ -31,6 +31,9 @@ import java.util.function.ToLongFunction;
  * A page of the streams of all accounts ({@code STREAMZ}), searched and sorted here. In a cluster
  * it names all streams, and has the state of those with a replica here. Thread: any that may wait
  * for the streams.
+ *
+ * <p>The option {@code once} leaves out what another server reports. {@code causes} leaves out the
+ * streams that only lack a server, which {@code unavailable} and {@code degraded} count.
  */
 final class StreamsDocument implements MonitorEndpoint {
 

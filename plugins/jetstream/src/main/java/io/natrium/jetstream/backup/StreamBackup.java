@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import io.natrium.jetstream.blocks.PartLimit;
 import io.natrium.jetstream.blocks.StreamFilesWriter;
 import io.natrium.jetstream.config.ErrorCode;
-import io.natrium.jetstream.consumer.ConsumerSnapshot;
+import io.natrium.jetstream.consumer.state.ConsumerSnapshot;
 import io.natrium.jetstream.index.Cursor;
 import io.natrium.jetstream.index.Lookup;
 import io.natrium.jetstream.index.ReadQueue;

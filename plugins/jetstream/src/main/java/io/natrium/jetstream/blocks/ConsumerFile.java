@@ -1,9 +1,9 @@
 package io.natrium.jetstream.blocks;
 
 import io.natrium.jetstream.config.ConsumerConfig;
-import io.natrium.jetstream.consumer.ConsumerSnapshot;
-import io.natrium.jetstream.consumer.ConsumerSnapshot.Mark;
-import io.natrium.jetstream.consumer.ConsumerSnapshot.Pending;
+import io.natrium.jetstream.consumer.state.ConsumerSnapshot;
+import io.natrium.jetstream.consumer.state.ConsumerSnapshot.Mark;
+import io.natrium.jetstream.consumer.state.ConsumerSnapshot.Pending;
 import io.natrium.shared.log.Packed;
 import java.io.IOException;
 import java.util.List;

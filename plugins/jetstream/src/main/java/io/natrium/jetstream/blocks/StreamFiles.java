@@ -7,7 +7,7 @@ import io.natrium.jetstream.config.ConsumerConfigJson;
 import io.natrium.jetstream.config.JsonFields;
 import io.natrium.jetstream.config.StreamConfig;
 import io.natrium.jetstream.config.StreamConfigJson;
-import io.natrium.jetstream.consumer.ConsumerSnapshot;
+import io.natrium.jetstream.consumer.state.ConsumerSnapshot;
 import io.natrium.jetstream.time.WallClock;
 import io.natrium.spi.json.JsonException;
 import io.natrium.spi.json.JsonObject;

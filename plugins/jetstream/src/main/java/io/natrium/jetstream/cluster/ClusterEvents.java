@@ -1,7 +1,7 @@
 package io.natrium.jetstream.cluster;
 
 import io.natrium.jetstream.advisory.Advisories;
-import io.natrium.jetstream.consumer.ConsumerInfo;
+import io.natrium.jetstream.consumer.info.ConsumerInfo;
 import io.natrium.jetstream.meta.Assignment;
 import io.natrium.jetstream.meta.StreamId;
 import io.natrium.jetstream.peer.Deadline;

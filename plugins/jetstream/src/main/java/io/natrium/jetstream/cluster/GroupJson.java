@@ -6,7 +6,7 @@ import io.natrium.jetstream.config.Feature;
 import io.natrium.jetstream.config.Storage;
 import io.natrium.jetstream.config.StreamConfig;
 import io.natrium.jetstream.config.StreamConfigJson;
-import io.natrium.jetstream.consumer.ConsumerInfo;
+import io.natrium.jetstream.consumer.info.ConsumerInfo;
 import io.natrium.jetstream.messages.StreamInfo;
 import io.natrium.jetstream.meta.Assignment;
 import io.natrium.jetstream.meta.MetaMembership;

@@ -2,6 +2,8 @@ package io.natrium.jetstream.consumer;
 
 import io.natrium.jetstream.config.ConsumerConfig;
 import io.natrium.jetstream.config.DurableConsumer;
+import io.natrium.jetstream.consumer.info.ConsumerInfo;
+import io.natrium.jetstream.consumer.state.ConsumerSnapshot;
 import io.natrium.jetstream.stream.StreamLifecycle.Access;
 import java.time.Instant;
 import java.util.List;
@@ -47,7 +49,7 @@ public interface AccountConsumers {
    * The consumers of a stream that need attention.
    *
    * @param troubled how many they are
-   * @param severity the highest {@link Delay#severity}, at least 1 if there are any
+   * @param severity the highest {@code Delay.severity}, at least 1 if there are any
    * @param atRisk includes those that are losing messages
    * @param worst some of them, the worst first
    * @param deadLetterStreams those of all consumers

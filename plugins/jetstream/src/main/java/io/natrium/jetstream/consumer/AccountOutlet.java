@@ -1,6 +1,8 @@
 package io.natrium.jetstream.consumer;
 
 import io.natrium.jetstream.advisory.Advisories;
+import io.natrium.jetstream.consumer.protocol.DomainMark;
+import io.natrium.jetstream.consumer.protocol.Outlet;
 import io.natrium.jetstream.ingest.Outbox;
 import io.natrium.jetstream.shard.Shard;
 import io.natrium.jetstream.stream.AccountStreams;

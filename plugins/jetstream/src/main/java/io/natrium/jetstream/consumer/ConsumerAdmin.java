@@ -1,5 +1,7 @@
 package io.natrium.jetstream.consumer;
 
+import static java.util.Objects.requireNonNull;
+
 import io.natrium.jetstream.config.ApiException;
 import io.natrium.jetstream.config.ConsumerConfig;
 import io.natrium.jetstream.config.ConsumerRules;
@@ -7,6 +9,21 @@ import io.natrium.jetstream.config.ErrorCode;
 import io.natrium.jetstream.config.MqttQueues;
 import io.natrium.jetstream.config.Retention;
 import io.natrium.jetstream.consumer.AccountConsumers.Action;
+import io.natrium.jetstream.consumer.delivery.Consumer;
+import io.natrium.jetstream.consumer.delivery.ConsumerContext;
+import io.natrium.jetstream.consumer.filter.ConsumerIndex;
+import io.natrium.jetstream.consumer.filter.FilterGroup;
+import io.natrium.jetstream.consumer.info.ConsumerInfo;
+import io.natrium.jetstream.consumer.running.ConsumerHost;
+import io.natrium.jetstream.consumer.running.OrderSwitch;
+import io.natrium.jetstream.consumer.running.RetentionCheck;
+import io.natrium.jetstream.consumer.running.ScheduledConsumer;
+import io.natrium.jetstream.consumer.running.StreamConsumers;
+import io.natrium.jetstream.consumer.state.ConsumerRecord;
+import io.natrium.jetstream.consumer.state.ConsumerSnapshot;
+import io.natrium.jetstream.consumer.state.ConsumerState;
+import io.natrium.jetstream.consumer.state.Start;
+import io.natrium.jetstream.consumer.state.StartSearches;
 import io.natrium.jetstream.index.Lookup;
 import io.natrium.jetstream.index.Waiter;
 import io.natrium.jetstream.messages.StoredMessages;
@@ -54,7 +71,8 @@ final class ConsumerAdmin {
     return starts.find(wanted, messages, waiter) == Lookup.PENDING
             || retention.finish(waiter) == Lookup.PENDING
         ? Lookup.PENDING
-        : starts.findLasts(wanted, host, waiter);
+        : starts.findLasts(
+            wanted, messages, host.config().maxMsgsPerSubject() == 1, context.heap(), waiter);
   }
 
   /**
@@ -151,7 +169,7 @@ final class ConsumerAdmin {
     Consumer consumer = known.consumer();
     if (!changed.sourcing()
         && !changed.deliverSubject().equals(old.deliverSubject())
-        && consumer.subscribers().checkInterest(now)) {
+        && requireNonNull(consumer.subscribers()).checkInterest(now)) {
       throw ErrorCode.CONSUMER_NAME_IN_USE.exception();
     }
     if (!old.priorityGroups().isEmpty() && changed.priorityGroups().isEmpty()) {

@@ -2,6 +2,8 @@ package io.natrium.jetstream.consumer;
 
 import io.natrium.jetstream.advisory.Advisories;
 import io.natrium.jetstream.consumer.ConsumerDirectory.Address;
+import io.natrium.jetstream.consumer.info.ConsumerEvents;
+import io.natrium.jetstream.consumer.info.Delay;
 import io.natrium.spi.json.JsonOut;
 import java.time.Instant;
 import java.util.Map;

@@ -1,5 +1,6 @@
 package io.natrium.jetstream.consumer;
 
+import io.natrium.jetstream.consumer.running.StreamConsumers;
 import io.natrium.jetstream.messages.StoredMessages;
 import io.natrium.jetstream.shard.Shard;
 import java.util.Map;

@@ -1,6 +1,9 @@
 package io.natrium.jetstream.consumer;
 
 import io.natrium.jetstream.config.ApiError;
+import io.natrium.jetstream.consumer.protocol.AckForm;
+import io.natrium.jetstream.consumer.protocol.DomainMark;
+import io.natrium.jetstream.consumer.running.ConsumerTraffic;
 import io.natrium.jetstream.ingest.Receiver;
 import io.natrium.jetstream.shard.Junction;
 import io.natrium.jetstream.shard.Shard;

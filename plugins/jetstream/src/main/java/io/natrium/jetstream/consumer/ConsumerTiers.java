@@ -3,6 +3,8 @@ package io.natrium.jetstream.consumer;
 import io.natrium.jetstream.config.ConsumerConfig;
 import io.natrium.jetstream.config.ConsumerRules;
 import io.natrium.jetstream.config.ErrorCode;
+import io.natrium.jetstream.consumer.running.ScheduledConsumer;
+import io.natrium.jetstream.consumer.running.StreamConsumers;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,6 +1,11 @@
 package io.natrium.jetstream.consumer;
 
 import io.natrium.jetstream.consumer.AccountConsumers.Survey;
+import io.natrium.jetstream.consumer.delay.DelayGauge;
+import io.natrium.jetstream.consumer.info.ConsumerInfo;
+import io.natrium.jetstream.consumer.info.Delay;
+import io.natrium.jetstream.consumer.running.ScheduledConsumer;
+import io.natrium.jetstream.consumer.running.StreamConsumers;
 import io.natrium.jetstream.index.Lookup;
 import io.natrium.jetstream.index.ReadQueue;
 import io.natrium.jetstream.index.Waiter;

@@ -3,6 +3,23 @@ package io.natrium.jetstream.consumer;
 import io.natrium.jetstream.advisory.Advisories;
 import io.natrium.jetstream.config.Standby;
 import io.natrium.jetstream.config.StreamConfig;
+import io.natrium.jetstream.consumer.delivery.ConsumerContext;
+import io.natrium.jetstream.consumer.filter.ConsumerIndex;
+import io.natrium.jetstream.consumer.protocol.AckForm;
+import io.natrium.jetstream.consumer.protocol.AddedHeader;
+import io.natrium.jetstream.consumer.protocol.DomainMark;
+import io.natrium.jetstream.consumer.protocol.Status;
+import io.natrium.jetstream.consumer.receiver.HeldSends;
+import io.natrium.jetstream.consumer.running.ConsumerHost;
+import io.natrium.jetstream.consumer.running.ConsumerLog;
+import io.natrium.jetstream.consumer.running.ConsumerSchedule;
+import io.natrium.jetstream.consumer.running.ConsumerTraffic;
+import io.natrium.jetstream.consumer.running.DelaySampler;
+import io.natrium.jetstream.consumer.running.RecoveredConsumers;
+import io.natrium.jetstream.consumer.running.RetentionCheck;
+import io.natrium.jetstream.consumer.running.ScheduledConsumer;
+import io.natrium.jetstream.consumer.running.StreamConsumers;
+import io.natrium.jetstream.consumer.state.ConsumerRecord;
 import io.natrium.jetstream.messages.StreamListener;
 import io.natrium.jetstream.shard.Shard;
 import io.natrium.jetstream.stream.AccountStreams;
@@ -153,7 +170,7 @@ public final class HostedConsumers implements ShardConsumers {
     log.flush(shard.now());
     for (ScheduledConsumer each : consumers.all()) {
       if (!each.config().direct()) {
-        stored.take(log.write(consumers.host().number(), new ConsumerRecord(each)));
+        stored.take(log.write(consumers.host().number(), each.toRecord()));
       }
     }
     return stored;

@@ -1,5 +1,8 @@
 package io.natrium.jetstream.consumer;
 
+import io.natrium.jetstream.consumer.info.ConsumerInfo;
+import io.natrium.jetstream.consumer.running.ScheduledConsumer;
+import io.natrium.jetstream.consumer.running.StreamConsumers;
 import io.natrium.jetstream.index.Cursor;
 import io.natrium.jetstream.index.Lookup;
 import io.natrium.jetstream.index.ReadQueue;

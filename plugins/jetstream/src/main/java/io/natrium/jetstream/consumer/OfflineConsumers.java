@@ -1,6 +1,7 @@
 package io.natrium.jetstream.consumer;
 
 import io.natrium.jetstream.config.ErrorCode;
+import io.natrium.jetstream.consumer.running.RecoveredConsumers;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;

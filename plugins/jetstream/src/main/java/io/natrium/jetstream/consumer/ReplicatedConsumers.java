@@ -1,5 +1,14 @@
 package io.natrium.jetstream.consumer;
 
+import io.natrium.jetstream.consumer.info.ConsumerInfo;
+import io.natrium.jetstream.consumer.protocol.Outlet;
+import io.natrium.jetstream.consumer.protocol.Status;
+import io.natrium.jetstream.consumer.receiver.HeldSends;
+import io.natrium.jetstream.consumer.running.ConsumerLog;
+import io.natrium.jetstream.consumer.running.RecoveredConsumers;
+import io.natrium.jetstream.consumer.running.ScheduledConsumer;
+import io.natrium.jetstream.consumer.running.StreamConsumers;
+import io.natrium.jetstream.consumer.state.ConsumerRecord;
 import io.natrium.jetstream.shard.Shard;
 import io.natrium.jetstream.stream.ConsumerReplica;
 import io.natrium.shared.log.Record;

@@ -3,6 +3,8 @@ package io.natrium.jetstream.consumer;
 import io.natrium.jetstream.config.ConsumerConfig;
 import io.natrium.jetstream.config.Retention;
 import io.natrium.jetstream.config.WorkQueueCheck;
+import io.natrium.jetstream.consumer.running.ScheduledConsumer;
+import io.natrium.jetstream.consumer.running.StreamConsumers;
 import java.util.List;
 
 /** In a work queue each message belongs to one consumer. Owned by the stream's thread. */

@@ -1,2 +1,4 @@
-/** Consumers as state machines beside their stream: deliveries, acknowledgements, pull requests. */
+/**
+ * Connects consumers to shards, replicas, accounts and the API. The subpackages have their parts.
+ */
 package io.natrium.jetstream.consumer;

@@ -3,7 +3,7 @@ package io.natrium.jetstream.migration;
 import io.natrium.jetstream.blocks.PartLimit;
 import io.natrium.jetstream.blocks.StreamFiles;
 import io.natrium.jetstream.config.StreamConfig;
-import io.natrium.jetstream.consumer.ConsumerSnapshot;
+import io.natrium.jetstream.consumer.state.ConsumerSnapshot;
 import io.natrium.jetstream.messages.Timestamp;
 import io.natrium.jetstream.stream.NewStream;
 import io.natrium.jetstream.stream.SourcePosition;

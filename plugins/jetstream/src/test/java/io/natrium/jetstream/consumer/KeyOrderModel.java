@@ -5,6 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.natrium.jetstream.config.ConsumerConfig;
+import io.natrium.jetstream.consumer.delivery.SimpleStream;
+import io.natrium.jetstream.consumer.info.ConsumerInfo;
+import io.natrium.jetstream.consumer.state.PendingMessages;
 import io.natrium.jetstream.index.Lookup;
 import io.natrium.shared.log.Record;
 import io.natrium.spi.session.HeaderBlock;

@@ -6,6 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.natrium.jetstream.config.AckPolicy;
 import io.natrium.jetstream.config.ConsumerConfig;
+import io.natrium.jetstream.consumer.delivery.Consumer;
+import io.natrium.jetstream.consumer.delivery.SimpleStream;
+import io.natrium.jetstream.consumer.state.ConsumerState;
+import io.natrium.jetstream.consumer.state.PendingMessages;
 import io.natrium.jetstream.messages.StoredMessages;
 import java.util.Map;
 import java.util.TreeMap;

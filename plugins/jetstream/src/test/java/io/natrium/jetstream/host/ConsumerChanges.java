@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import io.natrium.jetstream.config.ConsumerConfig;
 import io.natrium.jetstream.consumer.AccountConsumers;
-import io.natrium.jetstream.consumer.ConsumerInfo;
+import io.natrium.jetstream.consumer.info.ConsumerInfo;
 import io.natrium.jetstream.host.Coverage.Event;
 import io.natrium.spi.session.Message;
 import java.util.concurrent.CompletionStage;

@@ -10,11 +10,13 @@ import com.tngtech.archunit.lang.ArchCondition;
 import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.lang.ConditionEvents;
 import com.tngtech.archunit.lang.SimpleConditionEvent;
+import io.natrium.verify.architecture.fixture.jetstream.consumer.state.KnowsDelivery;
 import io.natrium.verify.architecture.fixture.jetstream.index.KnowsShard;
 import io.natrium.verify.architecture.fixture.jetstream.shard.KnowsIndex;
 import io.natrium.verify.architecture.fixture.jetstream.unlisted.InNoLayer;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -57,25 +59,51 @@ class JetStreamLayerRulesTest {
           List.of("jetstream.api"),
           List.of("jetstream"));
 
+  /** The same within {@code jetstream.consumer}, whose own classes are the top layer. */
+  private static final List<List<String>> CONSUMER_LAYERS =
+      List.of(
+          List.of("consumer.protocol", "consumer.state", "consumer.info"),
+          List.of("consumer.filter", "consumer.receiver"),
+          List.of("consumer.delivery"),
+          List.of("consumer.delay"),
+          List.of("consumer.running"),
+          List.of("consumer"));
+
+  @ArchTest static final ArchRule CONSUMER_DOWNWARDS = consumerDependsDownwards(Codebase.NATRIUM);
+
   @ArchTest static final ArchRule DOWNWARDS = dependDownwards(Codebase.NATRIUM);
 
   static ArchRule dependDownwards(Codebase code) {
     return classes()
         .that(code.in("jetstream", "shared.log", "shared.raft"))
-        .should(knowOnlyLowerLayers(code));
+        .should(knowOnlyLowerLayers(LAYERS, type -> part(code, type)));
   }
 
-  private static ArchCondition<JavaClass> knowOnlyLowerLayers(Codebase code) {
+  static ArchRule consumerDependsDownwards(Codebase code) {
+    return classes()
+        .that(code.in("jetstream.consumer"))
+        .should(knowOnlyLowerLayers(CONSUMER_LAYERS, type -> consumerPart(code, type)));
+  }
+
+  private static Optional<String> consumerPart(Codebase code, JavaClass type) {
+    return code.in("jetstream.consumer").test(type)
+        ? Optional.of(type.getPackageName().substring((code.root() + ".jetstream.").length()))
+        : Optional.empty();
+  }
+
+  private static ArchCondition<JavaClass> knowOnlyLowerLayers(
+      List<List<String>> layers, Function<JavaClass, Optional<String>> parts) {
     return new ArchCondition<>("be in a layer and depend on lower layers only") {
       @Override
       public void check(JavaClass type, ConditionEvents events) {
-        String from = part(code, type).orElseThrow();
-        if (layer(from) < 0) {
+        String from = parts.apply(type).orElseThrow();
+        if (layer(layers, from) < 0) {
           events.add(SimpleConditionEvent.violated(type, type.getName() + " is in no layer"));
         }
         for (Dependency dependency : type.getDirectDependenciesFromSelf()) {
-          part(code, dependency.getTargetClass().getBaseComponentType())
-              .filter(to -> !to.equals(from) && layer(to) >= layer(from))
+          parts
+              .apply(dependency.getTargetClass().getBaseComponentType())
+              .filter(to -> !to.equals(from) && layer(layers, to) >= layer(layers, from))
               .ifPresent(
                   to ->
                       events.add(SimpleConditionEvent.violated(type, dependency.getDescription())));
@@ -98,9 +126,9 @@ class JetStreamLayerRulesTest {
     return Optional.of(String.join(".", segments.subList(0, Math.min(depth, segments.size()))));
   }
 
-  private static int layer(String part) {
-    return IntStream.range(0, LAYERS.size())
-        .filter(layer -> LAYERS.get(layer).contains(part))
+  private static int layer(List<List<String>> layers, String part) {
+    return IntStream.range(0, layers.size())
+        .filter(layer -> layers.get(layer).contains(part))
         .findFirst()
         .orElse(-1);
   }
@@ -113,5 +141,10 @@ class JetStreamLayerRulesTest {
   @Test
   void shouldAllowADownwardReference() {
     new Bite().spares(dependDownwards(Codebase.FIXTURE), KnowsIndex.class);
+  }
+
+  @Test
+  void shouldCatchAnUpwardReferenceWithinConsumers() {
+    new Bite().catches(consumerDependsDownwards(Codebase.FIXTURE), KnowsDelivery.class);
   }
 }

@@ -1,0 +1,375 @@
+package io.natrium.jetstream.consumer.delivery;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.natrium.jetstream.config.AckPolicy;
+import io.natrium.jetstream.config.ConsumerConfig;
+import io.natrium.jetstream.config.OrderBy;
+import io.natrium.jetstream.config.PriorityPolicy;
+import io.natrium.jetstream.config.ReplayPolicy;
+import io.natrium.jetstream.consumer.filter.Upcoming;
+import io.natrium.jetstream.consumer.protocol.AckSubject;
+import io.natrium.jetstream.consumer.receiver.DeliveryGate;
+import io.natrium.jetstream.consumer.receiver.PushSubscribers;
+import io.natrium.jetstream.consumer.receiver.Receivers;
+import io.natrium.jetstream.consumer.state.Commits;
+import io.natrium.jetstream.consumer.state.ConsumerState;
+import io.natrium.jetstream.consumer.state.PendingMessages;
+import io.natrium.jetstream.consumer.state.Progress.Step;
+import io.natrium.jetstream.index.Lookup;
+import io.natrium.jetstream.index.Waiter;
+import io.natrium.jetstream.messages.ReadResult;
+import io.natrium.shared.log.Record;
+import io.natrium.spi.session.Message;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Chooses the next messages of a consumer and sends them, as far as receivers, the rate limit, the
+ * order of keys and the heap allow. Times are in ns on the monotonic clock. Owner: the shard.
+ */
+public final class Dispatcher {
+
+  private static final long NEVER = Long.MAX_VALUE;
+
+  /** Unacknowledged messages are also in the committed state, and in a checkpoint or a copy. */
+  private static final int COPIES = 3;
+
+  /** Bytes that a consumer may always take, so that it can empty a stream that fills the heap. */
+  private static final long GUARANTEED_HEAP = 4 << 10;
+
+  /** The ns after which a consumer that lacks heap looks again. */
+  private static final long HEAP_RETRY = 250_000_000;
+
+  /** Bytes after which a run ends. */
+  private static final int TURN_BYTES = 1 << 20;
+
+  /** A run also ends after so many messages that are gone or given up. */
+  private static final int MAX_SKIPPED = 2048;
+
+  private static final AckSubject NO_SUBJECT = new AckSubject(new byte[0], 0);
+
+  private final ConsumerParts parts;
+  private final ConsumerContext context;
+  private final ConsumerState state;
+  private final PendingMessages pending;
+  private final Upcoming upcoming;
+  private final Redeliveries redeliveries;
+  private final Settlement settlement;
+  private final DeliveryReader reader;
+  private final Waiter waiter;
+  private final Record record;
+  private final Pacing pacing;
+
+  private final DeliveryGate gate;
+  private final Receivers receivers;
+  private ConsumerConfig config;
+  private String ackPrefix = "";
+  private AckSubject ackSubject = NO_SUBJECT;
+  private @Nullable KeyOrder order;
+  private long sentBytes;
+
+  /** When it looks again for heap to deliver more; never unless it lacks some. */
+  private long heapDue = NEVER;
+
+  Dispatcher(
+      ConsumerParts parts,
+      ConsumerConfig config,
+      Settlement settlement,
+      DeliveryGate gate,
+      Receivers receivers) {
+    this.parts = parts;
+    this.config = config;
+    this.settlement = settlement;
+    this.gate = gate;
+    this.receivers = receivers;
+    context = parts.context();
+    state = parts.state();
+    pending = state.pending();
+    upcoming = parts.upcoming();
+    redeliveries = parts.redeliveries();
+    reader = parts.reader();
+    waiter = reader.waiter();
+    record = context.record();
+
+    boolean replays = config.replayPolicy() == ReplayPolicy.ORIGINAL;
+    pacing = new Pacing(context.largest(), replays ? context.messages().lastSequence() : 0);
+  }
+
+  private static AckSubject ackSubject(String prefix, ConsumerParts parts) {
+    return new AckSubject(
+        (prefix + parts.context().stream() + '.' + parts.name() + '.').getBytes(UTF_8),
+        parts.context().mark().getAsInt());
+  }
+
+  /** Most sessions of a large fleet are absent, and need no memory for deliveries. */
+  private void shrink() {
+    ackPrefix = "";
+    ackSubject = NO_SUBJECT;
+    pending.shrink();
+    state.progress().shrink();
+  }
+
+  private void followAckPrefix() {
+    String prefix = context.ackPrefix().get();
+    if (!prefix.equals(ackPrefix) || context.mark().getAsInt() != ackSubject.mark()) {
+      ackPrefix = prefix;
+      ackSubject = ackSubject(prefix, parts);
+    }
+  }
+
+  void configure(ConsumerConfig changed) {
+    config = changed;
+    pacing.rate(changed.rateLimitBps());
+  }
+
+  /** When it needs a turn although nothing happens. */
+  long due() {
+    return Math.min(Math.min(pacing.due(), heapDue), reader.due());
+  }
+
+  /** Null unless it keeps the order of keys, or still holds messages from when it did. */
+  public @Nullable KeyOrder order() {
+    return order;
+  }
+
+  /** Begins again to keep an order, or none; see {@link KeyOrder#KeyOrder}. */
+  public void orderBy(@Nullable OrderBy by, @Nullable Commits log) {
+    order = by == null && pending.held() == 0 ? null : new KeyOrder(parts, by, log);
+    state.onSettling(order == null ? null : order::onSettling);
+  }
+
+  /**
+   * Delivers what can be delivered now.
+   *
+   * @param max how many messages at most
+   */
+  TurnResult run(long now, int max, boolean isPaused) {
+    if (receivers instanceof PushSubscribers subscribers && !subscribers.isActive()) {
+      shrink();
+    } else {
+      followAckPrefix();
+    }
+    reader.onTime(now);
+    heapDue = heapDue <= now ? NEVER : heapDue;
+    pacing.restart();
+    sentBytes = 0;
+    TurnResult unprepared = order == null ? null : order.prepare(now);
+    if (unprepared != null) {
+      return unprepared;
+    }
+    for (int sent = 0, tried = 0;
+        sent < max && sentBytes < TURN_BYTES && tried - sent < MAX_SKIPPED;
+        tried++) {
+      if (isPaused) {
+        receivers.onEnd(now); // a paused consumer looks empty
+        return TurnResult.BLOCKED;
+      }
+      if (!receivers.isReady() || !gate.hasRoom()) {
+        return TurnResult.BLOCKED;
+      }
+      DeliveryResult result = deliver(now);
+      if (result == DeliveryResult.SENT || result == DeliveryResult.PASSED) {
+        sent++;
+      } else if (result == DeliveryResult.PENDING) {
+        return TurnResult.BLOCKED;
+      } else if (result == DeliveryResult.NO_MESSAGE) {
+        if (order == null || !order.awaitLog()) {
+          receivers.onEnd(now);
+        }
+        return receivers.isReady() ? TurnResult.HUNGRY : TurnResult.BLOCKED;
+      } else if (result == DeliveryResult.HELD
+          && config.priorityPolicy() == PriorityPolicy.OVERFLOW) {
+        return TurnResult.HUNGRY; // the next message may pass the min_pending of a request
+      } else if (result != DeliveryResult.SKIPPED) {
+        return result == DeliveryResult.FULL ? TurnResult.FULL : TurnResult.BLOCKED;
+      }
+    }
+    return TurnResult.MORE;
+  }
+
+  private DeliveryResult deliver(long now) {
+    if (context.messages().awaitsRepair() || reader.holds(now) || waiter.isWaiting()) {
+      return DeliveryResult.HELD;
+    }
+    long again = redeliveries.first();
+    if (again == 0 && isFull()) {
+      return DeliveryResult.FULL;
+    }
+    again = again == 0 && order != null ? order.ready() : again;
+    if (again != 0) {
+      return upcoming.count(waiter) == Lookup.FOUND
+          ? deliverPending(again, now)
+          : DeliveryResult.PENDING;
+    }
+    Lookup next = upcoming.findFirst(waiter);
+    long sequence = upcoming.first();
+    if (next != Lookup.FOUND || (order != null && order.isStalledAt(sequence))) {
+      return next == Lookup.PENDING ? DeliveryResult.PENDING : DeliveryResult.NO_MESSAGE;
+    }
+    if (upcoming.count(waiter) == Lookup.PENDING) {
+      return DeliveryResult.PENDING;
+    }
+    long growth = COPIES * pending.growth() + (order == null ? 0 : order.growth());
+    if ((growth > 0 || state.givenUp().size() > 0) && !hasHeap(growth)) {
+      heapDue = now + HEAP_RETRY;
+      return DeliveryResult.HELD;
+    }
+    ReadResult read = reader.read(sequence, now);
+    if (read == ReadResult.PENDING) {
+      return DeliveryResult.PENDING;
+    }
+    if (read == ReadResult.FAILED) {
+      return DeliveryResult.HELD;
+    }
+    if (read != ReadResult.FOUND) {
+      upcoming.onLost(sequence);
+      return DeliveryResult.SKIPPED;
+    }
+    DeliveryResult blocked = order == null ? null : order.admit(sequence, record.message());
+    if (blocked != null) {
+      return blocked;
+    }
+    int bytes = send(sequence, 1, undelivered() - 1, now);
+    if (bytes < 0) {
+      return DeliveryResult.HELD;
+    }
+    if (bytes == 0 && config.ackPolicy() == AckPolicy.NONE) {
+      // An ordered consumer would take a gap in the numbers for a loss, and start over for ever.
+      state.take(Step.SKIPPED, sequence + 1, now);
+    } else {
+      state.take(Step.DELIVERED, sequence, now);
+    }
+    if (order != null) {
+      order.onAdded(sequence);
+    }
+    upcoming.onDelivered();
+    sent(sequence, 1, bytes, now);
+    if (config.ackPolicy() == AckPolicy.NONE) {
+      context.settled().accept(sequence);
+    }
+    return DeliveryResult.SENT;
+  }
+
+  /** Delivers a message again, or one that was held for the first time. */
+  private DeliveryResult deliverPending(long sequence, long now) {
+    int slot = pending.find(sequence);
+    boolean isHeld = pending.isHeld(slot);
+    int deliveries = pending.deliveries(slot) + (isHeld ? 0 : 1);
+    if ((!isHeld && !settlement.mayRedeliver(sequence, deliveries, now))
+        || (order != null && order.holdsAgain(slot, sequence))) {
+      return DeliveryResult.SKIPPED;
+    }
+    ReadResult read = reader.read(sequence, now);
+    if (read == ReadResult.PENDING) {
+      return DeliveryResult.PENDING;
+    }
+    if (read == ReadResult.FAILED) {
+      return DeliveryResult.HELD;
+    }
+    if (read != ReadResult.FOUND) {
+      parts.gone().drop(slot, now);
+      return DeliveryResult.SKIPPED;
+    }
+    int bytes = send(sequence, deliveries, undelivered() - (isHeld ? 1 : 0), now);
+    if (bytes < 0) {
+      return DeliveryResult.HELD;
+    }
+    state.take(isHeld ? Step.EXTENDED : Step.REDELIVERED, sequence, now);
+    sent(sequence, deliveries, bytes, now);
+    return DeliveryResult.SENT;
+  }
+
+  /** Bytes that the last run has sent. */
+  public long sentBytes() {
+    return sentBytes;
+  }
+
+  private long undelivered() {
+    return upcoming.size() + pending.held();
+  }
+
+  /**
+   * Sends the message that was read; gives its size, 0 if it is withheld, or -1 if it does not go
+   * now.
+   */
+  private int send(long sequence, int deliveries, long left, long now) {
+    Message message = record.message();
+    if (config.headersOnly()) {
+      String size = "Nats-Msg-Size: " + message.payloadLength();
+      message = context.added().add(message, size, false);
+    }
+    int bytes = message.subjectLength() + message.headerLength() + message.payloadLength();
+    long storedAt = context.messages().storedAt(sequence, record.time());
+    if (!pacing.allows(sequence, storedAt, bytes, now)) {
+      return -1;
+    }
+    ackSubject.write(deliveries, sequence, state.deliveredNumber() + 1, record.time(), left);
+    int reply = ackSubject.length();
+    Receivers.Outcome outcome = receivers.send(message, ackSubject.bytes(), reply, left, now);
+    if (outcome != Receivers.Outcome.SENT) {
+      return outcome == Receivers.Outcome.WITHHELD ? 0 : -1;
+    }
+    pacing.delivered(storedAt, bytes, now);
+    return bytes + reply;
+  }
+
+  private void sent(long sequence, int deliveries, int bytes, long now) {
+    if (bytes == 0 && config.ackPolicy() != AckPolicy.NONE) {
+      pending.withhold(pending.find(sequence));
+    }
+    sentBytes += bytes;
+    redeliveries.delivered(deliveries, now);
+    receivers.delivered(bytes);
+  }
+
+  /** Bytes of heap that it takes beside its configuration. */
+  public long memory() {
+    long delivered = pending.memory() + state.givenUp().memory() + 100L * state.dead().size();
+    long ahead = upcoming.memory() + (order == null ? 0 : order.memory());
+    return COPIES * delivered + ahead + receivers.memory();
+  }
+
+  boolean hasHeap(long more) {
+    long own = memory();
+    return own + more <= GUARANTEED_HEAP || context.heap().admitsConsumer(own, more);
+  }
+
+  /** Whether it has to wait for acknowledgements. None will come for a withheld message. */
+  public boolean isFull() {
+    return config.maxAckPending() > 0
+        && config.ackPolicy() != AckPolicy.NONE
+        && pending.inFlight() - pending.withheld() >= config.maxAckPending();
+  }
+
+  /** What has to come before it delivers, in a few words; empty if nothing has to. */
+  String waitsFor() {
+    if (reader.due() != NEVER) {
+      return "the disk, a message cannot be read at the moment";
+    }
+    if (waiter.isWaiting()) {
+      return "the disk, a message is being read";
+    }
+    if (heapDue != NEVER) {
+      return "acknowledgements, the heap has no room for more unacknowledged messages";
+    }
+    String keys = order == null ? "" : order.obstacle();
+    String receiver = keys.isEmpty() ? receivers.waitsFor() : keys;
+    if (!receiver.isEmpty()) {
+      return receiver;
+    }
+    if (redeliveries.first() != 0) {
+      return pacing.waitsFor();
+    }
+    if (isFull()) {
+      String letters = settlement.waitsFor();
+      return letters.isEmpty() ? "acknowledgements, max_ack_pending is reached" : letters;
+    }
+    if (upcoming.size() > 0) {
+      return pacing.waitsFor();
+    }
+    if (order != null && pending.held() > 0) {
+      return order.waitsFor();
+    }
+    return pending.size() > 0 ? "acknowledgements, ack_wait or backoff" : "new messages";
+  }
+}
