@@ -104,5 +104,10 @@ record WebsocketOptions(
    * @param password cookie with a password
    * @param token cookie with a token
    */
-  record Cookies(String jwt, String user, String password, String token) {}
+  record Cookies(String jwt, String user, String password, String token) {
+
+    boolean carryCredentials() {
+      return !(jwt.isEmpty() && user.isEmpty() && password.isEmpty() && token.isEmpty());
+    }
+  }
 }

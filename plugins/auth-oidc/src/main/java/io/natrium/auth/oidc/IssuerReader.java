@@ -32,6 +32,12 @@ record IssuerReader(ConfigFields fields) {
   private static final List<String> ALGORITHMS =
       List.of("RS256", "RS384", "RS512", "PS256", "PS384", "PS512", "ES256", "ES384", "ES512");
 
+  /** Google signs a token with any audience for anybody. */
+  private static final Set<String> GOOGLE =
+      Set.of("https://accounts.google.com", "accounts.google.com");
+
+  private static final Set<String> GOOGLE_IDENTITIES = Set.of("email", "sub", "hd");
+
   private static final Duration MAX_DURATION = Duration.ofDays(7);
 
   /** The maps of a list that needs at least one. */
@@ -75,7 +81,7 @@ record IssuerReader(ConfigFields fields) {
             audiences,
             algorithms,
             duration("clock_skew", Duration.ofMinutes(1), Duration.ZERO),
-            blocks(fields, "rules").stream().map(IssuerReader::rule).toList());
+            blocks(fields, "rules").stream().map(rule -> rule(rule, name)).toList());
     fields.finish();
     return issuer;
   }
@@ -148,7 +154,7 @@ record IssuerReader(ConfigFields fields) {
     return value;
   }
 
-  private static Rule rule(ConfigFields rule) {
+  private static Rule rule(ConfigFields rule, String issuer) {
     Template account = template(rule, "account", rule.text("account").orElse(Grant.GLOBAL_ACCOUNT));
     if (!account.hasClaims()) {
       rule.account("account");
@@ -163,6 +169,12 @@ record IssuerReader(ConfigFields fields) {
     Map<String, List<String>> match = new LinkedHashMap<>();
     for (ConfigMap.Entry claim : rule.block("match").map(ConfigMap::entries).orElse(List.of())) {
       match.put(claim.key(), wanted(rule, claim));
+    }
+    if (GOOGLE.contains(issuer) && GOOGLE_IDENTITIES.stream().noneMatch(match::containsKey)) {
+      rule.problems()
+          .advice(
+              rule.positionOf("match"),
+              "anybody can get a Google token for any audience; let this rule match email, sub or hd");
     }
     Set<ConnectionType> types = connectionTypes(rule);
     rule.finish();

@@ -14,6 +14,8 @@ import com.nimbusds.jose.jwk.RSAKey;
 import com.nimbusds.jose.util.JSONObjectUtils;
 import com.nimbusds.jwt.JWTClaimsSet;
 import io.natrium.auth.oidc.OidcServer.Client;
+import io.natrium.kernel.NatsServer;
+import io.natrium.tcp.TcpPlugin;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,6 +28,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Runs the manual's recipes with tokens in the forms of their providers. */
 @Timeout(120)
@@ -192,5 +196,32 @@ class RecipesTest {
         "'aud':['nats'],'sub':'system:serviceaccount:shop:a','kubernetes.io':{'namespace':'shop'}";
     assertWorks(token("", claims), "shop.new", "_INBOX_shop");
     assertRefused("no rule", token("", claims.replace("shop", "other")));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "https://accounts.google.com, user: anybody, true",
+    "accounts.google.com, match { email_verified: true }, true",
+    "https://accounts.google.com, match { hd: example.com }, false",
+    "https://id.example.com, user: anybody, false"
+  })
+  void shouldWarnOfARuleThatAdmitsEveryGoogleUser(String name, String rule, boolean warns) {
+    String configuration =
+        """
+        plugins { auth-oidc { issuers: [{
+          issuer: "%s", jwks_url: "%s/jwks", audience: nats, algorithms: [RS256], rules: [{ %s }]
+        }] } }
+        """
+            .formatted(name, keys.issuer(), rule);
+
+    List<String> advice =
+        NatsServer.builder()
+            .configText(configuration)
+            .plugin("tcp", new TcpPlugin())
+            .plugin("auth-oidc", new OidcPlugin())
+            .test()
+            .advice();
+
+    assertEquals(warns, advice.toString().contains("email, sub or hd"), advice::toString);
   }
 }

@@ -99,4 +99,21 @@ class ConfigurationTest {
       JdkSocket.open(url).line("INFO ");
     }
   }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "token_cookie: t | true",
+        "user_cookie: u, pass_cookie: p | true",
+        "token_cookie: t, same_origin: true | false",
+        "token_cookie: t, origins: [\"https://shop.example\"] | false",
+        "compression: true | false",
+      })
+  void shouldWarnOfCookiesThatAnySiteCanUse(String fields, boolean warns) {
+    List<String> advice =
+        server().configText("websocket { port: -1, no_tls: true, " + fields + " }").test().advice();
+
+    assertEquals(warns, advice.toString().contains("set allowed_origins"), advice::toString);
+  }
 }
