@@ -14,6 +14,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.util.Assert;
 import org.springframework.util.FileSystemUtils;
 
@@ -22,6 +24,7 @@ import org.springframework.util.FileSystemUtils;
  * context starts and closes it; any thread reads it.
  */
 final class EmbeddedServer implements NatsConnectionDetails, AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(EmbeddedServer.class);
   private static final int ANY_PORT = -1;
 
   private final NatsServer server;
@@ -67,6 +70,8 @@ final class EmbeddedServer implements NatsConnectionDetails, AutoCloseable {
     if (store == null) {
       temporaryStore = Files.createTempDirectory("natrium-spring-");
       store = temporaryStore;
+      LOG.warn(
+          "Streams are deleted when the application stops; set natrium.server.store-dir to keep them");
     }
     // Outside the block, so that a store_dir within it is an error and is not silently replaced.
     return flags.bool("jetstream.enabled", true, "enable").text("store_dir", store.toString());

@@ -52,7 +52,8 @@ class NatriumAutoConfigurationTest {
                   NatriumMetricsAutoConfiguration.class));
 
   @Test
-  void shouldDeleteATemporaryStore() {
+  @ExtendWith(OutputCaptureExtension.class)
+  void shouldDeleteATemporaryStore(CapturedOutput log) {
     List<Path> stores = new ArrayList<>();
     application.run(
         context -> {
@@ -61,6 +62,7 @@ class NatriumAutoConfigurationTest {
           assertThat(stores.get(0)).isNotEmptyDirectory();
         });
     assertThat(stores.get(0)).doesNotExist();
+    assertThat(log).contains("set natrium.server.store-dir to keep them");
   }
 
   private ApplicationContextRunner withVariables(Map<String, Object> variables) {

@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -65,6 +66,7 @@ public final class StreamBackup {
   private static final int MOST_NEWER = 100_000;
 
   private static final long MAX_READ_MILLIS = 60_000;
+  private static final Logger LOG = LoggerFactory.getLogger(StreamBackup.class);
 
   private final AccountStreams streams;
   private final StreamInfo info;
@@ -125,7 +127,7 @@ public final class StreamBackup {
       return FailureText.of(e);
     } catch (RuntimeException | Error e) {
       String why = FailureText.of(e);
-      LoggerFactory.getLogger(StreamBackup.class).debug("A backup has failed", e);
+      LOG.debug("A backup has failed", e);
       chunks.fail("500 " + why);
       return why;
     }
@@ -222,6 +224,11 @@ public final class StreamBackup {
       }
     }
     ErrorCode.CLUSTER_NOT_AVAILABLE.when(messages.awaitsRepair());
+    if (isOutrun()) {
+      LOG.warn(
+          "The backup of stream {} may lack keys, because writers have outrun it; repeat it under less load",
+          info.config().name());
+    }
     return CompletableFuture.completedFuture(
         next != Lookup.ABSENT && isWanted(cursor.sequence) ? cursor.sequence : 0);
   }
@@ -232,8 +239,10 @@ public final class StreamBackup {
       return true;
     }
     boolean replaces = info.config().maxMsgsPerSubject() > 0 || info.config().allowRollupHdrs();
-    return replaces
-        && original < begun.messages()
-        && passed - original < begun.messages() + MOST_NEWER;
+    return replaces && original < begun.messages() && !isOutrun();
+  }
+
+  private boolean isOutrun() {
+    return passed - original >= info.state().messages() + MOST_NEWER;
   }
 }

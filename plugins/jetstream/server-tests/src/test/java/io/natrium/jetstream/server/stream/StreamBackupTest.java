@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.natrium.jetstream.JetStreamPlugin;
 import io.natrium.testkit.EmbeddedServer;
+import io.natrium.testkit.LogLines;
 import io.nats.client.Connection;
 import io.nats.client.JetStreamManagement;
 import io.nats.client.Message;
@@ -19,6 +20,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -42,6 +44,10 @@ class StreamBackupTest {
     String answer =
         ask(client, "SNAPSHOT.S", "{\"deliver_subject\":\"backup\",\"chunk_size\":1024}");
     assertTrue(answer.contains("\"messages\":499"), answer);
+    return receive(client, chunks);
+  }
+
+  private static List<byte[]> receive(Connection client, Subscription chunks) throws Exception {
     List<byte[]> received = new ArrayList<>();
     while (true) {
       Message chunk = chunks.nextMessage(LIMIT);
@@ -102,6 +108,39 @@ class StreamBackupTest {
       ConsumerInfo consumer = streams.getConsumerInfo("S", "C");
       assertEquals(498, consumer.getNumPending());
       assertEquals(501, client.jetStream().publish("s.1", new byte[0]).getSeqno());
+    }
+  }
+
+  @Test
+  void aBackupThatWritersOutrunIsReported() throws Exception {
+    try (LogLines log = new LogLines(directory);
+        EmbeddedServer server =
+            EmbeddedServer.start(
+                "port: -1\njetstream { store_dir: \"" + directory + "\" }\n",
+                builder -> builder.plugin("jetstream", new JetStreamPlugin()));
+        Connection client = Nats.connect(server.clientOptions().build())) {
+      ask(client, "CREATE.S", "{\"name\":\"S\",\"subjects\":[\"s.>\"],\"max_msgs_per_subject\":1}");
+      byte[] value = new byte[600_000];
+      new Random(1).nextBytes(value);
+      for (int key = 1; key <= 8; key++) {
+        client.request("s." + key, value, LIMIT);
+      }
+      Subscription chunks = client.subscribe("backup");
+      ask(
+          client,
+          "SNAPSHOT.S",
+          "{\"deliver_subject\":\"backup\",\"chunk_size\":4096,\"window_size\":1}");
+
+      for (int batch = 0; batch < 101; batch++) {
+        for (int key = 0; key < 1000; key++) {
+          client.publish("s." + batch + "." + key, null);
+        }
+        client.request("s.8", new byte[1], LIMIT);
+        client.publish(chunks.nextMessage(LIMIT).getReplyTo(), null); // keeps the backup alive
+      }
+      receive(client, chunks);
+
+      log.await("The backup of stream S may lack keys");
     }
   }
 }
