@@ -46,6 +46,7 @@ class ReferenceTablesTest {
       Repository.ROOT.resolve("distribution/docs/reference/configuration.md");
   private static final Path ERRORS =
       Repository.ROOT.resolve("distribution/docs/reference/errors.md");
+  private static final int FIRST_OWN_ERROR = 19_000;
   private static final Pattern TABLE = Pattern.compile("(<!-- table: (.*) -->\n\n)((?:\\|.*\n)++)");
 
   /** What the errors mean whose whole description depends on the case. */
@@ -156,10 +157,25 @@ class ReferenceTablesTest {
         List.of(), keys.stream().filter(key -> !page.contains("| `" + key + "`")).toList());
   }
 
+  /** Clients compare these numbers and texts. */
   @Test
-  void shouldListEveryErrorOfJetStream() throws IOException {
+  void shouldKeepEveryErrorOfJetStream() throws IOException {
+    assertEquals(
+        new TreeMap<>(properties("errors")),
+        new TreeMap<>(
+            Stream.of(ErrorCode.values())
+                .collect(
+                    toMap(
+                        code -> String.valueOf(code.number()),
+                        code -> code.with().code() + " " + code.with().description()))));
+  }
+
+  @Test
+  void shouldListOwnErrorsAndThoseWithoutAFixedText() throws IOException {
     String rows =
         Stream.of(ErrorCode.values())
+            .filter(
+                code -> code.number() >= FIRST_OWN_ERROR || code.with().description().equals("{}"))
             .sorted(Comparator.comparingInt(ErrorCode::number))
             .map(ReferenceTablesTest::errorRow)
             .collect(joining());
