@@ -18,6 +18,9 @@ import java.util.Set;
 record Profile(CurrentOptions current, Configuration configuration, boolean listening)
     implements ServerProfile {
 
+  private static final Set<String> NOT_STANDARD =
+      Set.of("websocket", "ws", "mqtt", "leafnodes", "leaf", "cluster", "gateway");
+
   @Override
   public String host() {
     return current.info().host();
@@ -73,7 +76,9 @@ record Profile(CurrentOptions current, Configuration configuration, boolean list
   public Set<ConnectionType> certificateWays() {
     ConfigMap root = configuration.current().reading().root();
     Set<ConnectionType> types = EnumSet.noneOf(ConnectionType.class);
-    if (maps(root)) {
+    if (maps(root)
+        || pluginMaps(root)
+        || block(root, "plugins").filter(Profile::pluginMaps).isPresent()) {
       types.add(ConnectionType.STANDARD);
     }
     if (mapsIn(root, "websocket", "ws")) {
@@ -86,6 +91,13 @@ record Profile(CurrentOptions current, Configuration configuration, boolean list
       types.addAll(EnumSet.of(ConnectionType.LEAFNODE, ConnectionType.LEAFNODE_WS));
     }
     return Spi01.typesForCaller(types);
+  }
+
+  /** The clients of a plugin's listener count as standard ones. */
+  private static boolean pluginMaps(ConfigMap blocks) {
+    return blocks.entries().stream()
+        .filter(entry -> !NOT_STANDARD.contains(ConfigMap.fold(entry.key())))
+        .anyMatch(entry -> entry.value() instanceof ConfigMap listener && maps(listener));
   }
 
   private static boolean mapsIn(ConfigMap root, String... names) {

@@ -22,6 +22,7 @@ import io.natrium.spi.session.MessageSink;
 import io.natrium.spi.session.PeerInput;
 import io.natrium.spi.session.PeerRights;
 import io.natrium.spi.session.PublishResult;
+import io.natrium.spi.session.SessionListener;
 import io.natrium.spi.session.SessionSpec;
 import io.natrium.spi.session.Subscription;
 import io.natrium.spi.session.WireSink;
@@ -52,6 +53,8 @@ final class ProtocolSession implements ClientSession, PeerInput, PublishPipeline
 
   private final SessionEnvironment environment;
   private final String protocol;
+  private final boolean byCertificate;
+  private final SessionListener listener;
   private final Session session;
   private final Publication publication = new Publication();
   private final PublishPipeline pipeline;
@@ -67,6 +70,9 @@ final class ProtocolSession implements ClientSession, PeerInput, PublishPipeline
     this.protocol = spec.protocol();
     this.session = new Session(environment, spec.channel());
     this.session.protocol(protocol);
+    this.byCertificate = spec.byCertificate();
+    this.listener = spec.listener();
+    this.session.binding().onAuthorizationChanged(this::tellGrant);
     this.pipeline = new PublishPipeline(session, this);
     this.wire = new BufferWire(session);
     this.rights = new SessionRights(session);
@@ -116,7 +122,7 @@ final class ProtocolSession implements ClientSession, PeerInput, PublishPipeline
             session.channel().tls(),
             credentials,
             "",
-            false,
+            byCertificate,
             described,
             patience());
     timer.close();
@@ -151,6 +157,7 @@ final class ProtocolSession implements ClientSession, PeerInput, PublishPipeline
             : Admission.NO_ACCOUNT;
     if (admission == Admission.ADMITTED) {
       session.announceConnected();
+      tellGrant();
       return AuthOutcome.ADMITTED;
     }
     if (admission == Admission.ACCOUNT_FULL) {
@@ -164,6 +171,17 @@ final class ProtocolSession implements ClientSession, PeerInput, PublishPipeline
     session.binding().report(error);
     closeSoon(error.reason());
     return error.isChecked() ? AuthOutcome.REFUSED : AuthOutcome.TIMED_OUT;
+  }
+
+  private void tellGrant() {
+    if (session.account() != null && !session.isClosing()) {
+      listener.onGranted(session.authorization().grant());
+    }
+  }
+
+  @Override
+  public void denied(String error) {
+    listener.onDenied(error);
   }
 
   /** Closes when the protocol has told the peer. */
@@ -197,8 +215,7 @@ final class ProtocolSession implements ClientSession, PeerInput, PublishPipeline
     }
     if (size > session.maxPayload()
         || !message.hasSendableSubjects()
-        || !Subjects.isValidLiteral(
-            message.buffer(), message.subjectOffset(), message.subjectLength())) {
+        || !hasValidSubject(message)) {
       return PublishResult.OVER_LIMIT;
     }
     if (!publication.fits(null, message)) {
@@ -207,6 +224,14 @@ final class ProtocolSession implements ClientSession, PeerInput, PublishPipeline
     }
     publication.add(null, message);
     return pipeline.publish(publication);
+  }
+
+  /** The request that creates a consumer ends in its filter, which may have wildcards. */
+  private static boolean hasValidSubject(Message message) {
+    return Subjects.isValidLiteral(
+            message.buffer(), message.subjectOffset(), message.subjectLength())
+        || (message.subject().startsWith("$JS.API.CONSUMER.CREATE.")
+            && Subjects.isValid(message.subject()));
   }
 
   @Override
@@ -293,6 +318,7 @@ final class ProtocolSession implements ClientSession, PeerInput, PublishPipeline
   public void ended(CloseCause cause) {
     timer.close();
     session.ended(cause);
+    listener.onEnded(session.closeReason());
   }
 
   /** What the session may do. Thread: any. */

@@ -62,4 +62,12 @@ public interface PluginExecutors {
   default MemoryBudget memory() {
     return MemoryBudget.of(MemoryBudget.ofJvm().total());
   }
+
+  /**
+   * The bytes of heap that the server may use, by which a plugin can size its buffers. Since SPI
+   * 1.2.
+   */
+  default long maxHeap() {
+    return memory().total();
+  }
 }

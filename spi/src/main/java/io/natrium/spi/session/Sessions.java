@@ -9,8 +9,8 @@ import io.natrium.spi.Stable;
 public interface Sessions {
 
   /**
-   * Opens the session of a network peer for a protocol. Thread: the peer's loop, within {@code
-   * onOpen}.
+   * Opens the session of a network peer for a protocol. Thread: the peer's loop, usually within
+   * {@code onOpen}.
    */
   ClientSession open(SessionSpec spec);
 

@@ -51,6 +51,7 @@ public final class KnownKeys {
     own(owners, "leafnode", "leafnodes leaf default_js_domain");
     own(owners, "websocket", "websocket ws");
     own(owners, "mqtt", "mqtt");
+    own(owners, "http", "http_api");
     return Map.copyOf(owners);
   }
 
