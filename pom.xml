@@ -59,6 +59,7 @@
     <module>plugins/auth-jwt</module>
     <module>plugins/auth-oidc</module>
     <module>plugins/opentelemetry</module>
+    <module>plugins/http</module>
     <module>plugins/quotas</module>
     <module>plugins/store-s3</module>
     <module>distribution/server/launcher</module>
@@ -260,6 +261,11 @@
       <dependency>
         <groupId>io.natrium</groupId>
         <artifactId>natrium-plugin-opentelemetry</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.natrium</groupId>
+        <artifactId>natrium-plugin-http</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

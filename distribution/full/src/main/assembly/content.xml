@@ -45,6 +45,7 @@
       </includes>
       <excludes>
         <exclude>*-auth-oidc-*</exclude>
+        <exclude>*-plugin-http-*</exclude>
         <exclude>*-opentelemetry-*</exclude>
         <exclude>*-quotas-*</exclude>
         <exclude>*-store-s3-*</exclude>
@@ -58,6 +59,7 @@
       <directoryMode>0755</directoryMode>
       <includes>
         <include>*-auth-oidc-*</include>
+        <include>*-plugin-http-*</include>
         <include>*-opentelemetry-*</include>
         <include>*-quotas-*</include>
         <include>*-store-s3-*</include>

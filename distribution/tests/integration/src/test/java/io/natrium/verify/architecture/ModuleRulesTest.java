@@ -14,6 +14,7 @@ import com.tngtech.archunit.lang.ArchCondition;
 import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.lang.ConditionEvents;
 import com.tngtech.archunit.lang.SimpleConditionEvent;
+import io.natrium.spi.Preview;
 import io.natrium.verify.architecture.fixture.alpha.UsesBeta;
 import io.natrium.verify.architecture.fixture.alpha.UsesKernel;
 import io.natrium.verify.architecture.fixture.alpha.UsesNetty;
@@ -42,7 +43,7 @@ class ModuleRulesTest {
 
   @ArchTest
   static final ArchRule NETTY_IS_CONFINED =
-      onlyIn(Codebase.NATRIUM, "io.netty..", "tcp", "websocket", "monitoring");
+      onlyIn(Codebase.NATRIUM, "io.netty..", "tcp", "websocket", "monitoring", "http");
 
   @ArchTest
   static final ArchRule CHRONICLE_IS_CONFINED =
@@ -55,6 +56,19 @@ class ModuleRulesTest {
           new String[] {"tools.jackson.databind..", "com.fasterxml.jackson.databind.."},
           "spi",
           "kernel");
+
+  @ArchTest
+  static final ArchRule HTTP_NEEDS_NO_PREVIEW =
+      noClasses()
+          .that(Codebase.NATRIUM.in("http"))
+          .should()
+          .dependOnClassesThat()
+          .areAnnotatedWith(Preview.class)
+          .orShould()
+          .accessTargetWhere(
+              DescribedPredicate.describe(
+                  "it is a preview", access -> access.getTarget().isAnnotatedWith(Preview.class)))
+          .because("it is the model for the transports of other authors");
 
   private final Bite bite = new Bite();
 

@@ -12,6 +12,7 @@ import io.natrium.auth.oidc.OidcPlugin;
 import io.natrium.chronicle.ChroniclePlugin;
 import io.natrium.cluster.ClusterPlugin;
 import io.natrium.gateway.GatewayPlugin;
+import io.natrium.http.HttpPlugin;
 import io.natrium.jetstream.JetStreamPlugin;
 import io.natrium.kernel.NatsServer;
 import io.natrium.leafnode.LeafNodePlugin;
@@ -168,6 +169,7 @@ class SnippetsTest {
         .pluginWhenConfigured("monitoring", new MonitoringPlugin())
         .pluginWhenConfigured("mqtt", new MqttPlugin())
         .pluginWhenConfigured("opentelemetry", new OpenTelemetryPlugin())
+        .pluginWhenConfigured("http", new HttpPlugin())
         .pluginWhenConfigured("quotas", new QuotasPlugin())
         .pluginWhenConfigured("store-chronicle", new ChroniclePlugin())
         .pluginWhenConfigured("store-s3", new S3Plugin())

@@ -1,0 +1,209 @@
+package io.natrium.http.jetstream;
+
+import io.natrium.http.login.Caller;
+import io.natrium.http.login.Mailbox;
+import io.natrium.http.wire.Problem;
+import io.natrium.http.wire.Stages;
+import io.natrium.spi.json.JsonObject;
+import io.natrium.spi.json.JsonOut;
+import io.natrium.spi.session.Headers;
+import io.natrium.spi.session.Message;
+import io.natrium.spi.wire.Quoted;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * An ephemeral consumer without acknowledgements. It pulls only when all of the last pull is taken,
+ * so a slow reader holds one window at most. It fails with a temporary problem where a delivery may
+ * be missing. Owner: the request's loop.
+ */
+final class PullConsumer {
+  private static final Logger LOG = LoggerFactory.getLogger(PullConsumer.class);
+  private static final Duration EXPIRES = Duration.ofSeconds(20);
+  private static final Duration HEARTBEAT = Duration.ofSeconds(2);
+  private static final Duration MAX_SILENCE = Duration.ofSeconds(5);
+  private static final int WINDOW = 576 << 10;
+
+  /** Holds one chunk of an object. */
+  private static final int SMALL_WINDOW = 144 << 10;
+
+  private static final int MAX_BATCH = 2048;
+
+  /** The stream sequence, the consumer sequence and the time, in both forms of an ack subject. */
+  private static final Pattern ACK =
+      Pattern.compile(
+          "\\$JS\\.ACK(?:\\.[^.]+\\.[^.]+){1,2}\\.\\d+\\.(\\d{1,18})\\.(\\d{1,18})\\.([0-8]?\\d{1,18})\\.\\d+(?:\\..*)?$");
+
+  private final StreamClient stream;
+  private final JsonObject info;
+  private final Mailbox inbox;
+  private long delivered;
+  private long deliveredBeforePull;
+  private long window;
+  private long neededWindow;
+  private long messagesLeft;
+  private long bytesLeft;
+  private @Nullable Problem broken;
+
+  private PullConsumer(StreamClient stream, JsonObject info, Mailbox inbox) {
+    this.stream = stream;
+    this.info = info;
+    this.inbox = inbox;
+  }
+
+  /** Creates a consumer; the filter is empty for none. */
+  static CompletableFuture<PullConsumer> create(
+      StreamClient stream, String filter, Map<String, ?> start) {
+    String name = "http_" + Caller.uniqueToken();
+    Map<String, Object> config = new HashMap<>(start);
+    config.putAll(
+        Map.of("name", name, "ack_policy", "none", "mem_storage", true, "num_replicas", 1));
+    String subject = stream.subject("CONSUMER.CREATE") + '.' + name;
+    if (!filter.isEmpty()) {
+      config.put("filter_subject", filter);
+      subject += '.' + filter; // where permissions can see it
+    }
+    return stream
+        .call(subject, Map.of("stream_name", stream.name(), "config", config), StreamClient.TIMEOUT)
+        .thenCompose(
+            info ->
+                stream
+                    .caller()
+                    .subscribeInbox()
+                    .thenApply(inbox -> new PullConsumer(stream, info, inbox)));
+  }
+
+  /** The sequence after which it begins. */
+  long start() {
+    return info.object("delivered").number("stream_seq");
+  }
+
+  /** The messages that it had to deliver when it was created. */
+  long pending() {
+    return info.number("num_pending");
+  }
+
+  boolean isBroken() {
+    return broken != null;
+  }
+
+  private String subject(String operation) {
+    return stream.subject("CONSUMER." + operation) + '.' + info.text("name");
+  }
+
+  /** Sends a pull unless one is open. */
+  CompletableFuture<Void> pull() {
+    if (messagesLeft > 0 && bytesLeft > 0) {
+      return Stages.done();
+    }
+    window =
+        Math.max(
+            neededWindow,
+            stream.caller().exchange().connection().budget().isTight() ? SMALL_WINDOW : WINDOW);
+    bytesLeft = window;
+    messagesLeft = Math.min(MAX_BATCH, info.object("config").number("max_batch", MAX_BATCH));
+    deliveredBeforePull = delivered;
+    Map<String, Long> pull =
+        Map.of(
+            "batch",
+            messagesLeft,
+            "max_bytes",
+            bytesLeft,
+            "expires",
+            EXPIRES.toNanos(),
+            "idle_heartbeat",
+            HEARTBEAT.toNanos());
+    return stream
+        .caller()
+        .publish(subject("MSG.NEXT"), Headers.NONE, new JsonOut().tree(pull).bytes(), inbox);
+  }
+
+  /** The next messages; none after a few seconds without any. */
+  CompletableFuture<List<Stored>> next() {
+    if (broken != null) {
+      return CompletableFuture.failedFuture(broken);
+    }
+    return pull()
+        .thenCompose(sent -> inbox.take(MAX_SILENCE))
+        .thenApply(
+            messages -> {
+              if (messages.isEmpty()) {
+                throw new Problem(504, "the consumer sends no heartbeats");
+              }
+              List<Stored> batch = new ArrayList<>();
+              try {
+                for (Message message : messages) {
+                  if (message.replyLength() > 0) {
+                    batch.add(delivery(message));
+                  } else {
+                    status(message);
+                  }
+                }
+              } catch (Problem problem) {
+                broken = problem; // what came before is good
+              }
+              return batch;
+            });
+  }
+
+  private Stored delivery(Message message) {
+    Matcher ack = ACK.matcher(message.reply());
+    if (!ack.find() || Long.parseLong(ack.group(2)) != ++delivered) {
+      throw new Problem(503, "a delivery is missing");
+    }
+    messagesLeft--;
+    bytesLeft -= message.buffer().length;
+    return new Stored(
+        Long.parseLong(ack.group(1)),
+        Instant.EPOCH.plusNanos(Long.parseLong(ack.group(3))).toString(),
+        message);
+  }
+
+  private void status(Message message) {
+    ApiErrors.checkReadable(message);
+    String status = Caller.statusOf(message);
+    if (status.startsWith("100")) {
+      if (!Headers.of(message)
+          .first("Nats-Last-Consumer")
+          .map(Long.toString(delivered)::equals)
+          .orElse(true)) {
+        throw new Problem(503, "the last deliveries are missing");
+      }
+    } else if (status.startsWith("408")) {
+      messagesLeft = 0;
+    } else if (status.startsWith("409 Message Size Exceeds")) {
+      messagesLeft = 0;
+      neededWindow = delivered == deliveredBeforePull ? Math.min(2 * window, Integer.MAX_VALUE) : 0;
+    } else if (!status.startsWith("409 Batch Completed")) {
+      throw new Problem(503, "the consumer has ended: " + status);
+    }
+  }
+
+  /** Without the permission to delete it, the consumer expires after a few seconds. */
+  CompletableFuture<Void> close() {
+    Caller caller = stream.caller();
+    caller.unsubscribe(inbox);
+    return Stages.recover(
+        caller
+            .mayPublish(subject("DELETE"))
+            .thenCompose(
+                may ->
+                    may
+                        ? caller.publish(subject("DELETE"), Headers.NONE, new byte[0], inbox)
+                        : Stages.done()),
+        problem -> {
+          LOG.debug("A consumer is left to expire: {}", Quoted.of(problem.detail()));
+          return Stages.done();
+        });
+  }
+}

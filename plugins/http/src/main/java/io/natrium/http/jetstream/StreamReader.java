@@ -1,0 +1,173 @@
+package io.natrium.http.jetstream;
+
+import io.natrium.http.wire.Problem;
+import io.natrium.http.wire.Stages;
+import io.natrium.spi.json.JsonObject;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads a stream in order. When its consumer is lost, as with a leader, it makes another at its
+ * cursor. Owner: the request's loop.
+ */
+public final class StreamReader {
+  private static final long MAX_OUTAGE_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+  /** The cursor while only the consumer knows where the reader begins. */
+  private static final long UNKNOWN = -1;
+
+  /** Sequences that left the stream before they were read. */
+  public record Gap(long first, long last) {}
+
+  /**
+   * Where a reader begins.
+   *
+   * @param seen the last sequence that the client has, 0 for none
+   */
+  public record Start(Map<String, ?> policy, long cursor, long seen) {
+    public static final Start NEW = new Start(Map.of("deliver_policy", "new"), UNKNOWN, 0);
+
+    public static Start at(long sequence) {
+      return new Start(
+          Map.of("deliver_policy", "by_start_sequence", "opt_start_seq", sequence),
+          sequence - 1,
+          0);
+    }
+
+    public static Start at(Instant time) {
+      return new Start(
+          Map.of("deliver_policy", "by_start_time", "opt_start_time", time.toString()), UNKNOWN, 0);
+    }
+
+    public static Start after(long seen) {
+      return new Start(at(seen + 1).policy, seen, seen);
+    }
+  }
+
+  private final StreamClient stream;
+  private final String filter;
+  private Start position;
+  private @Nullable PullConsumer consumer;
+  private @Nullable Gap gap;
+  private String created = "";
+  private OptionalLong outageStart = OptionalLong.empty();
+
+  /** The filter is empty for none. */
+  public StreamReader(StreamClient stream, String filter, Start start) {
+    this.stream = stream;
+    this.filter = filter;
+    position = start;
+  }
+
+  /**
+   * Fails if the user may not read, so that the response can still have a status. Gives the number
+   * of messages that wait.
+   */
+  public CompletableFuture<Long> open() {
+    return PullConsumer.create(stream, filter, position.policy)
+        .thenCompose(
+            opened -> {
+              consumer = opened;
+              if (position.equals(Start.NEW)) {
+                position = Start.after(opened.start());
+              }
+              return checkStream()
+                  .thenCompose(same -> opened.pull())
+                  .thenApply(sent -> opened.pending());
+            });
+  }
+
+  /** Sequences mean nothing once a stream has started over. */
+  private CompletableFuture<Void> checkStream() {
+    return stream
+        .info(Map.of(), StreamClient.TIMEOUT)
+        .thenAccept(
+            answer ->
+                answer.ifPresent(
+                    info -> {
+                      JsonObject state = info.object("state");
+                      if (state.number("last_seq") < position.seen
+                          || !(created.isEmpty() || created.equals(info.text("created")))) {
+                        throw new Problem(
+                            409, "the stream was replaced, or never had sequence " + position.seen);
+                      }
+                      created = info.text("created");
+                      if (position.seen > 0 && state.number("first_seq") > position.seen + 1) {
+                        gap = new Gap(position.seen + 1, state.number("first_seq") - 1);
+                      }
+                    }));
+  }
+
+  /** The last sequence that was read, or that came before the start. */
+  public long cursor() {
+    return position.cursor;
+  }
+
+  /** The gap before the messages that {@link #next} has just given; each is told once. */
+  public Optional<Gap> takeGap() {
+    Optional<Gap> found = Optional.ofNullable(gap);
+    gap = null;
+    return found;
+  }
+
+  /** The next messages; none after some seconds without any. */
+  public CompletableFuture<List<Stored>> next() {
+    stream.caller().exchange().checkNotAborted();
+    CompletableFuture<List<Stored>> batch =
+        consumer == null
+            ? open().thenApply(pending -> List.of())
+            : consumer.next().thenCompose(this::advance);
+    return Stages.recover(
+        batch,
+        problem -> {
+          outageStart = OptionalLong.of(outageStart.orElse(System.nanoTime()));
+          if (!problem.isTemporary()
+              || System.nanoTime() - outageStart.getAsLong() > MAX_OUTAGE_NANOS) {
+            throw problem;
+          }
+          return close().thenCompose(closed -> stream.pause()).thenApply(over -> List.of());
+        });
+  }
+
+  private CompletableFuture<List<Stored>> advance(List<Stored> delivered) {
+    if (consumer != null && !consumer.isBroken()) {
+      outageStart = OptionalLong.empty();
+    }
+    // A consumer that should begin beyond the end of the stream may begin at the end.
+    List<Stored> batch =
+        delivered.stream().filter(stored -> stored.sequence() > position.cursor).toList();
+    if (batch.isEmpty()) {
+      return CompletableFuture.completedFuture(batch);
+    }
+    long first = batch.get(0).sequence();
+    boolean skips = filter.isEmpty() && position.seen > 0 && first > position.seen + 1;
+    return (skips ? checkStream() : Stages.done())
+        .thenApply(
+            checked -> {
+              if (gap != null) {
+                gap = first > gap.first ? new Gap(gap.first, Math.min(gap.last, first - 1)) : null;
+              }
+              position = Start.after(batch.get(batch.size() - 1).sequence());
+              return batch;
+            });
+  }
+
+  private CompletableFuture<Void> close() {
+    PullConsumer former = consumer;
+    consumer = null;
+    return former == null ? Stages.done() : former.close();
+  }
+
+  /** Deletes the consumer when a use of the reader is over, and keeps its outcome. */
+  public CompletableFuture<Void> closeAfter(CompletableFuture<Void> use) {
+    return use.handle((done, failure) -> close())
+        .thenCompose(closed -> closed)
+        .thenCompose(closed -> use);
+  }
+}

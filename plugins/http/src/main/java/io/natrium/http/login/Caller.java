@@ -1,0 +1,206 @@
+package io.natrium.http.login;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.natrium.http.wire.Exchange;
+import io.natrium.http.wire.Problem;
+import io.natrium.spi.session.HeaderBlock;
+import io.natrium.spi.session.Headers;
+import io.natrium.spi.session.Message;
+import io.natrium.spi.session.Subscription;
+import io.natrium.spi.wire.Quoted;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The NATS client of one request, with the rights of its credentials. Owner: the request's loop, on
+ * which its stages complete.
+ */
+public final class Caller {
+  private static final String STATUS_LINE = "NATS/1.0 ";
+
+  private final Login login;
+  private final Exchange exchange;
+  private final Set<Call> calls = new HashSet<>();
+  private final Map<Mailbox, Subscription> subscriptions = new HashMap<>();
+  private boolean isClosed;
+
+  Caller(Login login, Exchange exchange) {
+    this.login = login;
+    this.exchange = exchange;
+    exchange.onAbort(this::interrupt);
+  }
+
+  /** A subject token that nobody can guess. */
+  public static String uniqueToken() {
+    return UUID.randomUUID().toString().replace("-", "");
+  }
+
+  /**
+   * The code and text of a status message, such as {@code 404 No Messages}; empty for other
+   * messages.
+   */
+  public static String statusOf(Message message) {
+    String block = message.payloadLength() == 0 ? HeaderBlock.of(message) : "";
+    int end = block.indexOf('\r');
+    return block.startsWith(STATUS_LINE) && end > 0
+        ? block.substring(STATUS_LINE.length(), end).strip()
+        : "";
+  }
+
+  static Problem noResponders(String subject) {
+    return new Problem(503, "no responders on " + Quoted.of(subject))
+        .with(Problem.Fate.NO_RESPONDERS);
+  }
+
+  Login login() {
+    return login;
+  }
+
+  public Exchange exchange() {
+    return exchange;
+  }
+
+  public String account() {
+    return login.session().rights().account();
+  }
+
+  public int maxPayload() {
+    return login.session().rights().maxPayload();
+  }
+
+  /** Where the account's mappings send a subject. */
+  public String mapped(String subject) {
+    return login.session().rights().mapped(subject);
+  }
+
+  public CompletableFuture<Boolean> mayPublish(String subject) {
+    byte[] bytes = mapped(subject).getBytes(UTF_8);
+    return login.ask(
+        exchange.loop(), session -> session.rights().mayPublish(bytes, 0, bytes.length));
+  }
+
+  /**
+   * Completes when the message has passed permissions, quotas and interceptors. Replies go to the
+   * mailbox, if there is one.
+   */
+  public CompletableFuture<Void> publish(
+      String subject, Headers headers, byte[] payload, @Nullable Mailbox replies) {
+    return send(
+            new Call(exchange.loop(), subject, headers.bytes(), payload, Call.NO_REPLY),
+            replies == null ? null : replies.subject())
+        .thenRun(() -> {});
+  }
+
+  public CompletableFuture<Message> request(
+      String subject, Headers headers, byte[] payload, Duration timeout) {
+    Call call = new Call(exchange.loop(), subject, headers.bytes(), payload, timeout);
+    return send(call, login.replies().expect(call))
+        .thenApply(
+            reply -> {
+              if (statusOf(reply).startsWith("503")) {
+                throw noResponders(subject);
+              }
+              return reply;
+            });
+  }
+
+  private CompletableFuture<Message> send(Call call, @Nullable String reply) {
+    calls.add(call);
+    login.publishes().add(call, reply);
+    return call.result.whenComplete((message, failure) -> calls.remove(call));
+  }
+
+  /** Subscribes until the request ends. */
+  public CompletableFuture<Mailbox> subscribe(String subject, @Nullable String queue) {
+    Mailbox mailbox = new Mailbox(exchange, subject);
+    return login
+        .ask(
+            exchange.loop(),
+            session -> {
+              try {
+                return session.subscribe(
+                    subject.getBytes(UTF_8), queue == null ? null : queue.getBytes(UTF_8), mailbox);
+              } catch (SecurityException refused) {
+                throw new Problem(
+                    403, "Subscription to " + Quoted.of(subject) + ": " + refused.getMessage());
+              }
+            })
+        .thenApply(
+            subscription -> {
+              subscriptions.put(mailbox, subscription);
+              exchange.checkNotAborted();
+              return mailbox;
+            });
+  }
+
+  public CompletableFuture<Mailbox> subscribeInbox() {
+    return subscribe(login.replies().newInbox() + 'm', null);
+  }
+
+  public void unsubscribe(Mailbox mailbox) {
+    Subscription subscription = subscriptions.remove(mailbox);
+    mailbox.close(new Problem(503, "the subscription has ended"));
+    login
+        .loop()
+        .execute(
+            () -> {
+              if (subscription != null && subscription.isActive()) {
+                login.session().unsubscribe(subscription, 0);
+              }
+            });
+  }
+
+  /** Thread: any. */
+  void rightsChanged() {
+    exchange
+        .loop()
+        .execute(
+            () ->
+                subscriptions.forEach(
+                    (mailbox, subscription) -> {
+                      if (!subscription.isActive()) {
+                        mailbox.close(
+                            new Problem(
+                                403,
+                                "Permissions Violation for Subscription to "
+                                    + Quoted.of(mailbox.subject())));
+                      }
+                    }));
+  }
+
+  /** Thread: the login's loop. */
+  void loginEnded(Problem why) {
+    if (login
+        .admitted()
+        .isDone()) { // a refused login leaves the connection to a proxy's other users
+      exchange
+          .loop()
+          .execute(
+              () -> {
+                if (!isClosed) {
+                  exchange.abort(why);
+                  interrupt(why);
+                }
+              });
+    }
+  }
+
+  private void interrupt(Problem why) {
+    calls.forEach(call -> call.interrupt(why));
+    subscriptions.keySet().forEach(mailbox -> mailbox.close(why));
+  }
+
+  void close() {
+    isClosed = true;
+    List.copyOf(subscriptions.keySet()).forEach(this::unsubscribe);
+    login.leave(this);
+  }
+}

@@ -1,0 +1,56 @@
+package io.natrium.http.route;
+
+import io.natrium.http.wire.Problem;
+import java.util.List;
+
+/**
+ * The routes, with the names and parameters that each takes. The last name is the rest of the path.
+ */
+enum Route {
+  PUBLISH("publish", 1, "POST", ""),
+  REQUEST("request", 1, "POST", "timeout inbox_prefix"),
+  SUBSCRIBE("subscribe", 1, "GET", "queue access_token"),
+  STORE("streams", 2, "POST", "inbox_prefix"),
+  READ("streams", 1, "GET", "filter start_seq start_time only_new inbox_prefix access_token"),
+  KEY("kv", 2, "GET, HEAD, PUT, DELETE", "inbox_prefix"),
+  OBJECT("objects", 2, "GET, HEAD, PUT, DELETE", "inbox_prefix"),
+  DESCRIPTION("openapi.json", 0, "GET, HEAD", "");
+
+  private final String prefix;
+  private final int names;
+  final List<String> methods;
+  final List<String> parameters;
+
+  Route(String segment, int names, String methods, String parameters) {
+    prefix = "/v1/" + segment + (names == 0 ? "" : "/");
+    this.names = names;
+    this.methods = List.of(methods.split(", "));
+    this.parameters = parameters.isEmpty() ? List.of() : List.of(parameters.split(" "));
+  }
+
+  static Route of(String path) {
+    for (Route route : values()) {
+      if (path.startsWith(route.prefix) && route.split(path).size() == route.names) {
+        return route;
+      }
+    }
+    throw new Problem(404, "no such route; /v1/openapi.json lists them");
+  }
+
+  private List<String> split(String path) {
+    String rest = path.substring(prefix.length());
+    return rest.isEmpty() ? List.of() : List.of(rest.split("/", names == 0 ? 1 : names));
+  }
+
+  List<String> names(String path) {
+    List<String> found = split(path).stream().map(Target::decode).toList();
+    if (found.contains("")) {
+      throw new Problem(404, "a name in the path is empty");
+    }
+    return found;
+  }
+
+  boolean isEventStream() {
+    return this == SUBSCRIBE || this == READ;
+  }
+}

@@ -1,0 +1,78 @@
+package io.natrium.http.route;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.natrium.http.wire.Problem;
+import io.natrium.spi.subject.Subjects;
+import io.natrium.spi.wire.Quoted;
+import java.net.URLDecoder;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.regex.Pattern;
+
+/** The path and query of a request, decoded. Immutable. */
+record Target(String path, Map<String, String> query) {
+  /** Leaves room in a control line for the API's prefix and a reply subject. */
+  private static final int MAX_SUBJECT_BYTES = 2048;
+
+  private static final int MAX_PARAMETERS = 16;
+  private static final Pattern AUTHORITY = Pattern.compile("^(?i)https?://[^/?]*");
+  private static final Pattern NUMBER = Pattern.compile("[0-9]{1,18}");
+
+  static Target of(String uri) {
+    String[] parts =
+        (uri.startsWith("/") ? uri : AUTHORITY.matcher(uri).replaceFirst("")).split("\\?", 2);
+    Map<String, String> query = new HashMap<>();
+    for (String parameter :
+        parts.length == 1 ? new String[0] : parts[1].split("&", MAX_PARAMETERS)) {
+      String[] pair = parameter.split("=", 2);
+      if (!parameter.isEmpty()
+          && query.put(decode(pair[0]), pair.length == 1 ? "" : decode(pair[1])) != null) {
+        throw new Problem(400, "a parameter stands more than once");
+      }
+    }
+    return new Target(parts[0], query);
+  }
+
+  /**
+   * Unlike a form's decoder, it keeps the plus of a time or token, and replaces no byte that is not
+   * UTF-8.
+   */
+  static String decode(String encoded) {
+    try {
+      byte[] bytes =
+          URLDecoder.decode(encoded.replace("+", "%2B"), ISO_8859_1).getBytes(ISO_8859_1);
+      return UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
+    } catch (IllegalArgumentException | CharacterCodingException malformed) {
+      throw new Problem(400, "the URL is not percent-encoded UTF-8");
+    }
+  }
+
+  /** Checks a subject, which may have wildcards. */
+  static String filter(String text) {
+    if (text.getBytes(UTF_8).length > MAX_SUBJECT_BYTES) {
+      throw new Problem(414, "a subject has at most " + MAX_SUBJECT_BYTES + " bytes");
+    }
+    if (text.chars().anyMatch(c -> c <= ' ' || c == 0x7f) || !Subjects.isValid(text)) {
+      throw new Problem(400, Quoted.of(text) + " is not a valid subject");
+    }
+    return text;
+  }
+
+  static String subject(String text) {
+    if (!Subjects.isValidLiteral(filter(text))) {
+      throw new Problem(400, Quoted.of(text) + " must not have wildcards");
+    }
+    return text;
+  }
+
+  static long sequence(String what, String text) {
+    if (!NUMBER.matcher(text).matches()) {
+      throw new Problem(400, what + " must be a sequence number");
+    }
+    return Long.parseLong(text);
+  }
+}

@@ -1,0 +1,99 @@
+package io.natrium.http.wire;
+
+import java.util.Comparator;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
+
+/**
+ * Bounds the bytes that all connections hold. Beyond the bound it evicts those that have held the
+ * most for the longest time, so that stalled clients cannot keep the memory from the others.
+ * Thread: any.
+ */
+public final class BufferBudget {
+  /** A connection that frees less than this at a time makes no progress. */
+  private static final int PROGRESS = 16 << 10;
+
+  private final LongSupplier max;
+  private final AtomicLong used = new AtomicLong();
+  private final Set<Share> shares = ConcurrentHashMap.newKeySet();
+
+  public BufferBudget(LongSupplier max) {
+    this.max = max;
+  }
+
+  public long used() {
+    return used.get();
+  }
+
+  public long max() {
+    return max.getAsLong();
+  }
+
+  /** Whether transfers should keep as little in flight as they can. */
+  public boolean isTight() {
+    return used() > max() / 2;
+  }
+
+  Share open(Runnable evict) {
+    Share share = new Share(evict);
+    shares.add(share);
+    return share;
+  }
+
+  private synchronized void shed() {
+    while (used() > max()) {
+      long now = System.nanoTime();
+      Share worst =
+          shares.stream().max(Comparator.comparingDouble(share -> share.cost(now))).orElse(null);
+      if (worst == null || worst.cost(now) == 0) {
+        return;
+      }
+      worst.close();
+      worst.evict.run();
+    }
+  }
+
+  /** What one connection holds. */
+  final class Share {
+    private static final long CLOSED = Long.MIN_VALUE;
+
+    private final Runnable evict;
+    private long bytes;
+    private long since;
+
+    private Share(Runnable evict) {
+      this.evict = evict;
+    }
+
+    /** Counts bytes, or frees them if negative. */
+    void add(long more) {
+      long total;
+      synchronized (this) {
+        if (bytes == CLOSED || more == 0) {
+          return;
+        }
+        if (bytes == 0 || more <= -PROGRESS) {
+          since = System.nanoTime();
+        }
+        bytes += more;
+        total = used.addAndGet(more);
+      }
+      if (more > 0 && total > max()) {
+        shed();
+      }
+    }
+
+    private synchronized double cost(long now) {
+      return (double) Math.max(0, bytes) * Math.max(1, now - since);
+    }
+
+    synchronized void close() {
+      if (shares.remove(this)) {
+        used.addAndGet(-bytes);
+        bytes = CLOSED;
+      }
+    }
+  }
+}
