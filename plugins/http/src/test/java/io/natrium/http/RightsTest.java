@@ -1,14 +1,13 @@
 package io.natrium.http;
 
-import java.util.concurrent.CompletionStage;
-import io.natrium.spi.auth.Authenticator;
-import io.natrium.spi.auth.AuthRequest;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.natrium.spi.auth.AuthDecision;
+import io.natrium.spi.auth.AuthRequest;
+import io.natrium.spi.auth.Authenticator;
 import io.natrium.spi.auth.Grant;
 import io.natrium.spi.auth.UserLimits;
 import io.natrium.spi.intercept.Interception;
@@ -26,6 +25,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
 
 class RightsTest extends HttpFixture {
@@ -90,9 +90,16 @@ class RightsTest extends HttpFixture {
     context
         .auth()
         .register(
-            new Authenticator() { @Override public boolean required() { return true; }
+            new Authenticator() {
+              @Override
+              public boolean required() {
+                return true;
+              }
 
- @Override public CompletionStage<AuthDecision> decide(AuthRequest request) { return CompletableFuture.completedStage(request.peer().host().equals("192.0.2.1")
+              @Override
+              public CompletionStage<AuthDecision> decide(AuthRequest request) {
+                return CompletableFuture.completedStage(
+                    request.peer().host().equals("192.0.2.1")
                         ? new AuthDecision.Admit(
                             new Grant(
                                 "$G",
@@ -100,7 +107,9 @@ class RightsTest extends HttpFixture {
                                 Optional.empty(),
                                 UserLimits.NONE,
                                 Optional.of(Instant.now().plusSeconds(2))))
-                        : new AuthDecision.Deny("address")); }});
+                        : new AuthDecision.Deny("address"));
+              }
+            });
     call("POST publish/a", "", "X-Forwarded-For: 192.0.2.1").is(401);
     reload("trusted_proxies: [\"127.0.0.0/8\"]", "");
     HttpPeer events = events("subscribe/a", "X-Forwarded-For: 192.0.2.2, 192.0.2.1");

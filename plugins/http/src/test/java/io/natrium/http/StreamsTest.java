@@ -8,11 +8,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.natrium.spi.json.JsonObject;
 import io.nats.client.KeyValue;
 import io.nats.client.api.KeyValueConfiguration;
-import java.util.function.IntUnaryOperator;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.IntUnaryOperator;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 

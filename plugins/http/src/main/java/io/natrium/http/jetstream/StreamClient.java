@@ -191,7 +191,6 @@ public record StreamClient(Caller caller, String name) {
         new Stored(Long.parseLong(sequence), times.get(times.size() - 1), stored.applyTo(reply)));
   }
 
-  /** As {@link #last}, but never answered by a mirror or a follower. */
   private CompletableFuture<Optional<Stored>> lastByApi(String subject) {
     return Stages.recover(
         call(subject("STREAM.MSG.GET"), Map.of("last_by_subj", subject), TIMEOUT)
