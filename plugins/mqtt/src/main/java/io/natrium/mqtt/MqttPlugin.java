@@ -91,7 +91,7 @@ public final class MqttPlugin implements ServerPlugin {
     if (reason == DrainReason.LAME_DUCK) {
       return stopped;
     }
-    draining.stopTimers();
+    draining.beginDrain();
     return stopped.thenCompose(done -> draining.close());
   }
 

@@ -43,7 +43,7 @@ public final class MqttAccounts {
   private final WaitingPackets waiting;
   private final HeapMeter wills;
   private final AccountDiscovery discovery;
-  private boolean draining; // guarded by this
+  private volatile boolean draining;
   private final Map<IoLoop, LoopMemory> memories = new ConcurrentHashMap<>();
   private final Map<String, MqttAccount> byName = new ConcurrentHashMap<>();
   private volatile Optional<UserDirectory> directory = Optional.empty();
@@ -173,8 +173,13 @@ public final class MqttAccounts {
    * Waits for a tick that is under way, and lets later ones only expire requests. Without a grace,
    * the kernel closes the plugin's clients as soon as the call of its drain returns.
    */
-  public synchronized void stopTimers() {
+  public synchronized void beginDrain() {
     draining = true;
+  }
+
+  /** Whether the plugin is stopping, so that its requests may be cancelled or refused. */
+  public boolean isDraining() {
+    return draining;
   }
 
   /** Tells all clients that the server goes away; completes when they are gone. */

@@ -275,7 +275,9 @@ public final class MqttConnection implements StreamHandler, PacketFramer.Packets
     } catch (PacketException wrong) {
       refuse(wrong);
     } catch (RuntimeException failure) {
-      LOG.error("{} - a task of the connection failed", name(), failure);
+      if (!accounts.isDraining()) {
+        LOG.error("{} - a task of the connection failed", name(), failure);
+      }
       fail(failure.toString());
     }
     endBatch();
@@ -325,7 +327,18 @@ public final class MqttConnection implements StreamHandler, PacketFramer.Packets
 
   @Override
   public void fail(String why) {
-    if (!ended) {
+    if (ended) {
+      return;
+    }
+    if (accounts.isDraining() && login != null) { // the stop has cut it short, not the store
+      LOG.debug("{} - {}", name(), why);
+      login.evict(ReasonCode.SERVER_SHUTTING_DOWN);
+      // At once: no later packet may be acknowledged before the eviction runs.
+      end(
+          ReasonCode.SERVER_SHUTTING_DOWN,
+          "connect again, or to another server",
+          CloseReason.SERVER_SHUTDOWN);
+    } else {
       LOG.error("{} - {}", name(), why);
       closedFor = "Store Failure";
       end(
