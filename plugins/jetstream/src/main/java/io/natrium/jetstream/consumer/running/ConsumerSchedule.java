@@ -16,7 +16,7 @@ public final class ConsumerSchedule {
   private static final int AT_ONCE = 256;
 
   /** The place of a consumer in the schedule. */
-  abstract static class Entry {
+  public abstract static class Entry {
 
     private int place = -1;
     private long due = NEVER;
