@@ -71,11 +71,11 @@
       <version>0.10.2</version>
     </dependency>
     <!-- Libraries of the dashboard; their versions are part of the paths in Dashboard. -->
-    <!-- Preact 10.28.0 loses rows when a list gains some; 10.28.1 has the fix, but no WebJar. -->
+    <!-- CVE-2026-22028 came with Preact 10.26.5. Its fixes (10.26.10, 10.27.3, 10.28.2) have no WebJar. -->
     <dependency>
       <groupId>org.webjars.npm</groupId>
       <artifactId>preact</artifactId>
-      <version>10.27.2</version>
+      <version>10.26.4</version>
     </dependency>
     <dependency>
       <groupId>org.webjars.npm</groupId>

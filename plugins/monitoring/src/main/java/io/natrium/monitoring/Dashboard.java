@@ -32,8 +32,8 @@ final class Dashboard {
   /** Libraries of the page, in the form in which their makers publish them. */
   private static final Map<String, String> LIBRARIES =
       Map.of(
-          "preact.js", PACKAGES + "preact/10.27.2/dist/preact.min.umd.js",
-          "hooks.js", PACKAGES + "preact/10.27.2/hooks/dist/hooks.umd.js",
+          "preact.js", PACKAGES + "preact/10.26.4/dist/preact.min.umd.js",
+          "hooks.js", PACKAGES + "preact/10.26.4/hooks/dist/hooks.umd.js",
           "uplot.js", PACKAGES + "uplot/1.6.30/dist/uPlot.iife.min.js",
           "uplot.css", PACKAGES + "uplot/1.6.30/dist/uPlot.min.css");
 
