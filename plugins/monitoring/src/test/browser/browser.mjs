@@ -57,8 +57,14 @@ export async function enter(within, values) {
 }
 
 /** The sequences of the messages that a page lists. */
-export const sequences = async page => (await page.locator('.messages header b').allTextContents()).map(text => Number(text.replace(/\D/g, '')));
+export const sequences = async page => (await page.locator('.stored td:first-child').allTextContents()).map(text => Number(text.replace(/\D/g, '')));
 export const shows = (page, expected) => until(async () => (await sequences(page)).join() === expected.join(), 30);
+
+/** Opens a message in the table of a stream, and returns its dialog. */
+export async function openMessage(page, seq) {
+  await page.getByRole('cell', { name: `#${seq}`, exact: true }).click();
+  return dialog(page, `Message ${seq}`);
+}
 
 /** Gives files, as their contents by name, to the open dialog for imports. */
 export async function review(page, files) {

@@ -45,6 +45,27 @@ scenario('a user sees its own account on all servers', async () => {
   await see(row(page, 'remote-own'), 'n2');
 });
 
+scenario('a stuck message and its worker are found from other servers, and it is terminated', async () => {
+  await app.jsm.consumers.add('SHARED', { durable_name: 'picky', ack_policy: 'explicit', max_ack_pending: 1 });
+  const { leader } = (await app.jsm.streams.info('SHARED')).cluster;
+  const [follower, other] = [n1, n2, n3].filter(one => one.name !== leader);
+  const worker = await other.connect('app', { name: 'picky-worker' });
+  const callback = message => (message.string() === 'fine' ? message.ack() : message.nak(500));
+  const consuming = await (await worker.js.consumers.get('SHARED', 'picky')).consume({ callback });
+  for (const server of [follower, n4]) {
+    const { seq } = await app.js.publish('shared.a', 'poison');
+    await app.js.publish('shared.a', 'fine');
+    const page = await openAs(server, 'app', 'streams/APP/SHARED/picky');
+    await see(card(page, `Stuck on message #${seq}`), 'poison');
+    await see(row(page, 'picky-worker'), other.name);
+    await button(page, 'Terminate').click();
+    await submit(page, `Terminate message ${seq}?`, 'Terminate');
+    await until(async () => (await app.jsm.consumers.info('SHARED', 'picky')).ack_floor.stream_seq === seq + 1);
+  }
+  await consuming.close();
+  await app.jsm.consumers.delete('SHARED', 'picky');
+});
+
 scenario('a system user sees every account on all servers, and closes a connection of another', async () => {
   const { nc } = await n3.connect('other', { name: 'far-away' });
   const page = await openAs(n1, 'sys', 'streams');

@@ -1,5 +1,5 @@
 import { SECOND, fill, numbered, startServer, take, until } from './servers.mjs';
-import { button, card, dialog, go, open, openAs, row, scenario, see, submit } from './browser.mjs';
+import { button, card, dialog, go, logIn, open, openAs, row, scenario, see, submit } from './browser.mjs';
 import assert from 'node:assert/strict';
 import { headers } from '@nats-io/transport-node';
 
@@ -53,6 +53,7 @@ scenario('dead letters, a full stream and a mirror without its origin need atten
   await see(attention, 'ORPHAN cannot copy from NOWHERE');
   await see(attention, 'COPY cannot copy from ORIGIN');
   assert.equal(await attention.getByText('RING is').count(), 0);
+  await see(page.locator('header.top'), /\d+ warnings/);
   await attention.getByText('FULL is full').click();
   await page.getByRole('heading', { name: /FULL/ }).waitFor();
 });
@@ -182,4 +183,89 @@ scenario('a new consumer gets its max delay, and one of the same name is kept', 
   await form.getByLabel('Name').fill('daily');
   await submit(page, /Create a consumer/, 'Create');
   assert.equal((await app.jsm.consumers.info('SALES', 'daily')).config.metadata['natrium.max_delay'], '1d12h');
+});
+
+/** A consumer that has delivered the first of three messages twice, and can deliver no other. Returns that message. */
+async function stick(stream, payload) {
+  await fill(app, stream, {}, numbered(3, i => [stream.toLowerCase() + '.a', i === 1 ? payload : 'fine']));
+  await add(stream, 'worker', { max_ack_pending: 1, ack_wait: 600 * SECOND });
+  return failOnce(stream);
+}
+
+async function failOnce(stream) {
+  (await take(app, stream, 'worker', 1))[0].nak();
+  return (await take(app, stream, 'worker', 1))[0];
+}
+
+scenario('a stuck message is shown and terminated only with the permissions', async () => {
+  const secret = '<img/src=x/onerror=alert(1)>';
+  await stick('STUCK', secret);
+  const page = await openAs(server, 'sys', 'streams/APP/STUCK/worker');
+  const stuck = card(page, 'Stuck on message #1');
+  await see(stuck, 'A user of APP who may read it');
+  assert.doesNotMatch(JSON.stringify(await server.read('streamz?stream=STUCK&consumer=worker')), /onerror|_INBOX/);
+
+  await logIn(page, 'reader');
+  await see(stuck, secret);
+  assert.equal(await page.locator('main img').count(), 0);
+  await button(stuck, 'Terminate').click();
+  await button(dialog(page, 'Terminate message 1?'), 'Terminate').click();
+  await see(page.getByRole('dialog'), 'Permissions Violation for Publish to "$JS.ACK.STUCK.worker.');
+  await submit(page, 'Terminate message 1?', 'Cancel');
+
+  await logIn(page, 'alice', '_INBOX_alice');
+  await see(stuck, /cannot read it.*no permission to read/);
+  assert.doesNotMatch(await stuck.textContent(), /onerror|Terminate/);
+  assert.equal((await info('STUCK', 'worker')).num_ack_pending, 1);
+
+  await logIn(page, 'app');
+  await button(stuck, 'Terminate').click();
+  await see(page, 'It stays in STUCK.');
+  await submit(page, 'Terminate message 1?', 'Terminate');
+  await stuck.waitFor({ state: 'detached' });
+  assert.equal((await take(app, 'STUCK', 'worker', 1))[0].seq, 2);
+});
+
+scenario('no other message is terminated if the consumer moves on during the question', async () => {
+  const first = await stick('MOVING', 'x');
+  const page = await openAs(server, 'app', 'streams/APP/MOVING/worker');
+  await button(page, 'Terminate').click();
+  await first.ackAck();
+  await failOnce('MOVING');
+  await see(page, 'Stuck on message #2');
+  await button(dialog(page, 'Terminate message 1?'), 'Terminate').click();
+  await see(page, 'worker is no longer stuck on message 1.');
+  assert.equal((await info('MOVING', 'worker')).num_ack_pending, 1);
+});
+
+scenario('waiting, busy and subscribed workers are listed, and no other connection', async () => {
+  await fill(app, 'CREW', {}, [['crew.a', 'x']]);
+  await add('CREW', 'pulled', { ack_wait: 600 * SECOND });
+  await add('CREW', 'pushed', { deliver_subject: 'to.crew', deliver_group: 'crew' });
+  const [busy, idle, member] = [await server.connect('app', { name: 'busy' }), await server.connect('app', { name: 'idle' }), await server.connect('app', { name: 'member' })];
+  const inbox = busy.nc.subscribe('büro.*');
+  busy.nc.publish('$JS.API.CONSUMER.MSG.NEXT.CREW.pulled', '1', { reply: 'büro.1' });
+  await until(() => inbox.getReceived());
+  const consuming = await (await idle.js.consumers.get('CREW', 'pulled')).consume({ callback() {} });
+  for (const { nc } of [member, await server.connect('other')]) nc.subscribe('to.crew', { queue: 'crew' });
+  const page = await open(server, 'streams/APP/CREW/pulled');
+  const lists = names => until(async () => (await card(page, 'Workers').locator('td b').allTextContents()).join() === names, 30);
+  await lists('busy,idle');
+  await see(row(page, 'busy'), /pulled .* ago/);
+  await see(row(page, 'idle'), 'waiting for messages');
+  await consuming.close();
+  await lists('busy');
+  await go(page, 'streams/APP/CREW/pushed');
+  await lists('member');
+});
+
+scenario('the lag chart has the time before the visit', async () => {
+  await fill(app, 'PAST', {}, numbered(7, () => ['past.a', 'x']));
+  await add('PAST', 'worker');
+  await until(async () => (await server.read('streamz?stream=PAST&consumer=worker')).streams[0].consumers[0].delivered.activity.backlog[0].age > SECOND);
+  await app.jsm.streams.purge('PAST');
+  const chart = card(await open(server, 'streams/APP/PAST/worker'), 'Lag');
+  await see(chart, 'unprocessed0');
+  await chart.locator('.u-over').hover({ position: { x: 1, y: 20 } });
+  await see(chart, 'unprocessed7');
 });

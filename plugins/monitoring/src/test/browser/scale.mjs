@@ -49,7 +49,7 @@ const PAGES = {
   accounts: ['accounts', 'OTHER'],
   streams: ['streams', '1 to 50 of 5,001'],
   'stream search': ['streams', 's4999.>', 's4999'],
-  stream: ['streams/APP/KV_large', 'Download'],
+  stream: ['streams/APP/KV_large', /^#[\d,]+$/],
   consumer: ['streams/APP/S4999/worker', 'Ack floor'],
   buckets: ['buckets', '100,000'],
   keys: ['buckets/APP/KV_large', '1 to 50 of 100,000'],

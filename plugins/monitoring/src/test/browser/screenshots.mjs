@@ -20,7 +20,8 @@ await app.jsm.consumers.add('ORDERS', {
 });
 await app.jsm.consumers.add('ORDERS', { durable_name: 'shipping', ack_policy: 'explicit' });
 (await take(app, 'ORDERS', 'billing', 1))[0].term('the card was declined');
-await take(app, 'ORDERS', 'billing', 3);
+const biller = await servers[1].connect('app', { name: 'billing-1' });
+await (await biller.js.consumers.get('ORDERS', 'billing')).consume({ callback: message => message.seq === 17 || message.ack() });
 await (await app.js.consumers.get('ORDERS', 'shipping')).consume({ callback: message => message.ack() });
 const kv = await new Kvm(app.js).create('settings', { history: 5 });
 for (const [key, value] of [['shop.currency', 'USD'], ['shop.currency', 'EUR'], ['shop.limits', '{"basket":50,"weight":31.50}']]) await kv.put(key, value);
@@ -42,7 +43,7 @@ const PAGES = {
   connection: [`connections/${app.nc.info.client_id}`, 'Last activity'],
   accounts: ['accounts', 'Subscriptions'],
   streams: ['streams', 'METRICS'],
-  stream: ['streams/APP/ORDERS', 'Download'],
+  stream: ['streams/APP/ORDERS', '"customer"'],
   buckets: ['buckets', 'invoices'],
   keys: ['buckets/APP/KV_settings', 'EUR'],
   key: ['buckets/APP/KV_settings/shop.currency', 'USD'],
@@ -60,7 +61,7 @@ scenario('every page fits its window', async () => {
   const shoot = async (name, path, text) => {
     await go(page, path);
     await see(page, text);
-    if (['consumer', 'overview', 'cluster'].includes(name)) await page.waitForTimeout(15_000); // for charts and rates
+    if (['stream', 'consumer', 'overview', 'cluster'].includes(name)) await page.waitForTimeout(15_000); // for charts and rates
     for (const theme of ['light', 'dark']) {
       for (const width of [1280, 400]) {
         await page.setViewportSize({ width, height: 900 });

@@ -1,4 +1,4 @@
-import { button, card, dialog, downloaded, go, logIn, open, openAs, refreshed, row, scenario, see, sequences, shows, submit } from './browser.mjs';
+import { button, card, dialog, downloaded, go, logIn, open, openAs, openMessage, refreshed, row, scenario, see, sequences, shows, submit } from './browser.mjs';
 import { fill, numbered, startServer, until } from './servers.mjs';
 import assert from 'node:assert/strict';
 import { headers } from '@nats-io/transport-node';
@@ -38,7 +38,7 @@ scenario('payloads are shown unchanged as JSON, raw and hex, and downloaded', as
   const binary = Buffer.from([0, 255, 13, 10, 65]);
   await fill(app, 'PAYLOADS', {}, [['payloads.json', json], ['payloads.binary', binary]]);
   const page = await openAs(server, 'app', 'streams/APP/PAYLOADS');
-  const item = page.getByRole('listitem').filter({ hasText: 'payloads.json' });
+  const item = await openMessage(page, 1);
   const shown = await item.locator('.payload').textContent();
   assert.match(shown, /"id": 1234567890123456789,\n {2}"price": 10\.50,/);
   assert.equal(shown.replace(/\n */g, '').replaceAll('": ', '":'), json);
@@ -46,9 +46,44 @@ scenario('payloads are shown unchanged as JSON, raw and hex, and downloaded', as
   assert.equal(await item.locator('.payload.raw').textContent(), json);
   await button(item, 'Hex').click();
   assert.match(await item.locator('.payload.hex').textContent(), /^000000 {2}7b 22 69 64/);
-  const other = page.getByRole('listitem').filter({ hasText: 'payloads.binary' });
+  await button(item, 'Close').click();
+  await see(row(page, 'payloads.binary'), '00 ff 0d 0a 41');
+  const other = await openMessage(page, 2);
   assert.match(await other.locator('.payload').textContent(), /00 ff 0d 0a 41/);
   assert.deepEqual(await downloaded(page, button(other, 'Download')), binary);
+});
+
+scenario('binary payloads are decoded without rounding, and malformed ones are not', async () => {
+  const cases = [
+    ['Protobuf', '08ffffffffffffffffff0112033c623e1a030896012501000000', '1: 18446744073709551615\n2: "<b>"\n3: {\n  1: 150\n}\n4: 0x00000001'],
+    ['MessagePack', '82a26964cf0020000000000001a16195ffd1ff00c3cb3ff8000000000000c40107', '{\n  "id": 9007199254740993,\n  "a": [\n    -1,\n    -256,\n    true,\n    1.5,\n    <07>\n  ]\n}'],
+    ['Base64', '00ff41', 'AP9B'],
+    ['Protobuf', '12ffffffff0f'], ['MessagePack', 'ddffffffff'], ['MessagePack', '91'.repeat(50_000) + '00'],
+  ];
+  await fill(app, 'BINARY', {}, cases.map(([, hex]) => ['binary.a', Buffer.from(hex, 'hex')]));
+  const page = await openAs(server, 'app', 'streams/APP/BINARY');
+  for (const [i, [view, , text]] of cases.entries()) {
+    const item = await openMessage(page, i + 1);
+    await button(item, view).click();
+    assert.equal(await item.locator('.payload.' + view.toLowerCase()).textContent(), text ?? `This is not ${view}, or is too large to decode.`);
+    await button(item, 'Close').click();
+  }
+});
+
+scenario('the rate of a stream is charted', async () => {
+  await fill(app, 'FLOW');
+  const legend = card(await open(server, 'streams/APP/FLOW'), 'Rate').locator('.legend');
+  await see(legend, 'stored0/s');
+  await until(async () => await app.js.publish('flow.a') && /^stored[1-9][\d.]*\/sremoved0\/s$/.test(await legend.textContent()));
+});
+
+scenario('Preact takes no JSON for an element', async () => {
+  const page = await open(server);
+  assert.equal(await page.evaluate(() => {
+    const box = globalThis.document.createElement('div');
+    globalThis.preact.render(JSON.parse('{"type":"b","props":{},"constructor":null,"__v":1}'), box);
+    return box.innerHTML;
+  }), '');
 });
 
 scenario('names, subjects, headers and payloads stay text', async () => {
@@ -58,7 +93,7 @@ scenario('names, subjects, headers and payloads stay text', async () => {
   await fill(app, '<b&amp;é', { subjects: ['markup.>'], description: markup, metadata: { constructor: markup } }, [['markup.' + markup, markup, { headers: head }]]);
   const page = await openAs(server, 'app', 'streams');
   await row(page, '<b&amp;é').click();
-  await see(page, `Note: ${markup}`);
+  await see(await openMessage(page, 1), `Note: ${markup}`);
   await see(page, `markup.${markup}`);
   assert.equal(await page.locator('main img').count(), 0);
 });
@@ -96,15 +131,15 @@ scenario('messages are found by subject however old, by sequence and by time', a
 scenario('a message is deleted after a question, and only with the permission', async () => {
   await fill(app, 'REMOVE', {}, numbered(3, i => ['remove.a', String(i)]));
   const page = await openAs(server, 'reader', 'streams/APP/REMOVE');
-  await button(page, 'Delete message 2').click();
+  await button(await openMessage(page, 2), 'Delete').click();
   await button(dialog(page, 'Delete message 2?'), 'Delete').click();
   await see(page, 'Permissions Violation for Publish to "$JS.API.STREAM.MSG.DELETE.REMOVE"');
   await page.keyboard.press('Escape');
   await logIn(page, 'app');
-  await button(page, 'Delete message 2').click();
+  await button(await openMessage(page, 2), 'Delete').click();
   await submit(page, 'Delete message 2?', 'Cancel');
   assert.equal((await app.jsm.streams.info('REMOVE')).state.messages, 3);
-  await button(page, 'Delete message 2').click();
+  await button(await openMessage(page, 2), 'Delete').click();
   await submit(page, 'Delete message 2?', 'Delete');
   await shows(page, [3, 1]);
   assert.equal((await app.jsm.streams.info('REMOVE')).state.messages, 2);

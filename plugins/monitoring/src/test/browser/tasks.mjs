@@ -1,7 +1,7 @@
 // What an operator wants to do, against three servers. The page comes from a follower of the stream where it can.
 
 import { PASSWORD, SECOND, fill, numbered, startCluster, take, until } from './servers.mjs';
-import { button, card, dialog, downloaded, enter, go, logIn, open, openAs, picture, review, row, scenario, see, shows, submit } from './browser.mjs';
+import { button, card, dialog, downloaded, enter, go, logIn, open, openAs, openMessage, picture, review, row, scenario, see, shows, submit } from './browser.mjs';
 import { Kvm } from '@nats-io/kv';
 import { Objm } from '@nats-io/obj';
 import assert from 'node:assert/strict';
@@ -142,10 +142,11 @@ scenario('7: search by content, header and time, and consume nothing', async () 
 scenario('8 and 9: choose the format of a payload, and delete one message', async () => {
   await replicated('NOTES', numbered(2, i => ['notes.a', `{"n":${i}}`]));
   const page = await atFollower('NOTES');
-  await button(page, 'Delete message 1').click();
+  await button(await openMessage(page, 1), 'Delete').click();
   await submit(page, 'Delete message 1?', 'Delete');
   await shows(page, [2]);
   assert.equal(await stored('NOTES'), 1);
+  await openMessage(page, 2);
   for (const [view, text] of [['Hex', '7b 22 6e 22 3a 32 7d'], ['Raw', '{"n":2}'], ['JSON', '{"n":2}']]) {
     await button(page, view).click();
     assert.ok((await page.locator('.payload.' + view.toLowerCase()).textContent()).includes(text));

@@ -6,6 +6,7 @@ import io.natrium.jetstream.config.ConsumerConfigJson;
 import io.natrium.jetstream.config.JsonFields;
 import io.natrium.jetstream.config.MetadataKeys;
 import io.natrium.jetstream.config.Versions;
+import io.natrium.jetstream.consumer.info.Activity;
 import io.natrium.jetstream.consumer.info.ConsumerInfo;
 import io.natrium.jetstream.consumer.info.Delay;
 import io.natrium.jetstream.meta.StreamId;
@@ -23,16 +24,23 @@ final class ConsumerInfoJson {
 
   private static final int MAX_BRIEF_DESCRIPTION = 256;
 
+  /** What is shown beyond the usual info; each includes the one before. */
+  private enum Detail {
+    NONE,
+    DELAY,
+    ACTIVITY
+  }
+
   private final ServerIdentity server;
   private final Supplier<JetStreamOptions> options;
   private final Optional<GroupJson> groups;
   private final String account;
-  private final boolean showsDelay;
+  private final Detail detail;
 
   /** Makes the writer; {@code groups} is empty without a cluster. */
   ConsumerInfoJson(
       ServerIdentity server, Supplier<JetStreamOptions> options, Optional<GroupJson> groups) {
-    this(server, options, groups, "", false);
+    this(server, options, groups, "", Detail.NONE);
   }
 
   private ConsumerInfoJson(
@@ -40,8 +48,8 @@ final class ConsumerInfoJson {
       Supplier<JetStreamOptions> options,
       Optional<GroupJson> groups,
       String account,
-      boolean showsDelay) {
-    this.showsDelay = showsDelay;
+      Detail detail) {
+    this.detail = detail;
     this.server = server;
     this.options = options;
     this.groups = groups;
@@ -50,24 +58,31 @@ final class ConsumerInfoJson {
 
   /** The writer for the consumers of an account, which it needs to find their groups. */
   ConsumerInfoJson in(String name) {
-    return new ConsumerInfoJson(server, options, groups, name, showsDelay);
+    return new ConsumerInfoJson(server, options, groups, name, detail);
   }
 
   /**
    * The writer for a request. Clients compare infos, so the ever-changing delay is shown on demand.
    */
   ConsumerInfoJson answering(ApiCall call) {
+    Detail asked =
+        "true".equals(call.request().header("Natrium-Delay")) ? Detail.DELAY : Detail.NONE;
     return new ConsumerInfoJson(
         server,
         options,
         groups,
         call.account().name(),
-        "true".equals(call.request().header("Natrium-Delay")));
+        "true".equals(call.request().header("Natrium-Activity")) ? Detail.ACTIVITY : asked);
   }
 
   /** The writer that shows the delay of every consumer. */
   ConsumerInfoJson withDelay() {
-    return new ConsumerInfoJson(server, options, groups, account, true);
+    return new ConsumerInfoJson(server, options, groups, account, Detail.DELAY);
+  }
+
+  /** The writer for the page of one consumer. */
+  ConsumerInfoJson withActivity() {
+    return new ConsumerInfoJson(server, options, groups, account, Detail.ACTIVITY);
   }
 
   boolean isClustered() {
@@ -136,7 +151,10 @@ final class ConsumerInfoJson {
     out.optional("dropped", info.dropped());
     out.optional("warnings", MetadataKeys.CONSUMER.warnings(info.config().metadata()));
     info.order().ifPresent(order -> order(order, out.name("order_by")));
-    if (showsDelay) {
+    if (detail == Detail.ACTIVITY) {
+      info.activity().ifPresent(activity -> activity(activity, out.name("activity")));
+    }
+    if (detail != Detail.NONE) {
       info.delay()
           .ifPresent(delay -> delay(delay, info.pending() + info.ackPending(), out.name("delay")));
     }
@@ -182,6 +200,20 @@ final class ConsumerInfoJson {
     }
     delay.removalIn().ifPresent(left -> out.name("removal_in").value(left));
     out.optional("missed", delay.missed()).endObject();
+  }
+
+  private static void activity(Activity activity, JsonOut out) {
+    out.beginObject().optional("ack_subject", activity.ackSubject()).name("pulls").beginArray();
+    for (Activity.Pull pull : activity.pulls()) {
+      out.beginObject().name("inbox").value(pull.inbox()).name("prefix").value(pull.prefix());
+      out.optional("waiting", pull.isWaiting()).name("age").value(pull.age()).endObject();
+    }
+    out.endArray().name("backlog").beginArray();
+    for (Activity.Sample sample : activity.backlog()) {
+      out.beginObject().name("age").value(sample.age()).name("num_pending").value(sample.pending());
+      out.name("num_ack_pending").value(sample.ackPending()).endObject();
+    }
+    out.endArray().endObject();
   }
 
   private static void order(ConsumerInfo.Order order, JsonOut out) {

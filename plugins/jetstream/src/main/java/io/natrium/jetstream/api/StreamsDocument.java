@@ -92,7 +92,12 @@ final class StreamsDocument implements MonitorEndpoint {
     } else {
       out.name("total").value(chosen.size()).name("streams").beginArray();
       for (ListedStream one : load(chosen.stream().limit(1).toList(), request.offset(), limit)) {
-        write(one, named(one, request.text("consumer")), out.beginObject());
+        String name = request.text("consumer");
+        write(
+            one,
+            named(one, name),
+            name.isEmpty() ? consumers : consumers.withActivity(),
+            out.beginObject());
         out.endObject();
       }
       out.endArray();
@@ -147,7 +152,7 @@ final class StreamsDocument implements MonitorEndpoint {
       ListedStream one = loaded.get(i);
       out.beginObject().name("rank").value(page.get(i).rank()).name("lag").value(one.lag());
       out.name("troubled_consumers").value(one.survey().troubled());
-      write(one, one.survey().worst(), out);
+      write(one, one.survey().worst(), consumers, out);
       out.endObject();
     }
     out.endArray();
@@ -316,7 +321,8 @@ final class StreamsDocument implements MonitorEndpoint {
             .toList();
   }
 
-  private void write(ListedStream one, List<ConsumerInfo> shown, JsonOut out) {
+  private void write(
+      ListedStream one, List<ConsumerInfo> shown, ConsumerInfoJson writer, JsonOut out) {
     String account = one.id().account();
     out.name("account").value(account).name("account_name").value(accounts.label(account));
     out.name("name").value(one.id().name()).name("leads").value(leads(one));
@@ -328,7 +334,7 @@ final class StreamsDocument implements MonitorEndpoint {
       groups.ifPresent(json -> json.cluster(one.id(), out));
     }
     out.name("consumers").beginArray();
-    shown.forEach(consumer -> consumers.in(account).writeElement(consumer, true, out));
+    shown.forEach(consumer -> writer.in(account).writeElement(consumer, true, out));
     out.endArray();
   }
 }

@@ -54,7 +54,11 @@ final class InfoLookups {
       if (each.prepareInfo(cursor, removals, waiter, now) == Lookup.PENDING) {
         return Lookup.PENDING;
       }
-      infos.add(each.info(false, now));
+      ConsumerInfo info = each.info(false, now);
+      infos.add(
+          chosen.size() == 1
+              ? info.withActivity(each.delay().activity(info.delay().orElseThrow(), now))
+              : info);
       meter.spend(WorkMeter.sending(1, 0));
     }
     return Lookup.FOUND;

@@ -17,6 +17,7 @@ import io.natrium.jetstream.config.StreamConfig;
 import io.natrium.jetstream.consumer.AccountConsumers.Action;
 import io.natrium.jetstream.consumer.delivery.Fixture;
 import io.natrium.jetstream.consumer.filter.ConsumerIndex;
+import io.natrium.jetstream.consumer.info.Activity;
 import io.natrium.jetstream.consumer.info.Delay;
 import io.natrium.jetstream.consumer.info.Delay.Risk;
 import io.natrium.jetstream.consumer.info.Delay.Verdict;
@@ -325,5 +326,37 @@ class DelayGaugeTest {
     assertEquals(1101, survey.result(it.now).late());
     assertEquals("Z", survey.result(it.now).worst().get(0).name());
     assertEquals(1, delay("Z").growth(), 0.01);
+  }
+
+  private Activity activity() {
+    return consumers.existing("C").delay().activity(delay(), it.now);
+  }
+
+  @Test
+  void givesTheAckSubjectOnlyOfAMessageThatIsStuck() {
+    create("C", same -> same);
+    publish("a", 3);
+    work(1);
+    Inboxes.Got second = fetch("C", 1).get(0);
+    assertEquals("", activity().ackSubject());
+
+    it.answer(second, "-NAK");
+    Inboxes.Got again = fetch("C", 1).get(0);
+    assertEquals("$JS.ACK.S.C.2.2.2.0.0", activity().ackSubject());
+
+    it.answer(again, "+TERM");
+    assertEquals("", activity().ackSubject());
+  }
+
+  @Test
+  void chartsTenMinutesOfBacklogAndASteadyOneWithTwoPoints() {
+    create("C", same -> same);
+    traffic(700, 2, 1);
+    assertEquals(40, activity().backlog().size(), 1);
+    activity().backlog().forEach(each -> assertEquals(700 - each.age() / SECOND, each.pending()));
+
+    traffic(700, 0, 0);
+    assertEquals(2, activity().backlog().size());
+    assertEquals(new Activity.Sample(600 * SECOND, 700, 0), activity().backlog().get(0));
   }
 }

@@ -1,12 +1,12 @@
 // What does not go as it should, worst first.
 
-import { Card, Icon, Pill, Trouble, h, useState } from './ui.js';
+import { Card, Icon, Pill, Trouble, h, useEffect, useState } from './ui.js';
 import { Scope, beyondThisServer, ownName } from './scope.js';
 import { ago, plural, serverName, whole } from './format.js';
 import { live, useDocument } from './server.js';
 import { pauseFor, usePolled } from './poll.js';
 import { MINOR, checkStreams, worstFirst } from './stream-check.js';
-import { lacksMetaLeader, lostServers } from './health.js';
+import { lacksMetaLeader, lostServers, warnings } from './health.js';
 import { useSession } from './session.js';
 
 const SHOWN = 8;
@@ -67,6 +67,10 @@ export function Attention() {
   const { data: closed } = useDocument(live.varz.slow_consumers ? 'connz?state=closed&sort=stop&limit=512' : null, 10000);
   const { data: streams, error } = usePolled(checkStreams, [clients], found => pauseFor(4 * found?.known));
   const notes = [...serverNotes(plugins, streams?.outage), ...[...streams?.notes ?? [], ...connectionNotes(closed)].sort(worstFirst)];
+  useEffect(() => {
+    warnings.set(notes.length);
+    return () => warnings.set(0);
+  }, [notes.length]);
   const scope = streams && scopeOf(streams);
   const isComplete = streams && !scope && !streams.failed.length;
   const side = notes.length ? h(Pill, { tone: notes[0].tone }, notes.length + (streams?.more ? '+' : '')) : isComplete && h(Pill, { tone: 'good' }, 'all well');

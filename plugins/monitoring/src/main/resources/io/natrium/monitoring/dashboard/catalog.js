@@ -68,9 +68,10 @@ const namesSource = (client, { search = '', buckets }) => ({
   },
 });
 
-/** Asks the API about consumers. An older release ignores the header. */
+/** Asks the API about consumers. An older release ignores the headers. */
 async function withDelays(client, what, body, patience) {
-  const answer = (await client.request('$JS.API.CONSUMER.' + what, JSON.stringify(body), { patience, headers: [['Natrium-Delay', 'true']] })).json();
+  const headers = [['Natrium-Delay', 'true'], ['Natrium-Activity', what.startsWith('INFO')]];
+  const answer = (await client.request('$JS.API.CONSUMER.' + what, JSON.stringify(body), { patience, headers })).json();
   if (answer.error) throw new ApiError(answer.error);
   return answer;
 }

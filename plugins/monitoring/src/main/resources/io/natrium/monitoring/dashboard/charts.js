@@ -16,9 +16,12 @@ function fade(color) {
   };
 }
 
+// Steps between ticks. Finer ones than the labels can tell apart would repeat a label.
+const DECIMAL = Array.from({ length: 15 }, (_, i) => [1, 2, 5].map(digit => digit * 10 ** i)).flat();
+const SECONDS = [1, 2, 5, 10, 15, 30, 60, 120, 300, 600, 900, 1800, 3600];
 const BINARY = Array.from({ length: 50 }, (_, i) => 2 ** i);
 
-function options({ lines, format, binary, width, height, onHover, group }) {
+function options({ lines, format, binary, integers, width, height, onHover, group }) {
   const axis = {
     stroke: css('--faint'),
     font: '11px ' + css('--font'),
@@ -31,10 +34,10 @@ function options({ lines, format, binary, width, height, onHover, group }) {
     padding: [8, 24, 0, 0],
     legend: { show: false },
     cursor: { y: false, points: { size: 7 }, drag: { x: false, y: false }, sync: { key: group } },
-    scales: { y: { range: (chart, low, high) => [0, high > 0 ? high * 1.15 : 1] } },
+    scales: { x: { range: (chart, first, last) => (last == null ? [null, null] : [Math.min(first, chart.data[0].at(-1) - 10), chart.data[0].at(-1)]) }, y: { range: (chart, low, high) => [0, Math.max(1, high * 1.15)] } },
     axes: [
-      { ...axis, grid: { show: false }, size: 26, space: 90, values: (chart, times) => times.map(time => clock(time * 1000)) },
-      { ...axis, size: 62, space: 36, values: (chart, values) => values.map(format), ...(binary && { incrs: BINARY }) },
+      { ...axis, grid: { show: false }, size: 26, space: 90, incrs: SECONDS, values: (chart, times) => times.map(time => clock(time * 1000)) },
+      { ...axis, size: 62, space: 36, values: (chart, values) => values.map(format), incrs: binary ? BINARY : integers ? DECIMAL : [0.1, 0.2, 0.5, ...DECIMAL] },
     ],
     series: [{}, ...lines.map(line => ({
       stroke: css(line.color),
@@ -48,14 +51,14 @@ function options({ lines, format, binary, width, height, onHover, group }) {
 }
 
 /** Lines over time, {title, color, values}, with their values at the pointer or now. */
-export function TimeChart({ times, lines, format, binary, height = 220, group, theme }) {
+export function TimeChart({ times, lines, format, binary, integers, height = 220, group, theme }) {
   const box = useRef();
   const chart = useRef();
   const [hovered, setHovered] = useState(null);
   useLayoutEffect(() => {
     const width = box.current.clientWidth;
     const data = [times, ...lines.map(line => line.values)];
-    chart.current = new uPlot(options({ lines, format, binary, width, height, onHover: setHovered, group }), data, box.current);
+    chart.current = new uPlot(options({ lines, format, binary, integers, width, height, onHover: setHovered, group }), data, box.current);
     const resized = new ResizeObserver(([entry]) => chart.current.setSize({ width: entry.contentRect.width, height }));
     resized.observe(box.current);
     return () => {
@@ -68,7 +71,7 @@ export function TimeChart({ times, lines, format, binary, height = 220, group, t
   return h('div', { class: 'chart' },
     h('div', { class: 'legend' },
       lines.map(line => h('span', { key: line.title },
-        h('i', { style: { background: `var(${line.color})` } }), line.title, h('b', {}, format(line.values[at] ?? 0)))),
+        h('i', { style: { background: `var(${line.color})` } }), line.title, h('b', {}, line.values[at] == null ? '–' : format(line.values[at])))),
       hovered != null && times[at] && h('time', {}, clock(times[at] * 1000))),
     h('div', { ref: box, class: 'plot', style: { height: height + 'px' } }));
 }

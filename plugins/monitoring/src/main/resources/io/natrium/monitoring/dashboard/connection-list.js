@@ -33,7 +33,7 @@ const forSystem = (system, { id, name }) => ({
 });
 
 const forUser = (client, { id, name }) => ({
-  key: `${id} ${client.accountId}`, id, name,
+  key: `${id} ${client.accountId}`, id, name, account: client.accountId,
   connz: options => ask(client, '$SYS.REQ.ACCOUNT.PING.CONNZ', { ...options, server_name: name, exact_match: true }),
 });
 
@@ -93,6 +93,22 @@ export async function listConnections(query, offsets, limit) {
   const value = query.search ? ORDERS.cid[1] : query.closed ? one => -Date.parse(one.stop) : ORDERS[sort][1];
   const page = await mergedPage(sources, offsets, limit, (a, b) => value(a) - value(b));
   return { ...page, failed: [...failed, ...page.failed] };
+}
+
+/** The connections of an account that were active last on each server, with their subscriptions. */
+export async function activeConnections(account) {
+  const found = { connections: [], skipped: 0, failed: [] };
+  const servers = (await reachable(found.failed)).filter(server => (server.account ?? account) === account);
+  await Promise.all(servers.map(async server => {
+    try {
+      const page = await server.connz({ auth: true, acc: account, sort: 'last', limit: PART, subscriptions_detail: true });
+      found.connections.push(...(page.connections ?? []).map(one => ({ ...one, key: `${server.id} ${one.cid}`, serverId: server.id, server: server.name })));
+      found.skipped += page.total - page.num_connections;
+    } catch (error) {
+      found.failed.push(`${server.name}: ${error.message}`);
+    }
+  }));
+  return found;
 }
 
 /** One open connection with its subscriptions, or null. */

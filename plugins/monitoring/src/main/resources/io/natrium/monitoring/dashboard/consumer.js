@@ -3,32 +3,30 @@
 import { Card, Facts, Heading, Pending, State, Table, Trouble, h } from './ui.js';
 import { DeadLetters, useDeadLetterNotes } from './dead-letters.js';
 import { ago, count, moment, whole } from './format.js';
-import { ageOf, consumerState, delayOf, span, trendOf, waitsFor } from './diagnosis.js';
+import { activityOf, ageOf, consumerState, delayOf, span, trendOf, waitsFor } from './diagnosis.js';
 import { deadLetterStream, describeStream, pathOf } from './catalog.js';
 import { getMessage, header } from './stored.js';
 import { AsUserOf } from './sign-in.js';
 import { Configuration } from './configuration.js';
 import { ConsumerActions } from './consumer-actions.js';
 import { OneStreamScope } from './scope.js';
+import { StuckMessage } from './stuck-message.js';
 import { TimeChart } from './charts.js';
+import { Workers } from './workers.js';
 import { kindOf } from './consumers.js';
 import { members } from './json.js';
+import { record } from './samples.js';
 import { usePolled } from './poll.js';
 import { useSession } from './session.js';
 
 const EVERY = 2000;
-const MAX_SAMPLES = 1800;
-const MAX_CONSUMERS = 20;
+const BILLION = 1e9;
 
-/** The lag of the consumers that were looked at last. The server keeps none, since it may have millions. */
-const histories = new Map();
-
-function record(key, consumer) {
-  const former = histories.get(key) ?? [];
-  const samples = [...former, { time: Date.parse(consumer.ts) / 1000, lag: consumer.num_pending, unacknowledged: consumer.num_ack_pending }].slice(-MAX_SAMPLES);
-  histories.delete(key);
-  histories.set(key, samples);
-  if (histories.size > MAX_CONSUMERS) histories.delete(histories.keys().next().value);
+/** The server's samples fill the time in which the page was not open. */
+function lagHistory(key, consumer) {
+  const time = Date.parse(consumer.ts) / 1000;
+  const past = (activityOf(consumer)?.backlog ?? []).filter(one => one.age > BILLION);
+  const samples = record(key, [...past, { ...consumer, age: 0 }].map(one => ({ time: time - one.age / BILLION, lag: one.num_pending, unacknowledged: one.num_ack_pending })));
   return { times: samples.map(one => one.time), lag: samples.map(one => one.lag), unacknowledged: samples.map(one => one.unacknowledged) };
 }
 
@@ -49,7 +47,9 @@ const facts = (consumer, stream) => ({
   Redelivered: whole(consumer.num_redelivered),
   'Waiting pulls': stream.leads && !consumer.config.deliver_subject && whole(consumer.num_waiting),
   'Last delivered': `#${whole(consumer.delivered.stream_seq)}` + (consumer.delivered.last_active ? `, ${ago(consumer.delivered.last_active)}` : ''),
-  'Ack floor': `#${whole(consumer.ack_floor.stream_seq)}` + (consumer.ack_floor.last_active ? `, ${ago(consumer.ack_floor.last_active)}` : ''),
+  'Ack floor': `#${whole(consumer.ack_floor.stream_seq)}`,
+  // Any acknowledgement sets this time, whether or not it moves the floor.
+  'Last ack': consumer.ack_floor.last_active && ago(consumer.ack_floor.last_active),
   Created: moment(consumer.created),
 });
 
@@ -58,7 +58,7 @@ export function ConsumerPage({ account, stream: streamName, name, go, theme }) {
   const back = pathOf('streams', account, streamName);
   const { data: stream, error, again } = usePolled(async () => {
     const found = await describeStream(account, streamName, { consumer: name });
-    return found?.consumers.length ? { ...found, history: record(`${back} ${name} ${found.consumers[0].created}`, found.consumers[0]) } : found;
+    return found?.consumers.length ? { ...found, history: lagHistory(`${back} ${name} ${found.consumers[0].created}`, found.consumers[0]) } : found;
   }, [session.clients], EVERY);
   const noteOf = useDeadLetterNotes(stream);
   const consumer = stream?.consumers[0];
@@ -74,8 +74,10 @@ export function ConsumerPage({ account, stream: streamName, name, go, theme }) {
       h(OneStreamScope, { stream }),
       h('p', { class: 'state', role: 'status' }, h(State, { tone, text })),
       h(Facts, { facts: facts(consumer, stream) })),
-    h(Card, { title: 'Lag', side: h('small', {}, 'since this page was opened') },
-      h(TimeChart, { times, theme, group: 'lag', format: count, height: 160, lines: [
+    h(StuckMessage, { client, stream, consumer, again }),
+    h(Workers, { account, consumer, go }),
+    h(Card, { title: 'Lag' },
+      h(TimeChart, { times, theme, group: 'lag', format: count, integers: true, height: 160, lines: [
         { title: 'unprocessed', color: '--in', values: lag }, { title: 'outstanding acks', color: '--fourth', values: unacknowledged }] })),
     consumer.delivered.order_by && h(BlockedKeys, { client, consumer }),
     deadLetterStream(consumer) && h(DeadLetters, { client, stream, consumer, changed: again }),

@@ -1,4 +1,5 @@
 // The definitions of streams and consumers: how they are read from the server and from files, and written to files.
+// An account's file is {"streams": [{"config": …, "consumers": […]}]}, without the streams of MQTT.
 // A definition is {stream, consumer, config}, and that of a stream has no `consumer`.
 
 import { decode, encode, indent, isObject } from './json.js';

@@ -6,6 +6,8 @@ import { bytes, duration, plural, rate, serverName, whole } from './format.js';
 const IDLE_SECONDS = 30;
 const SILENT_ORIGIN_SECONDS = 10;
 const NEARLY_FULL = 0.9;
+/** Less would be shown as 0.0/s. */
+const MIN_GROWTH = 0.05;
 const BILLION = 1e9;
 
 const secondsBetween = (from, to) => (Date.parse(to) - Date.parse(from)) / 1000;
@@ -16,6 +18,9 @@ export const waitsFor = consumer => consumer.delivered?.waits_for ?? consumer.co
 /** The server's verdict. An older release gives none. */
 export const delayOf = consumer => consumer.delivered?.delay;
 
+/** What the leader adds about a single consumer: {ack_subject, pulls, backlog}. */
+export const activityOf = consumer => consumer.delivered?.activity;
+
 export const span = nanos => duration(nanos / BILLION);
 export const ageOf = delay => (delay.approximate ? 'up to ' : '') + span(delay.age);
 
@@ -23,7 +28,7 @@ export const ageOf = delay => (delay.approximate ? 'up to ' : '') + span(delay.a
 export function trendOf({ growth, catch_up_in: left }) {
   if (left !== undefined) return `catches up in ${span(left)}`;
   if (growth === undefined) return '';
-  return growth ? `lag ${growth > 0 ? 'grows' : 'shrinks'} by ${rate(Math.abs(growth))}` : 'lag is steady';
+  return Math.abs(growth) >= MIN_GROWTH ? `lag ${growth > 0 ? 'grows' : 'shrinks'} by ${rate(Math.abs(growth))}` : 'lag is steady';
 }
 
 const idleSeconds = consumer => secondsBetween(consumer.delivered?.last_active ?? consumer.created, consumer.ts);

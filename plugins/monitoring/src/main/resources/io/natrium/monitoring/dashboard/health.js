@@ -1,6 +1,7 @@
 // The state of the cluster, or of a server alone, in the header of every page.
 
 import { Pill, h } from './ui.js';
+import { Store, useStore } from './poll.js';
 import { live, useLive } from './server.js';
 import { plural, serverName } from './format.js';
 import { missing } from './servers.js';
@@ -13,6 +14,18 @@ export function lostServers() {
   return [...new Map([...silent, ...missing()].map(one => [one.name, one])).values()];
 }
 
+/** How many things the overview lists. Other pages do not check the streams, and speak only of servers. */
+class Warnings extends Store {
+  count = 0;
+
+  set(count) {
+    this.count = count;
+    this.tell();
+  }
+}
+
+export const warnings = new Warnings();
+
 /** As [tone, text, view], by the worst that is known. */
 function state() {
   const gone = lostServers();
@@ -20,13 +33,15 @@ function state() {
   if (gone.length) return ['bad', `${gone.length === 1 ? serverName(gone[0].name) : plural(gone.length, 'server')} missing`, 'cluster'];
   if (lacksMetaLeader()) return ['bad', 'no meta leader', 'cluster'];
   if (problems) return ['bad', plural(problems, 'problem'), 'server'];
+  if (warnings.count) return ['warn', plural(warnings.count, 'warning'), 'overview'];
   if (!live.health) return ['', 'health unknown', 'server'];
   const servers = Math.max(live.varz.jetstream?.meta?.cluster_size ?? 0, (live.varz.remotes ?? 0) + 1);
-  return servers > 1 ? ['good', `${servers} servers online`, 'cluster'] : ['good', 'healthy', 'server'];
+  return servers > 1 ? ['good', `${servers} servers online`, 'cluster'] : ['good', 'server healthy', 'server'];
 }
 
 export function Status() {
   const { varz, error } = useLive();
+  useStore(warnings);
   if (error) return h(Pill, { tone: 'bad', title: error.message }, 'no answer');
   if (!varz) return null;
   const [tone, text, view] = state();

@@ -1,7 +1,8 @@
 // One key of a bucket: its history, and the forms that change it.
 
 import { Confirm, Dialog, Empty, Field, FormDialog, Pill, Trouble, h, useState } from './ui.js';
-import { MessageItem, textOf } from './payload.js';
+import { MessageItem } from './payload.js';
+import { textOf } from './binary.js';
 import { getMessage, header, readBackward } from './stored.js';
 import { usePolled } from './poll.js';
 

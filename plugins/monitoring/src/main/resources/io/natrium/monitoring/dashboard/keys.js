@@ -5,7 +5,7 @@ import { KeyDialog, PutKey, isRemoved } from './key.js';
 import { Pages, usePages } from './paging.js';
 import { ago, bytes, plural, whole } from './format.js';
 import { getMessage } from './stored.js';
-import { textOf } from './payload.js';
+import { textOf } from './binary.js';
 import { usePolled } from './poll.js';
 
 const PAGE = 50;

@@ -2,7 +2,7 @@
 
 import { fromBase64, getMessage, readForward } from './stored.js';
 import { bytes } from './format.js';
-import { textOf } from './payload.js';
+import { textOf } from './binary.js';
 
 const CHUNK = 128 * 1024;
 const IN_FLIGHT = 8;

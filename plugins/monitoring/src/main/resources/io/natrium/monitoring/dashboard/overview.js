@@ -15,8 +15,11 @@ function Tile({ title, parts: [value, unit], note, values, color, href }) {
     h(Sparkline, { values, color }));
 }
 
-const last = values => values[values.length - 1] ?? 0;
-const perSecond = ([value, unit]) => [value, unit + '/s'];
+function latestRate(values) {
+  if (!values.length) return ['–', ''];
+  const [value, unit] = short(values.at(-1));
+  return [value, unit + '/s'];
+}
 
 export function Overview({ theme }) {
   const { varz, series, times } = useLive();
@@ -26,11 +29,11 @@ export function Overview({ theme }) {
     h(Attention, {}),
     live.inCluster && h(Scope, { text: `The rates and the busiest connections are those of ${ownName()}. Cluster has the other servers.`, connect: false }),
     h('div', { class: 'tiles' },
-      h(Tile, { title: 'Messages in', parts: perSecond(short(last(series.inMsgs))), note: `${whole(varz.in_msgs)} since start`, values: series.inMsgs, color: '--in', href: '#/connections' }),
-      h(Tile, { title: 'Messages out', parts: perSecond(short(last(series.outMsgs))), note: `${whole(varz.out_msgs)} since start`, values: series.outMsgs, color: '--out', href: '#/connections' }),
+      h(Tile, { title: 'Messages in', parts: latestRate(series.inMsgs), note: `${whole(varz.in_msgs)} since start`, values: series.inMsgs, color: '--in', href: '#/connections' }),
+      h(Tile, { title: 'Messages out', parts: latestRate(series.outMsgs), note: `${whole(varz.out_msgs)} since start`, values: series.outMsgs, color: '--out', href: '#/connections' }),
       h(Tile, { title: 'Connections', parts: short(varz.connections), note: `${whole(varz.total_connections)} since start`, values: series.connections, color: '--third', href: '#/connections' }),
       h(Tile, { title: 'Subscriptions', parts: short(varz.subscriptions), note: 'in all accounts', values: series.subscriptions, color: '--third', href: '#/accounts' }),
-      h(Tile, { title: 'CPU', parts: [varz.cpu.toFixed(varz.cpu < 10 ? 1 : 0), '%'], note: `${plural(varz.cores, 'core')}, 100 % is one`, values: series.cpu, color: '--fourth', href: '#/server' }),
+      h(Tile, { title: 'CPU', parts: [varz.cpu.toFixed(varz.cpu < 10 ? 1 : 0), '%'], note: `of ${whole(100 * varz.cores)} % on ${plural(varz.cores, 'core')}`, values: series.cpu, color: '--fourth', href: '#/server' }),
       h(Tile, { title: 'Memory', parts: size(varz.mem), note: varz.jetstream?.stats ? `${bytes(varz.jetstream.stats.storage)} in files` : 'of the process', values: series.mem, color: '--fourth', href: '#/server' })),
     h(Card, { title: 'Messages', class: 'half' },
       h(TimeChart, { times, theme, group: 'live', format: rate, lines: [
@@ -41,11 +44,14 @@ export function Overview({ theme }) {
     h(Busiest, { connections: top?.connections ?? [], now: top?.now }));
 }
 
+/** Stands in until a second look gives the current rate. */
+const averageRate = (one, time) => (one.in_msgs + one.out_msgs) * 1000 / Math.max(1000, time - Date.parse(one.start));
+
 function Busiest({ connections, now }) {
   const rates = useRates();
   const time = now ? Date.parse(now) : 0;
   const rows = connections
-    .map(one => ({ one, rate: rates.of(one.cid, one.in_msgs + one.out_msgs, time) }))
+    .map(one => ({ one, rate: rates.of(one.cid, one.in_msgs + one.out_msgs, time) ?? averageRate(one, time) }))
     .sort((a, b) => b.rate - a.rate)
     .slice(0, 8);
   const most = Math.max(1, rows[0]?.rate ?? 0);

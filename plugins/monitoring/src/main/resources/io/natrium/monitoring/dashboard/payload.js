@@ -1,24 +1,15 @@
-// A message with its payload as raw text, JSON or hex. No view changes a value.
+// A message with its payload as raw text, JSON, hex, Base64 or a binary format. No view changes a value.
 
+import { DECODERS, hexOf, isText, textOf } from './binary.js';
 import { Fragment, h, useMemo, useState } from './ui.js';
 import { bytes, moment, whole } from './format.js';
 import { indent, isJson } from './json.js';
 
-const SHORT = { Raw: 4096, JSON: 4096, Hex: 512 };
-const LONG = { Raw: 1 << 20, JSON: 1 << 17, Hex: 1 << 16 };
+const SHORT = { Raw: 4096, JSON: 4096, Hex: 512, Base64: 3 << 10, Protobuf: 4096, MessagePack: 4096 };
+const LONG = { Raw: 1 << 20, JSON: 1 << 17, Hex: 1 << 16, Base64: 3 << 16, Protobuf: 1 << 20, MessagePack: 1 << 20 };
 const ONE_LINE = 160;
 const TOKENS = /("[^"\\]*(?:\\.[^"\\]*)*")(\s*:)?|\b(true|false|null)\b|(-?\d+(?:\.\d+)?(?:[eE][+-]?\d+)?)/g;
-const strict = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
 const lenient = new TextDecoder('utf-8', { ignoreBOM: true });
-
-/** Null unless the bytes are UTF-8. */
-export function textOf(data) {
-  try {
-    return strict.decode(data);
-  } catch {
-    return null;
-  }
-}
 
 export function download(name, data) {
   const href = URL.createObjectURL(new Blob([data], { type: 'application/octet-stream' }));
@@ -31,7 +22,7 @@ function hex(data) {
   for (let at = 0; at < data.length; at += 16) {
     const row = [...data.subarray(at, at + 16)];
     const text = row.map(byte => (byte > 31 && byte < 127 ? String.fromCharCode(byte) : '·')).join('');
-    rows.push(`${at.toString(16).padStart(6, '0')}  ${row.map(byte => byte.toString(16).padStart(2, '0')).join(' ').padEnd(49)}${text}`);
+    rows.push(`${at.toString(16).padStart(6, '0')}  ${hexOf(row, ' ').padEnd(49)}${text}`);
   }
   return rows.join('\n');
 }
@@ -51,14 +42,25 @@ function colored(json) {
 /** The content in a view, and whether it is cut at `max`. */
 function content(data, view, max) {
   if (view === 'Hex') return [hex(data.subarray(0, max)), data.length > max];
-  const raw = lenient.decode(data);
+  if (view === 'Base64') return [btoa(Array.from(data.subarray(0, max), byte => String.fromCharCode(byte)).join('')), data.length > max];
+  const raw = view in DECODERS ? DECODERS[view](data) ?? `This is not ${view}, or is too large to decode.` : lenient.decode(data);
   const text = view === 'JSON' && raw.length > ONE_LINE ? indent(raw) : raw;
   return [view === 'JSON' ? colored(text.slice(0, max)) : text.slice(0, max), text.length > max];
 }
 
 function viewsOf(data) {
   const text = textOf(data);
-  return text === null ? ['Hex', 'Raw'] : isJson(text) ? ['JSON', 'Raw', 'Hex'] : ['Raw', 'Hex'];
+  if (text !== null && isJson(text)) return ['JSON', 'Raw', 'Hex'];
+  // Protobuf whose first field is a string begins with a line feed, and may be all text.
+  const binary = isText(data) && data[0] !== 10 ? [] : ['Base64', ...Object.keys(DECODERS)];
+  return [...(text === null ? ['Hex', 'Raw'] : ['Raw', 'Hex']), ...binary];
+}
+
+/** The start of a payload, for a line of a table. */
+export function preview(data) {
+  const start = data.subarray(0, ONE_LINE);
+  const text = lenient.decode(start);
+  return /[^\P{Cc}\s]|\ufffd./su.test(text) ? hexOf(start, ' ') : text;
 }
 
 /** Its children are further buttons. */

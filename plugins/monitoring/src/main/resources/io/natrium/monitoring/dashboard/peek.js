@@ -1,13 +1,21 @@
 // Finds the messages of a stream by subject, sequence, time or content.
 
-import { Card, Confirm, Empty, Field, h, useRemembered, useState } from './ui.js';
+import { Card, Confirm, Dialog, Empty, Field, Table, h, useRemembered, useState } from './ui.js';
 import { ReadTrouble, SearchResults } from './search.js';
-import { MessageItem } from './payload.js';
+import { MessageItem, preview } from './payload.js';
 import { readBackward, readForward, sequenceAt } from './stored.js';
 import { usePolled } from './poll.js';
-import { whole } from './format.js';
+import { bytes, moment, whole } from './format.js';
 
 const PAGE = 25;
+
+const COLUMNS = [
+  { title: 'Sequence', show: one => '#' + whole(one.seq) },
+  { title: 'Subject', show: one => h('code', { class: 'clipped' }, one.subject) },
+  { title: 'Payload', show: one => h('code', { class: 'clipped' }, preview(one.payload)) },
+  { title: 'Size', numeric: true, wide: true, show: one => bytes(one.payload.length) },
+  { title: 'Time', numeric: true, wide: true, show: one => moment(one.time) },
+];
 
 /** A query has a subject, and `from`, `time` or `before`; with none of them it finds the newest messages. */
 async function find(client, name, { subject, from, time, before }) {
@@ -40,6 +48,7 @@ function Page({ client, stream, query, setQuery, version, list }) {
 export function Peek({ client, name, config, state, changed }) {
   const [query, setQuery] = useRemembered('messages', { subject: '' });
   const [initial] = useState(query);
+  const [opened, setOpened] = useState(null);
   const [deleting, setDeleting] = useState(null);
   const [deleted, setDeleted] = useState([]);
   const look = event => {
@@ -49,9 +58,14 @@ export function Peek({ client, name, config, state, changed }) {
   };
   const field = (label, input) => h(Field, { label }, h('input', { ...input, defaultValue: initial[input.name] || '' }));
   const removable = !config.deny_delete && !config.sealed;
-  const list = (messages, busy) => h('ul', { class: 'messages', 'aria-busy': Boolean(busy) },
-    messages.filter(({ seq }) => !deleted.includes(seq)).map(message => h(MessageItem, { key: message.seq, message, file: `${name}-${message.seq}` },
-      removable && h('button', { class: 'small danger', 'aria-label': `Delete message ${message.seq}`, onClick: () => setDeleting(message) }, 'Delete'))));
+  const list = (messages, busy) => {
+    const rows = messages.filter(({ seq }) => !deleted.includes(seq)).map(message => ({ ...message, key: message.seq }));
+    return rows.length > 0 && h('div', { class: 'stored', 'aria-busy': Boolean(busy) }, h(Table, { rows, columns: COLUMNS, onOpen: setOpened }));
+  };
+  const remove = () => {
+    setDeleting(opened);
+    setOpened(null);
+  };
   return h(Card, { title: 'Messages' },
     h('form', { class: 'finder', onSubmit: look },
       field('Subject', { name: 'subject', placeholder: 'with * and >' }),
@@ -63,6 +77,9 @@ export function Peek({ client, name, config, state, changed }) {
     query.text || query.header
       ? h(SearchResults, { key: query.asked, client, stream: name, query, list })
       : h(Page, { client, stream: name, query, setQuery, list, version: `${state?.messages === 0} ${deleted.length}` }),
+    opened && h(Dialog, { title: `Message ${whole(opened.seq)}`, onClose: () => setOpened(null) },
+      h('ul', { class: 'messages' }, h(MessageItem, { message: opened, file: `${name}-${opened.seq}` },
+        removable && h('button', { class: 'small danger', onClick: remove }, 'Delete')))),
     deleting && h(Confirm, {
       title: `Delete message ${whole(deleting.seq)}?`, action: 'Delete', onClose: () => setDeleting(null), again: () => setDeleted([...deleted, deleting.seq]),
       run: () => client.api('STREAM.MSG.DELETE.' + name, { seq: deleting.seq }).then(changed),

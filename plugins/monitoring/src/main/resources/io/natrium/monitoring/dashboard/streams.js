@@ -24,7 +24,7 @@ const ORDERS = { name: 'by name', bytes: 'largest first', messages: 'most messag
 export function Streams({ path: [account, name, consumer], search, go, theme }) {
   const key = pathOf('streams', account, name, consumer);
   if (consumer) return h(ConsumerPage, { key, account, stream: name, name: consumer, go, theme });
-  return name ? h(StreamPage, { key, account, name, go }) : h(List, { search, go });
+  return name ? h(StreamPage, { key, account, name, go, theme }) : h(List, { search, go });
 }
 
 export const Buckets = ({ path: [account, name, entry], search, go }) =>

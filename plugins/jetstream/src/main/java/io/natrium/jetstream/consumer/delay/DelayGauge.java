@@ -3,6 +3,7 @@ package io.natrium.jetstream.consumer.delay;
 import io.natrium.jetstream.config.MaxDelay;
 import io.natrium.jetstream.consumer.delay.BacklogFront.Mark;
 import io.natrium.jetstream.consumer.delivery.Consumer;
+import io.natrium.jetstream.consumer.info.Activity;
 import io.natrium.jetstream.consumer.info.Delay;
 import io.natrium.jetstream.consumer.info.Delay.Risk;
 import io.natrium.jetstream.consumer.info.Delay.Verdict;
@@ -12,6 +13,7 @@ import io.natrium.jetstream.consumer.state.SequenceSet;
 import io.natrium.jetstream.index.Lookup;
 import io.natrium.jetstream.index.ReadQueue;
 import io.natrium.jetstream.messages.Timestamp;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,12 +35,17 @@ public final class DelayGauge {
   private static final double NEAR_LIMIT = 0.75;
   private static final int MAX_GIVEN_UP_CHECKED = 16;
 
+  /** A stream with more consumers, such as that of a fleet, spends no memory on their charts. */
+  private static final int MAX_CHARTED = 256;
+
   private final GaugedStream host;
   private final Consumer consumer;
   private BacklogFront front = new BacklogFront();
 
   /** Null while the consumer has no backlog. */
   private @Nullable LagHistory history;
+
+  private @Nullable BacklogChart chart;
 
   /** What the metadata says, else 0. */
   private long configuredMax;
@@ -71,7 +78,33 @@ public final class DelayGauge {
       history = history == null ? new LagHistory() : history;
       history.add(now, lag(), delay.sequence(), host.messages().lastSequence());
     }
+    addToChart(delay.sequence() > 0, now);
     return delay;
+  }
+
+  /** Leaves a gap rather than count the backlog, which may have to read the store. */
+  private void addToChart(boolean hasBacklog, long now) {
+    if (host.count() > MAX_CHARTED) {
+      chart = null;
+    } else if (!hasBacklog || consumer.upcoming().isCounted()) {
+      PendingMessages pending = consumer.state().pending();
+      chart = chart == null ? new BacklogChart() : chart;
+      chart.add(
+          now, hasBacklog ? consumer.upcoming().size() + pending.held() : 0, pending.inFlight());
+    }
+  }
+
+  /** Bytes of heap for the chart. */
+  public long memory() {
+    return chart == null ? 0 : chart.memory();
+  }
+
+  /** The activity that goes with a delay that was just read. */
+  public Activity activity(Delay delay, long now) {
+    return new Activity(
+        delay.isStuck() ? consumer.dispatcher().ackSubjectOf(delay.sequence()) : "",
+        consumer.requests() == null ? List.of() : consumer.requests().describe(now),
+        chart == null ? List.of() : chart.samples(now));
   }
 
   public Delay read(long now) {

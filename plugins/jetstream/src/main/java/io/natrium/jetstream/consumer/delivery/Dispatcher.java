@@ -101,6 +101,20 @@ public final class Dispatcher {
         parts.context().mark().getAsInt());
   }
 
+  /** A subject that settles a delivered message; empty if no client can settle it. */
+  public String ackSubjectOf(long sequence) {
+    int slot = pending.find(sequence);
+    if (slot < 0
+        || pending.isHeld(slot)
+        || state.dead().containsKey(sequence)
+        || config.ackPolicy() == AckPolicy.FLOW_CONTROL) {
+      return "";
+    }
+    AckSubject subject = ackSubject(context.ackPrefix().get(), parts);
+    subject.write(pending.deliveries(slot), sequence, pending.number(slot), 0, 0);
+    return new String(subject.bytes(), 0, subject.length(), UTF_8);
+  }
+
   /** Most sessions of a large fleet are absent, and need no memory for deliveries. */
   private void shrink() {
     ackPrefix = "";

@@ -28,6 +28,7 @@ import java.util.Optional;
  * @param waitsFor what has to come before it delivers, in a few words; empty if nothing has to
  * @param order empty unless its metadata asks for the order of keys
  * @param delay empty where only the leader is to report it
+ * @param activity empty unless the leader was asked for this consumer alone
  */
 public record ConsumerInfo(
     String stream,
@@ -47,7 +48,8 @@ public record ConsumerInfo(
     List<Group> groups,
     String waitsFor,
     Optional<Order> order,
-    Optional<Delay> delay) {
+    Optional<Delay> delay,
+    Optional<Activity> activity) {
 
   public ConsumerInfo {
     groups = List.copyOf(groups);
@@ -60,7 +62,7 @@ public record ConsumerInfo(
   public ConsumerInfo withPendingOf(ConsumerInfo later) {
     long counted =
         later.pending + Math.max(0, later.delivered.consumerSeq() - delivered.consumerSeq());
-    return with(counted, waitsFor, order, delay);
+    return with(counted, waitsFor, order, delay, activity);
   }
 
   /** This info without the keys of messages that a requester may not read. */
@@ -72,16 +74,28 @@ public record ConsumerInfo(
             .map(BlockedKey::sequence)
             .toList();
     return with(
-        pending, Blocker.hide(waitsFor, readable), order.map(each -> each.shownTo(limit)), delay);
+        pending,
+        Blocker.hide(waitsFor, readable),
+        order.map(each -> each.shownTo(limit)),
+        delay,
+        activity);
   }
 
   /** This info without what only the leader reports, so that sums over servers are right. */
   public ConsumerInfo withoutBacklog() {
-    return with(0, waitsFor, order.map(Order::withoutHeld), Optional.empty());
+    return with(0, waitsFor, order.map(Order::withoutHeld), Optional.empty(), Optional.empty());
+  }
+
+  public ConsumerInfo withActivity(Activity added) {
+    return with(pending, waitsFor, order, delay, Optional.of(added));
   }
 
   private ConsumerInfo with(
-      long newPending, String newWaitsFor, Optional<Order> newOrder, Optional<Delay> newDelay) {
+      long newPending,
+      String newWaitsFor,
+      Optional<Order> newOrder,
+      Optional<Delay> newDelay,
+      Optional<Activity> newActivity) {
     return new ConsumerInfo(
         stream,
         name,
@@ -100,7 +114,8 @@ public record ConsumerInfo(
         groups,
         newWaitsFor,
         newOrder,
-        newDelay);
+        newDelay,
+        newActivity);
   }
 
   /**

@@ -80,6 +80,15 @@ public record Delay(
     return Math.max(verdict.severity, risk.severity);
   }
 
+  /** Whether the oldest message is with a worker, and has failed before or is overdue. */
+  public boolean isStuck() {
+    boolean isOverdue =
+        verdict == Verdict.UNACKNOWLEDGED
+            || verdict == Verdict.STALLED
+            || (verdict == Verdict.PAUSED && age > max);
+    return deliveries > 1 || (deliveries == 1 && isOverdue);
+  }
+
   /** When a backlog of so many messages will be gone; empty unless it is on its way. */
   public OptionalLong catchUpIn(long backlog) {
     boolean isBlocked =

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.natrium.jetstream.config.ConsumerConfig;
 import io.natrium.jetstream.config.PriorityPolicy;
+import io.natrium.jetstream.consumer.info.Activity;
 import io.natrium.jetstream.consumer.protocol.Outlet;
 import io.natrium.jetstream.consumer.protocol.Status;
 import io.natrium.jetstream.consumer.state.ConsumerState;
@@ -14,6 +15,7 @@ import io.natrium.spi.account.ReadLimit;
 import io.natrium.spi.json.JsonException;
 import io.natrium.spi.session.Message;
 import java.time.Duration;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,10 +25,12 @@ import org.jspecify.annotations.Nullable;
 public final class PullRequests implements Receivers {
 
   private static final long LOOK_AGAIN = 1_000_000_000L;
+  private static final int MAX_DESCRIBED = 256;
   private static final long NEVER = PullRequest.NEVER;
 
   private final DeliveryGate gate;
   private final PullRecorder recorder = new PullRecorder();
+  private final RecentPulls recent = new RecentPulls();
   private final ConsumerState state;
   private final PriorityGroup pinned;
   private ConsumerConfig config;
@@ -60,15 +64,24 @@ public final class PullRequests implements Receivers {
     return recorder;
   }
 
+  /** The latest requests, and those that wait. */
+  public List<Activity.Pull> describe(long now) {
+    List<Activity.Pull> all = recent.list(now);
+    for (PullRequest each = first; each != null && all.size() < MAX_DESCRIBED; each = each.next) {
+      all.add(RecentPulls.waiting(each.reply));
+    }
+    return all;
+  }
+
   /** How many requests wait. */
   public int size() {
     return size;
   }
 
-  /** Bytes of heap that the waiting requests take. */
+  /** Bytes of heap that the requests take. */
   @Override
   public long memory() {
-    return bytes;
+    return bytes + recent.memory();
   }
 
   /** When somebody asked for or got a message. */
@@ -107,6 +120,7 @@ public final class PullRequests implements Receivers {
           "400 Bad Request - " + requireNonNull(e.getMessage()).replaceAll("\\s+", " "));
       return;
     }
+    recent.add(reply, now);
     String problem = problem(request, now);
     if (problem.isEmpty() && request.noWait) {
       problem = withoutWaiting(request, pending);

@@ -143,7 +143,7 @@ public final class ScheduledConsumer extends ConsumerSchedule.Entry implements M
   /** Brings the budget up to date, unless the consumer has ended. */
   private void count() {
     if (weight > 0) {
-      counted = budget.follow(counted, consumer.dispatcher().memory());
+      counted = budget.follow(counted, consumer.dispatcher().memory() + delay.memory());
     }
   }
 
@@ -488,7 +488,8 @@ public final class ScheduledConsumer extends ConsumerSchedule.Entry implements M
         groups(),
         consumer.waitsFor(now),
         order.info(),
-        Optional.of(delay.read(now)));
+        Optional.of(delay.read(now)),
+        Optional.empty());
   }
 
   private List<ConsumerInfo.Group> groups() {
