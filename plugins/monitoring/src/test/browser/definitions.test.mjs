@@ -33,7 +33,7 @@ scenario('the nats CLI takes the export of a stream and of a consumer', async ()
   const page = await openAs(server, 'app');
   for (const [name, path] of [['OUT', 'OUT'], ['worker', 'OUT/worker']]) {
     await go(page, 'streams/APP/' + path);
-    await page.getByRole('heading', { name }).waitFor();
+    await page.getByRole('heading', { name: `Back ${name}` }).waitFor();
     writeFileSync(join(server.folder, name + '.json'), await downloaded(page, button(card(page, 'Configuration'), 'Export')));
     assert.doesNotMatch(String(written(name + '.json')), /_nats|natrium/);
   }
