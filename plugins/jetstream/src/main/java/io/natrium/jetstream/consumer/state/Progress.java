@@ -39,7 +39,7 @@ public final class Progress {
   }
 
   /** Puts steps into effect that were recorded. */
-  interface Player {
+  public interface Player {
 
     /** Does what was done to a message at a time in ns since 1970. */
     void play(Step step, long sequence, long time);
