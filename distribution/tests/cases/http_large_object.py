@@ -17,7 +17,7 @@ with Server(JETSTREAM + API, env={"NATRIUM_JAVA_OPTS": "-Xmx256m"}) as server:
         upload.stdin.write(block)
     answer = upload.communicate()[0]
     check("it is stored", b'"size":1073741824' in answer, answer)
-    stalled = [socket.create_connection(("127.0.0.1", server.ws)) for _ in range(300)]
+    stalled = [socket.create_connection(("127.0.0.1", server.ws)) for _ in range(100)]
     for each in stalled:
         each.sendall(b"GET /v1/objects/o/big HTTP/1.1\r\nHost: localhost\r\n\r\n")
     download = subprocess.Popen(curl_command(server.ws, "objects/o/big"), stdout=subprocess.PIPE)

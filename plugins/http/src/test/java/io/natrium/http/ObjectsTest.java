@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 class ObjectsTest extends HttpFixture {
   private static final String USERS =
       JETSTREAM
-          + "no_auth_user: admin\nauthorization { users: [{user: admin, password: a}, {user: ann, password: old, permissions { publish { deny: \"$JS.API.STREAM.PURGE.*\" } } }] }";
+          + "no_auth_user: admin\nauthorization { users: [{user: admin, password: a}, {user: ann, password: old, permissions { publish { deny: [\"$JS.API.STREAM.PURGE.*\", \"$JS.API.CONSUMER.MSG.NEXT.>\"] } } }] }";
   private static final String ANN = HttpPeer.basic("ann:old");
   private static final int CHUNK = 128 << 10;
 
@@ -142,5 +142,12 @@ class ObjectsTest extends HttpFixture {
     assertEquals("one", call("GET objects/v/n", "").is(200).body());
     call("DELETE objects/v/n@version=6", "").is(204);
     call("GET objects/v/n@version=6", "").is(404);
+  }
+
+  @Test
+  void shouldNeedNoPermissionToPull() throws Exception {
+    String content = content(30 * CHUNK);
+    call("PUT objects/o/n", content).is(201);
+    assertEquals(content, call("GET objects/o/n", "", ANN).is(200).body());
   }
 }

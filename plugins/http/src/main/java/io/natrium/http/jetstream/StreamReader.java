@@ -53,7 +53,7 @@ public final class StreamReader {
   private final StreamClient stream;
   private final String filter;
   private Start position;
-  private @Nullable PullConsumer consumer;
+  private @Nullable OrderedConsumer consumer;
   private @Nullable Gap gap;
   private String created = "";
   private OptionalLong outageStart = OptionalLong.empty();
@@ -70,7 +70,7 @@ public final class StreamReader {
    * of messages that wait.
    */
   public CompletableFuture<Long> open() {
-    return PullConsumer.create(stream, filter, position.policy)
+    return OrderedConsumer.create(stream, filter, position.policy)
         .thenCompose(
             opened -> {
               consumer = opened;
@@ -78,7 +78,7 @@ public final class StreamReader {
                 position = Start.after(opened.start());
               }
               return checkStream()
-                  .thenCompose(same -> opened.pull())
+                  .thenCompose(same -> opened.askForMore())
                   .thenApply(sent -> opened.pending());
             });
   }
@@ -159,7 +159,7 @@ public final class StreamReader {
   }
 
   private CompletableFuture<Void> close() {
-    PullConsumer former = consumer;
+    OrderedConsumer former = consumer;
     consumer = null;
     return former == null ? Stages.done() : former.close();
   }

@@ -39,7 +39,7 @@ public final class Mailbox implements MessageSink {
     deadline = new Deadline(exchange.loop(), this::wake);
   }
 
-  String subject() {
+  public String subject() {
     return subject;
   }
 

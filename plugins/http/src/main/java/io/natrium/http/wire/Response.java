@@ -20,6 +20,8 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
+import java.time.Instant;
+import java.util.Date;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -119,6 +121,7 @@ public final class Response {
   }
 
   private void completeHeaders(boolean hasLength) {
+    headers.set(HttpHeaderNames.DATE, Date.from(Instant.now()));
     // Whatever a body contains, no browser runs it or lends it to another page.
     headers
         .set("x-content-type-options", "nosniff")

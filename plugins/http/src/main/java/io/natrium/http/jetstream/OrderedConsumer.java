@@ -23,15 +23,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * An ephemeral consumer without acknowledgements. It pulls only when all of the last pull is taken,
- * so a slow reader holds one window at most. It fails with a temporary problem where a delivery may
- * be missing. Owner: the request's loop.
+ * An ephemeral consumer without acknowledgements. It asks for more only when its messages are
+ * taken, so a slow reader holds one window at most. It fails with a temporary problem where a
+ * delivery may be missing. Owner: the request's loop.
  */
-final class PullConsumer {
-  private static final Logger LOG = LoggerFactory.getLogger(PullConsumer.class);
+final class OrderedConsumer {
+  private static final Logger LOG = LoggerFactory.getLogger(OrderedConsumer.class);
   private static final Duration EXPIRES = Duration.ofSeconds(20);
   private static final Duration HEARTBEAT = Duration.ofSeconds(2);
   private static final Duration MAX_SILENCE = Duration.ofSeconds(5);
+  private static final String FLOW_CONTROL = "$JS.FC.";
   private static final int WINDOW = 576 << 10;
 
   /** Holds one chunk of an object. */
@@ -53,34 +54,68 @@ final class PullConsumer {
   private long neededWindow;
   private long messagesLeft;
   private long bytesLeft;
+  private String flowControl = "";
   private @Nullable Problem broken;
 
-  private PullConsumer(StreamClient stream, JsonObject info, Mailbox inbox) {
+  private OrderedConsumer(StreamClient stream, JsonObject info, Mailbox inbox) {
     this.stream = stream;
     this.info = info;
     this.inbox = inbox;
   }
 
   /** Creates a consumer; the filter is empty for none. */
-  static CompletableFuture<PullConsumer> create(
+  static CompletableFuture<OrderedConsumer> create(
       StreamClient stream, String filter, Map<String, ?> start) {
     String name = "http_" + Caller.uniqueToken();
-    Map<String, Object> config = new HashMap<>(start);
-    config.putAll(
-        Map.of("name", name, "ack_policy", "none", "mem_storage", true, "num_replicas", 1));
-    String subject = stream.subject("CONSUMER.CREATE") + '.' + name;
-    if (!filter.isEmpty()) {
-      config.put("filter_subject", filter);
-      subject += '.' + filter; // where permissions can see it
-    }
-    return stream
-        .call(subject, Map.of("stream_name", stream.name(), "config", config), StreamClient.TIMEOUT)
+    Caller caller = stream.caller();
+    return caller
+        .mayPublish(stream.subject("CONSUMER.MSG.NEXT") + '.' + name)
         .thenCompose(
-            info ->
-                stream
-                    .caller()
+            mayPull ->
+                caller
                     .subscribeInbox()
-                    .thenApply(inbox -> new PullConsumer(stream, info, inbox)));
+                    .thenCompose(
+                        inbox -> {
+                          Map<String, Object> config = new HashMap<>(start);
+                          config.putAll(
+                              Map.of(
+                                  "name",
+                                  name,
+                                  "ack_policy",
+                                  "none",
+                                  "mem_storage",
+                                  true,
+                                  "num_replicas",
+                                  1,
+                                  "filter_subject",
+                                  filter));
+                          if (!mayPull) { // the client libraries need no such permission to get an
+                                          // object or watch a bucket
+                            config.putAll(
+                                Map.of(
+                                    "deliver_subject",
+                                    inbox.subject(),
+                                    "flow_control",
+                                    true,
+                                    "idle_heartbeat",
+                                    HEARTBEAT.toNanos()));
+                          }
+                          String subject =
+                              stream.subject("CONSUMER.CREATE")
+                                  + '.'
+                                  + name
+                                  + (filter.isEmpty() ? "" : '.' + filter);
+                          return Stages.recover(
+                                  stream.call(
+                                      subject,
+                                      Map.of("stream_name", stream.name(), "config", config),
+                                      StreamClient.TIMEOUT),
+                                  problem -> {
+                                    caller.unsubscribe(inbox);
+                                    throw problem;
+                                  })
+                              .thenApply(info -> new OrderedConsumer(stream, info, inbox));
+                        }));
   }
 
   /** The sequence after which it begins. */
@@ -101,8 +136,19 @@ final class PullConsumer {
     return stream.subject("CONSUMER." + operation) + '.' + info.text("name");
   }
 
-  /** Sends a pull unless one is open. */
-  CompletableFuture<Void> pull() {
+  /** Asks for more messages if that is due: by a pull, or by answering flow control. */
+  CompletableFuture<Void> askForMore() {
+    if (!info.object("config").has("deliver_subject")) {
+      return pull();
+    }
+    String subject = flowControl;
+    flowControl = "";
+    return subject.isEmpty()
+        ? Stages.done()
+        : stream.caller().publish(subject, Headers.NONE, new byte[0], null);
+  }
+
+  private CompletableFuture<Void> pull() {
     if (messagesLeft > 0 && bytesLeft > 0) {
       return Stages.done();
     }
@@ -133,7 +179,7 @@ final class PullConsumer {
     if (broken != null) {
       return CompletableFuture.failedFuture(broken);
     }
-    return pull()
+    return askForMore()
         .thenCompose(sent -> inbox.take(MAX_SILENCE))
         .thenApply(
             messages -> {
@@ -143,10 +189,12 @@ final class PullConsumer {
               List<Stored> batch = new ArrayList<>();
               try {
                 for (Message message : messages) {
-                  if (message.replyLength() > 0) {
-                    batch.add(delivery(message));
-                  } else {
+                  if (message.replyLength() == 0) {
                     status(message);
+                  } else if (message.reply().startsWith(FLOW_CONTROL)) {
+                    flowControl = message.reply();
+                  } else {
+                    batch.add(delivery(message));
                   }
                 }
               } catch (Problem problem) {
@@ -173,6 +221,11 @@ final class PullConsumer {
     ApiErrors.checkReadable(message);
     String status = Caller.statusOf(message);
     if (status.startsWith("100")) {
+      flowControl =
+          Headers.of(message)
+              .first("Nats-Consumer-Stalled")
+              .filter(subject -> subject.startsWith(FLOW_CONTROL))
+              .orElse(flowControl);
       if (!Headers.of(message)
           .first("Nats-Last-Consumer")
           .map(Long.toString(delivered)::equals)
