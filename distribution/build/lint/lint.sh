@@ -31,7 +31,7 @@ done < <(git -c core.quotePath=false ls-files --cached --others --exclude-standa
 
 for file in "${python[@]}"; do
   case $file in
-    distribution/tests/cases/* | distribution/tests/faults/* | */src/test/* | */test_*.py | *_test.py) ;;
+    distribution/tests/cases/* | */src/test/* | */test_*.py | *_test.py) ;;
     *) typed+=("$file") ;;
   esac
 done

@@ -42,7 +42,7 @@ func (s *stream) read() (contents, error) {
 	}
 	c.state = before.State.streamState
 	for next := 1; next <= c.state.Last; {
-		entries, err := s.readFrom(next)
+		entries, err := s.admin.readFrom(s.name, next)
 		if err != nil {
 			return c, err
 		}
@@ -68,9 +68,9 @@ func (s *stream) read() (contents, error) {
 	return c, err
 }
 
-func (s *stream) readFrom(sequence int) (entries []entry, err error) {
-	request := apiRequest("DIRECT.GET."+s.name, object{"seq": sequence, "next_by_subj": ">", "batch": readBatch})
-	messages, end, err := s.admin.fetch(request, readBatch)
+func (c *client) readFrom(stream string, sequence int) (entries []entry, err error) {
+	request := apiRequest("DIRECT.GET."+stream, object{"seq": sequence, "next_by_subj": ">", "batch": readBatch})
+	messages, end, err := c.fetch(request, readBatch)
 	if err != nil {
 		return nil, err
 	}

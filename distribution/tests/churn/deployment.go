@@ -14,6 +14,7 @@ import (
 	"slices"
 	"strings"
 	"sync/atomic"
+	"syscall"
 
 	"github.com/nats-io/nats.go"
 	"natrium.io/tests/rig"
@@ -32,6 +33,8 @@ type deployment struct {
 	authority   authority // only with -logins
 	leaf        *server   // only in a supercluster
 	wan         rig.Relay
+	// settings replaces the configuration of a server, apart from its cluster block. Only with -workload.
+	settings func(*server) string
 	// declared has the jetstream blocks of the accounts that declare a stream. The serverLock guards it.
 	declared map[string]string
 	// hasWrongDates is set once a clock has stepped.
@@ -75,7 +78,7 @@ func newDeployment(executable string) (*deployment, error) {
 			return nil, err
 		}
 	}
-	return d, errors.Join(os.Mkdir(d.path("archive"), 0o755), d.install(home), d.installSaboteur(), d.buildClockShim())
+	return d, errors.Join(os.Mkdir(d.path("archive"), 0o755), d.install(home), d.installSaboteur(), rig.BuildClockShim(d.directory))
 }
 
 func (d *deployment) path(name string) string { return filepath.Join(d.directory, name) }
@@ -91,6 +94,9 @@ func (d *deployment) install(home string) error {
 func optionalPlugin() string {
 	if *loginsFlag == "oidc" {
 		return "auth-oidc"
+	}
+	if *workloadFlag == "http" {
+		return "http"
 	}
 	return "store-s3"
 }
@@ -143,6 +149,9 @@ func (d *deployment) close(keepEvidence bool) {
 	for _, s := range d.processes() {
 		if s.isRunning() {
 			err = errors.Join(err, s.kill())
+		}
+		if s.hasOwnDisk {
+			err = errors.Join(err, syscall.Unmount(s.store(), 0))
 		}
 	}
 	unwanted := d.directory

@@ -68,21 +68,16 @@ func makeFleetPlans() (plans []plan, err error) {
 	return plansOfSeeds("fleet", "alone", "logins", "operators", "queues", "replicas", "sample", "streams", "upload")
 }
 
-func playFleet(d *deployment, seed uint64) (passed bool) {
+func playFleet(d *deployment, p plan) (passed bool) {
 	begin := now()
-	f := &fleet{round: newRound(d, plan{seed: seed}, 1), choices: rand.New(rand.NewPCG(seed, 0))}
+	f := &fleet{round: newRound(d, p, 1), choices: rand.New(rand.NewPCG(p.seed, 0))}
 	f.configure(map[string]bool{fleetAccount: true})
 	f.awaitHealth()
 	if !f.hasFailed() {
 		f.run()
 	}
 	f.verifyLogs()
-	result := "passed"
-	if passed = !f.hasFailed(); !passed {
-		result = "FAILED"
-	}
-	fmt.Printf("%s -fleet %d %v in %.0f s %s\n", result, *fleetSize, f.plan, begin.age().Seconds(), f.summary())
-	return passed
+	return f.conclude(fmt.Sprint("-fleet ", *fleetSize, " ", f.plan), begin)
 }
 
 func (f *fleet) run() {

@@ -45,9 +45,9 @@ type credential struct {
 
 const proberCount = 6
 
-func playLogins(d *deployment, seed uint64) (passed bool) {
+func playLogins(d *deployment, p plan) (passed bool) {
 	begin := now()
-	r := &loginRound{round: newRound(d, plan{seed: seed}, 1), choices: rand.New(rand.NewPCG(seed, 0))}
+	r := &loginRound{round: newRound(d, p, 1), choices: rand.New(rand.NewPCG(p.seed, 0))}
 	d.authority = authorities[*loginsFlag](r)
 	defer d.authority.close()
 	all := append(d.authority.operations(), loginOperation{"reload", r.reloadAll}, loginOperation{"crash", func() { r.whileDown(r.someServer(), func() {}) }})
@@ -60,12 +60,7 @@ func playLogins(d *deployment, seed uint64) (passed bool) {
 		r.operateAmidLogins(operations)
 		r.verifyLogs()
 	}
-	result := "passed"
-	if passed = !r.hasFailed(); !passed {
-		result = "FAILED"
-	}
-	fmt.Printf("%s -logins %s %v in %.0f s %s\n", result, *loginsFlag, r.plan, begin.age().Seconds(), r.summary())
-	return passed
+	return r.conclude(fmt.Sprint("-logins ", *loginsFlag, " ", r.plan), begin)
 }
 
 // operateAmidLogins deals the operations like cards, so that a short round has each of them.
@@ -236,14 +231,6 @@ func (r *loginRound) administer(s *server, login nats.Option, subject, body stri
 		return err
 	}
 	return decode(answer, nil)
-}
-
-// must is for steps of the tester itself that cannot fail.
-func must[T any](value T, err error) T {
-	if err != nil {
-		panic(err)
-	}
-	return value
 }
 
 var base64URL = base64.RawURLEncoding.EncodeToString

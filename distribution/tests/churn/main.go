@@ -1,4 +1,4 @@
-// Churn runs administrative operations against streams that are under load, and checks their contents; or against logins, or an MQTT fleet. See README.md.
+// Churn runs administrative operations and faults against servers that are under load, and checks what their clients see. See README.md.
 package main
 
 import (
@@ -20,7 +20,7 @@ var (
 	firstSeed     = flag.Uint64("seed", 1, "seed of the first round")
 	seedCount     = flag.Uint64("seeds", 1, "number of seeds")
 	alone         = flag.Bool("alone", false, "give each operation its own round instead of mixing them")
-	turnCount     = flag.Int("turns", 20, "operations that each operator does in a round")
+	turnCount     = flag.Int("turns", 20, "operations that each operator does in a round; with -workload, default each operation once")
 	operatorCount = flag.Int("operators", 3, "operators that work at the same time")
 	opsFlag       = flag.String("ops", "", "operations, separated by commas; default all; -name leaves one out")
 	streamsFlag   = flag.String("streams", "", "streams to operate on, written like -ops")
@@ -35,6 +35,12 @@ type plan struct {
 	seed       uint64
 	operations []operation
 	streams    []string
+	names      []string // of the operations, with -workload
+}
+
+// has says whether any of these operations is among the names.
+func (p plan) has(names ...string) bool {
+	return slices.ContainsFunc(names, func(name string) bool { return slices.Contains(p.names, name) })
 }
 
 func newPlan(seed uint64, operations []operation, streams []string) plan {
@@ -46,7 +52,7 @@ func newPlan(seed uint64, operations []operation, streams []string) plan {
 		random.Shuffle(len(streams), func(i, j int) { streams[i], streams[j] = streams[j], streams[i] })
 		streams = streams[:*sampleSize]
 	}
-	return plan{seed, applicable(operations, streams), streams}
+	return plan{seed: seed, operations: applicable(operations, streams), streams: streams}
 }
 
 func applicable(operations []operation, streams []string) []operation {
@@ -54,6 +60,9 @@ func applicable(operations []operation, streams []string) []operation {
 }
 
 func (p plan) String() string {
+	if p.names != nil {
+		return fmt.Sprintf("-servers %d -seed %d -ops %s", *serverCount, p.seed, strings.Join(p.names, ","))
+	}
 	if len(p.operations) == 1 {
 		return fmt.Sprintf("-servers %d -seed %d -ops %s", *serverCount, p.seed, p.operations[0].name)
 	}
@@ -63,6 +72,9 @@ func (p plan) String() string {
 func main() {
 	if len(os.Args) > 1 && os.Args[1] == "guest" {
 		os.Exit(playAsGuest(os.Args[2:]))
+	}
+	if len(os.Args) == 6 && os.Args[1] == "workers" {
+		runWorkers(os.Args[2], os.Args[3], os.Args[4], os.Args[5])
 	}
 	flag.Parse()
 	plans, err := makePlans()
@@ -94,12 +106,14 @@ func playOnNewServers(plans []plan) (played int, passed bool) {
 		fmt.Fprintln(os.Stderr, "churn:", err)
 		os.Exit(2)
 	}
-	if *loginsFlag != "" || *fleetSize > 0 {
+	if *loginsFlag != "" || *fleetSize > 0 || *workloadFlag != "" {
 		play := playLogins
 		if *fleetSize > 0 {
 			play = playFleet
+		} else if *workloadFlag != "" {
+			play = playScenario
 		}
-		passed = play(d, plans[0].seed)
+		passed = play(d, plans[0])
 		d.close(!passed || *keep)
 		return 1, passed
 	}
@@ -131,6 +145,10 @@ func makePlans() ([]plan, error) {
 		return nil, errors.New("-sample must not be negative")
 	case *seedCount == 0 || *turnCount <= 0 || *operatorCount <= 0 || *patience <= 0:
 		return nil, errors.New("-seeds, -turns, -operators and -patience must be positive")
+	case *workloadFlag != "":
+		return makeWorkloadPlans()
+	case slices.ContainsFunc(workloadFlags, isGiven):
+		return nil, fmt.Errorf("-%s need -workload", strings.Join(workloadFlags, ", -"))
 	case *fleetSize != 0:
 		return makeFleetPlans()
 	case *loginsFlag != "":

@@ -20,19 +20,23 @@ func (b backup) request() object { return object{"config": b.Config, "state": b.
 const backupChunk = 4096
 
 // backUp abandons the backup after maxChunks, which may be unlimited.
-func (s *stream) backUp(maxChunks int) (b backup, err error) {
+func (s *stream) backUp(maxChunks int) (backup, error) {
+	defer inBackground(s.ctx, s.surge)()
+	return s.admin.backUp(s.name, maxChunks)
+}
+
+func (c *client) backUp(name string, maxChunks int) (b backup, err error) {
 	begin, chunks := now(), make(chan *nats.Msg, 4096)
-	subscription, err := s.admin.ChanSubscribe(nats.NewInbox(), chunks)
+	subscription, err := c.ChanSubscribe(nats.NewInbox(), chunks)
 	if err != nil {
 		return b, err
 	}
 	defer subscription.Unsubscribe()
-	defer inBackground(s.ctx, s.surge)()
 	request := object{"deliver_subject": subscription.Subject, "chunk_size": backupChunk, "window_size": 2 * backupChunk}
-	err = s.admin.api("STREAM.SNAPSHOT."+s.name, request, &b)
+	err = c.api("STREAM.SNAPSHOT."+name, request, &b)
 	for count := 0; err == nil && count != maxChunks; count++ {
 		var chunk *nats.Msg
-		if chunk, err = s.admin.await("the backup of "+s.name, toLeader, begin, chunks); err != nil || statusOf(chunk) == "204" {
+		if chunk, err = c.await("the backup of "+name, toLeader, begin, chunks); err != nil || statusOf(chunk) == "204" {
 			break
 		}
 		if len(chunk.Data) == 0 {
@@ -47,10 +51,17 @@ func (s *stream) backUp(maxChunks int) (b backup, err error) {
 
 // upload restores a backup, and calls halfway in the middle of it.
 func (s *stream) upload(b backup, halfway func()) error {
+	err := s.admin.restore(s.name, b, halfway)
+	s.note("  upload of %s: %v", s.name, err)
+	s.doubtIfIndefinite(err)
+	return err
+}
+
+func (c *client) restore(name string, b backup, halfway func()) error {
 	var session struct {
 		Subject string `json:"deliver_subject"`
 	}
-	err := s.admin.api("STREAM.RESTORE."+s.name, b.request(), &session)
+	err := c.api("STREAM.RESTORE."+name, b.request(), &session)
 	chunks := slices.Collect(slices.Chunk(b.data, min(len(b.data)/2+1, 16*backupChunk)))
 	for i, chunk := range append(chunks, nil) {
 		if err != nil {
@@ -59,10 +70,8 @@ func (s *stream) upload(b backup, halfway func()) error {
 		if i == len(chunks)/2 {
 			halfway()
 		}
-		err = s.admin.ask(&nats.Msg{Subject: session.Subject, Data: chunk}, throughAPI, nil)
+		err = c.ask(&nats.Msg{Subject: session.Subject, Data: chunk}, throughAPI, nil)
 	}
-	s.note("  upload of %s: %v", s.name, err)
-	s.doubtIfIndefinite(err)
 	return err
 }
 

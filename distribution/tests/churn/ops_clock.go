@@ -1,46 +1,17 @@
 package main
 
 import (
-	_ "embed"
-	"encoding/binary"
 	"errors"
-	"fmt"
-	"os"
-	"os/exec"
-	"strings"
 	"time"
+
+	"natrium.io/tests/rig"
 )
 
-//go:embed clock/step.c
-var clockShim string
-
-func (d *deployment) buildClockShim() error {
-	command := exec.Command("cc", "-O2", "-shared", "-fPIC", "-o", d.path("step.so"), "-xc", "-", "-ldl")
-	command.Stdin = strings.NewReader(clockShim)
-	if output, err := command.CombinedOutput(); err != nil {
-		return fmt.Errorf("compiling the clock shim: %w: %s", err, output)
-	}
-	return nil
-}
-
-func (s *server) clockFile() string { return s.deployment.path(s.tag + ".clock") }
-
-func (s *server) clockEnvironment() []string {
-	return []string{"LD_PRELOAD=" + s.deployment.path("step.so") + " " + os.Getenv("LD_PRELOAD"), "CLOCK_STEP_FILE=" + s.clockFile()}
-}
-
-// setClock writes in place, because the server has mapped the file.
-func (s *server) setClock(hoursAhead int) error {
-	file, err := os.OpenFile(s.clockFile(), os.O_WRONLY|os.O_CREATE, 0o644)
-	if err != nil {
-		return err
-	}
-	return errors.Join(binary.Write(file, binary.NativeEndian, int64(hoursAhead)*3600), file.Close())
-}
+func (s *server) clock() rig.Clock { return rig.Clock(s.deployment.path(s.tag + ".clock")) }
 
 func (s *server) stepClock(hoursAhead int) error {
 	before, err := s.log()
-	if err = errors.Join(err, s.setClock(hoursAhead)); err != nil {
+	if err = errors.Join(err, s.clock().Set(hoursAhead)); err != nil {
 		return err
 	}
 	return s.awaitLog(len(before), "The system clock has stepped", *patience)

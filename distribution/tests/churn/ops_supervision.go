@@ -17,7 +17,7 @@ const saboteurManifest = "Plugin-Id: saboteur\nPlugin-Version: 1.0.0\nPlugin-Cla
 
 // installSaboteur builds the plugin that fails other plugins.
 func (d *deployment) installSaboteur() error {
-	if *loginsFlag != "" {
+	if *loginsFlag != "" || *workloadFlag != "" {
 		return nil
 	}
 	if err := errors.Join(os.WriteFile(d.path("Saboteur.java"), saboteurSource, 0o644),

@@ -62,11 +62,15 @@ func (r *round) play(isLast bool) (passed bool) {
 	}
 	r.verifyLogs()
 	r.closeClients()
+	return r.conclude(r.plan.String(), begin)
+}
+
+func (r *round) conclude(title string, begin instant) (passed bool) {
 	result := "passed"
 	if passed = !r.hasFailed(); !passed {
 		result = "FAILED"
 	}
-	fmt.Printf("%s %v in %.0f s %s\n", result, r.plan, begin.age().Seconds(), r.summary())
+	fmt.Printf("%s %v in %.0f s %s\n", result, title, begin.age().Seconds(), r.summary())
 	return passed
 }
 
@@ -272,6 +276,10 @@ func (r *round) verifyLogs() {
 			r.fault("the log of %s: %v", s.tag, err)
 		}
 	}
+	r.dumpThreadsIfFailed()
+}
+
+func (r *round) dumpThreadsIfFailed() {
 	inParallel(r.servers, func(s *server) {
 		if r.hasFailed() && s.isRunning() {
 			r.note("thread dump of %s: %v", s.tag, s.dumpThreads())

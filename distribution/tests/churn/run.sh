@@ -3,7 +3,7 @@
 set -euo pipefail
 
 usage() {
-  echo "usage: $0 INSTALLATION/bin/nats-server ci|topology|fleet|all|new [flags of churn]" >&2
+  echo "usage: $0 INSTALLATION/bin/nats-server ci|topology|fleet|faults|crash|replicas|order|qos|http|all|new|one [flags of churn]" >&2
   exit 2
 }
 
@@ -25,6 +25,7 @@ case $campaign in
       "-logins pf4j -servers 1 -ops -crash,-reload -turns 3"
       "-logins operator -servers 3 -ops -crash -turns 5" # "missed" restarts a server too
       "-fleet 60 -servers 3 -ops -restart,-stepdown -turns 3"
+      "-workload http -ops -crash"
     )
     ;;
   topology)
@@ -33,6 +34,12 @@ case $campaign in
   fleet)
     runs=("-fleet 200 -servers 3 -seeds 10 -turns 5")
     ;;
+  faults | replicas) runs=("-workload $campaign") ;;
+  crash) runs=("-workload crash -ops -clock-back -turns 24" "-workload crash -ops kill,clock-back -turns 8") ;;
+  order) runs=("-workload order -turns 5" "-workload order -order-by none -ops kill-leader") ;;
+  qos) runs=("-workload qos -turns 10" "-workload qos -servers 3 -turns 6") ;;
+  http) runs=("-workload http -seeds 3 -turns 27" "-workload http -servers 1 -ops -stepdown -turns 24") ;;
+  one) runs=("") ;;
   all)
     clocks=clock-step,freeze,crash,consumer-pause,mqtt-session,message-erase
     runs=(
@@ -73,6 +80,15 @@ case $campaign in
     ;;
   *) usage ;;
 esac
+
+if [[ " ${runs[*]} ${flags[*]} " == *-workload[\ =]"order "* ]]; then
+  clients=${XDG_CACHE_HOME:-$HOME/.cache}/natrium-order
+  jnats=$(sed -n 's,.*<jnats.version>\(.*\)</jnats.version>.*,\1,p' "$(dirname "$0")/../../../pom.xml")
+  export CLASSPATH=$clients/jnats-$jnats.jar PYTHONPATH=$clients/python
+  mkdir -p "$clients"
+  [ -f "$CLASSPATH" ] || (cd "$clients" && mvn -q dependency:copy -Dartifact="io.nats:jnats:$jnats" -DoutputDirectory="$clients")
+  [ -d "$PYTHONPATH/nats" ] || python3 -m pip install --quiet --disable-pip-version-check --target "$PYTHONPATH" nats-py==2.17.0
+fi
 
 build=$(mktemp -d)
 trap 'rm -rf "$build"' EXIT

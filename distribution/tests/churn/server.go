@@ -1,12 +1,14 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"os"
 	"os/exec"
 	"regexp"
+	"slices"
 	"strings"
 	"syscall"
 	"time"
@@ -20,10 +22,21 @@ type server struct {
 	deployment                   *deployment
 	tag, name, cluster           string
 	client, monitor, route, mqtt string
+	api                          string // of the http plugin
 	// Only in a supercluster. The other cluster reaches the gateway through the relay.
 	gateway, relay, leafnodes string
+	// Only in the fault table. It advertises the dead end, so that all routes pass the relays.
+	relayedRoutes []string
+	deadEnd       string
+
+	// A scenario may change these before a start.
+	program            string
+	environment        []string
+	hoursAhead         int
+	isPID1, hasOwnDisk bool
 
 	process           *rig.Process
+	logOffset         int // where the log of this process begins
 	firstPluginReload instant
 	bystander         *nats.Conn // only with -logins
 	excuses           []excuse
@@ -62,10 +75,15 @@ func (s *server) config() []byte {
 	if *fleetSize > 0 {
 		text = fmt.Appendf(nil, fleetConfig, s.name, s.client, s.monitor, d.path(s.name+".store"), *fileShards, s.mqtt, fleetLimits())
 	}
+	if d.settings != nil {
+		text = []byte(d.settings(s))
+	}
 	if *hasQueues && s == d.servers[0] {
 		text = append(text, "include queues.conf\n"...)
 	}
-	if isCluster() {
+	if s.relayedRoutes != nil {
+		text = append(text, rig.ClusterBlock(s.cluster, s.route, s.relayedRoutes, "advertise: "+s.deadEnd)...)
+	} else if isCluster() {
 		routes := d.addresses(s.cluster, func(s *server) string { return s.route })
 		text = append(text, rig.ClusterBlock(s.cluster, s.route, routes)...)
 	}
@@ -76,20 +94,52 @@ func (s *server) config() []byte {
 }
 
 func (d *deployment) command(ctx context.Context, program string, arguments ...string) *exec.Cmd {
-	command := exec.CommandContext(ctx, d.path("natrium/bin/"+program), arguments...)
+	return d.child(ctx, append([]string{d.path("natrium/bin/" + program)}, arguments...))
+}
+
+func (d *deployment) child(ctx context.Context, words []string) *exec.Cmd {
+	command := exec.CommandContext(ctx, words[0], words[1:]...)
 	command.Env = append(os.Environ(), "NATRIUM_CACHE=off", "TMPDIR="+d.directory, "NATRIUM_PLUGINS="+optionalPlugin(),
 		"NATRIUM_JAVA_OPTS="+javaOptions+os.Getenv("NATRIUM_JAVA_OPTS"))
 	command.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
 	return command
 }
 
+// command runs the server, behind the words of a wrapper if there are any.
+func (s *server) command(ctx context.Context, wrapper ...string) *exec.Cmd {
+	d := s.deployment
+	if s.isPID1 {
+		wrapper = append(wrapper, "unshare", "--mount-proc")
+	}
+	command := d.child(ctx, append(wrapper, cmp.Or(s.program, *programFlag, d.path("natrium/bin/nats-server")), "-c", d.path(s.tag+".conf")))
+	command.Env = slices.Concat(command.Env, s.clock().Environment(), s.environment)
+	if s.isPID1 {
+		command.SysProcAttr.Cloneflags = syscall.CLONE_NEWPID
+	}
+	return command
+}
+
+func (s *server) file(suffix string) string { return s.deployment.path(s.name + "." + suffix) }
+func (s *server) store() string             { return s.file("store") }
+
 func (s *server) start() error {
+	if err := s.launch(); err != nil {
+		return err
+	}
+	return s.awaitReady()
+}
+
+func (s *server) awaitReady() error {
+	return s.awaitLog(s.logOffset, "Server is ready", max(*patience, startTimeout))
+}
+
+func (s *server) launch() error {
 	d := s.deployment
 	if err := os.WriteFile(d.path(s.tag+".conf"), s.config(), 0o644); err != nil {
 		return err
 	}
 	// With a stream of nats-server in it, each start and plugin reload compares the two stores.
-	if *fleetSize == 0 {
+	if *fleetSize == 0 && *workloadFlag == "" {
 		if err := os.MkdirAll(d.path(s.name+".store/jetstream/"+idleAccount+"/streams/LEFT"), 0o755); err != nil {
 			return err
 		}
@@ -98,16 +148,12 @@ func (s *server) start() error {
 	if err != nil && !errors.Is(err, os.ErrNotExist) {
 		return err
 	}
-	command := d.command(context.Background(), "nats-server", "-c", d.path(s.tag+".conf"))
-	if err := s.setClock(0); err != nil {
+	if err := s.clock().Set(s.hoursAhead); err != nil {
 		return err
 	}
-	command.Env = append(command.Env, s.clockEnvironment()...)
-	if s.process, err = rig.Start(command, d.path(s.tag+".log")); err != nil {
-		return err
-	}
-	s.firstPluginReload = never
-	return s.awaitLog(len(before), "Server is ready", max(*patience, startTimeout))
+	s.firstPluginReload, s.logOffset = never, len(before)
+	s.process, err = rig.Start(s.command(context.Background()), d.path(s.tag+".log"))
+	return err
 }
 
 func (s *server) isRunning() bool { return s.process.IsRunning() }

@@ -6,11 +6,13 @@ import (
 	"os"
 	"os/exec"
 	"sync/atomic"
+	"syscall"
 	"time"
 
 	"github.com/nats-io/jwt/v2"
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nkeys"
+	"natrium.io/tests/rig"
 )
 
 const patience = 20 * time.Second
@@ -18,7 +20,7 @@ const patience = 20 * time.Second
 // A server is a running process with a full resolver and JetStream.
 type server struct {
 	exe, dir, url string
-	process       *exec.Cmd
+	process       *rig.Process
 	operator      nkeys.KeyPair
 	system        account
 	admin         *client
@@ -65,12 +67,13 @@ func start(exe string) *server {
 }
 
 func (s *server) run() {
-	s.process = exec.Command(s.exe, "-c", "server.conf")
-	s.process.Dir = s.dir
+	command := exec.Command(s.exe, "-c", "server.conf")
+	command.Dir = s.dir
+	log := os.DevNull
 	if os.Getenv("LOG") != "" {
-		s.process.Stderr = os.Stderr
+		log = "/dev/stderr"
 	}
-	check(s.process.Start())
+	s.process = must(rig.Start(command, log))
 	var ports struct{ Nats []string }
 	for end := time.Now().Add(3 * patience); time.Now().Before(end); time.Sleep(50 * time.Millisecond) {
 		text, _ := os.ReadFile(fmt.Sprintf("%s/nats-server_%d.ports", s.dir, s.process.Process.Pid))
@@ -85,8 +88,9 @@ func (s *server) run() {
 }
 
 func (s *server) kill() {
-	check(s.process.Process.Kill())
-	must(s.process.Process.Wait())
+	if s.process.IsRunning() {
+		check(s.process.Stop(syscall.SIGKILL, patience))
+	}
 }
 
 func (s *server) stop() {

@@ -85,3 +85,15 @@ func ClusterBlock(name, listen string, routes []string, options ...string) strin
 	return fmt.Sprintf("cluster {\nname: %s\nlisten: %s\nroutes: [nats://%s]\n%s\n}\n",
 		name, listen, strings.Join(routes, ", nats://"), strings.Join(options, "\n"))
 }
+
+// CPUTime is the time that the process has run, in user and kernel mode.
+func (p *Process) CPUTime() (time.Duration, error) {
+	stat, err := os.ReadFile(fmt.Sprintf("/proc/%d/stat", p.Pid))
+	if err != nil {
+		return 0, err
+	}
+	_, rest, _ := strings.Cut(string(stat), ") ")
+	var user, kernel time.Duration
+	_, err = fmt.Sscan(strings.Join(strings.Fields(rest)[11:13], " "), &user, &kernel)
+	return (user + kernel) * 10 * time.Millisecond, err
+}

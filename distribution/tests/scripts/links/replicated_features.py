@@ -12,10 +12,31 @@ import shutil
 import signal
 import time
 
-from lab import main, numbers, same, until
-from replicas import ACCOUNTS, cluster, create, is_healthy
+from lab import cluster_block, main, numbers, same, until
 
+ACCOUNTS = '''accounts { A { jetstream: true, users: [{user: a, password: a}] }
+                         $SYS { users: [{user: s, password: s}] } }'''
 SECRET = 'the secret ' * 20
+
+
+def is_healthy(server):
+    try:
+        return server.get('healthz')['status'] == 'ok'
+    except OSError:
+        return False
+
+
+def cluster(lab, kinds, more=ACCOUNTS, jetstream=''):
+    servers = [lab.server(kind, f's{n}') for n, kind in enumerate(kinds)]
+    routes = [server.route for server in servers]
+    for server in servers:
+        server.start(cluster_block('C', server.route, routes) + f'jetstream {{ store_dir: STORE, {jetstream} }}\n{more}')
+    until(lambda: all(map(is_healthy, servers)), 'a healthy cluster', 90)
+    return servers
+
+
+def create(client, name, **config):
+    until(lambda: 'error' not in client.api('STREAM.CREATE.' + name, name=name, num_replicas=3, **config), name)
 
 
 class Application:

@@ -4,7 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"math"
-	"math/rand"
+	"math/rand/v2"
 	"slices"
 	"sync"
 	"time"
@@ -58,7 +58,7 @@ func (r *register) client(client int, js nats.JetStreamContext) func() error {
 		count++
 		key, value := fmt.Sprint(int(time.Since(r.began).Minutes())), fmt.Sprint(client, "-", count)
 		call := r.now()
-		if rand.Intn(3) == 0 {
+		if rand.IntN(3) == 0 {
 			_, err = bucket.PutString(key, value)
 			return r.note(key, call, access{writes: true, value: value}, err)
 		}
@@ -69,7 +69,7 @@ func (r *register) client(client int, js nats.JetStreamContext) func() error {
 			return err
 		}
 		old := string(entry.Value())
-		if err = r.note(key, call, access{reads: true, old: old}, nil); rand.Intn(2) == 0 {
+		if err = r.note(key, call, access{reads: true, old: old}, nil); rand.IntN(2) == 0 {
 			return err
 		}
 		call = r.now()
@@ -94,7 +94,7 @@ func (r *register) note(key string, call int64, a access, err error) error {
 	return err
 }
 
-func (r *register) check() bool {
+func (r *register) check(c *cluster) {
 	operations, results := 0, map[porcupine.CheckResult]int{}
 	for _, history := range r.histories {
 		seen := map[string]bool{}
@@ -106,6 +106,6 @@ func (r *register) check() bool {
 		operations += len(history)
 		results[porcupine.CheckOperationsTimeout(registerModel, history, time.Minute)]++
 	}
-	return verdict(results[porcupine.Ok] == len(r.histories), "register: %d operations, %d of %d keys linearizable, %d undecided",
+	c.report(results[porcupine.Ok] == len(r.histories), "register: %d operations, %d of %d keys linearizable, %d undecided",
 		operations, results[porcupine.Ok], len(r.histories), results[porcupine.Unknown])
 }

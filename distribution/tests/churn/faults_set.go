@@ -11,8 +11,8 @@ import (
 	"github.com/nats-io/nats.go"
 )
 
-// element begins each payload of the set, so that faults find the messages in the files.
-const element = "set-element"
+// setElement begins each payload of the set, so that faults find the messages in the files.
+const setElement = "set-element"
 
 // set adds unique values to a stream and at the end reads them from each replica.
 type set struct {
@@ -46,7 +46,7 @@ func (s *set) adder(client int, js nats.JetStreamContext) func() error {
 	var count, last uint64
 	return func() error {
 		id, began := fmt.Sprint(client, "-", count), time.Now()
-		ack, err := js.Publish("SET", []byte(element+id), nats.MsgId(id), nats.RetryAttempts(0))
+		ack, err := js.Publish("SET", []byte(setElement+id), nats.MsgId(id), nats.RetryAttempts(0))
 		if err != nil {
 			return err
 		}
@@ -55,7 +55,7 @@ func (s *set) adder(client int, js nats.JetStreamContext) func() error {
 		if ack.Sequence <= last {
 			s.reordered++
 		}
-		s.acknowledged[element+id], s.lastBegun = ack.Sequence, began
+		s.acknowledged[setElement+id], s.lastBegun = ack.Sequence, began
 		count, last = count+1, ack.Sequence
 		return nil
 	}
@@ -78,7 +78,7 @@ func (s *set) upload(round int) {
 }
 
 func (s *set) addLarge(id string) error {
-	value := element + id + strings.Repeat(".", 240_000)
+	value := setElement + id + strings.Repeat(".", 240_000)
 	ack, err := s.js.Publish("SET", []byte(value), nats.MsgId(id))
 	if err == nil {
 		s.Lock()
@@ -133,7 +133,7 @@ func (s *set) read() map[uint64]string {
 }
 
 // check reads only the leader of a cluster that has not recovered.
-func (s *set) check(recovered bool) bool {
+func (s *set) check(recovered bool) {
 	lost, doubled, agree := map[string]bool{}, map[string]bool{}, true
 	var former map[uint64]string
 	for _, replica := range s.cluster.servers[:s.config.Replicas] {
@@ -154,7 +154,7 @@ func (s *set) check(recovered bool) bool {
 		}
 		agree, former = agree && (former == nil || maps.Equal(former, values)), values
 	}
-	return verdict(len(lost)+len(doubled)+s.reordered == 0 && agree,
+	s.cluster.report(len(lost)+len(doubled)+s.reordered == 0 && agree,
 		"set: %d acknowledged, %d lost, %d doubled, %d reordered, replicas agree: %t",
 		len(s.acknowledged), len(lost), len(doubled), s.reordered, agree)
 }

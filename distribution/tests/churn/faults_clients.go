@@ -11,11 +11,11 @@ import (
 	"github.com/nats-io/nats.go"
 )
 
-// timeout is how long a client waits before it takes the outcome of an operation as unknown.
-const timeout = time.Second
+// clientTimeout is how long a client waits before it takes the outcome of an operation as unknown.
+const clientTimeout = time.Second
 
-// workloads runs a set, a queue and a register, each with one client at each server.
-type workloads struct {
+// traffic runs a set, a queue and a register, each with one client at each server.
+type traffic struct {
 	set       *set
 	queue     *queue
 	register  *register
@@ -26,18 +26,18 @@ type workloads struct {
 	clients   sync.WaitGroup
 }
 
-func startWorkloads(c *cluster, replicas int) *workloads {
+func startTraffic(c *cluster, replicas int) *traffic {
 	var contexts []nats.JetStreamContext
-	for _, s := range c.servers {
-		contexts = append(contexts, must(c.connect(s).JetStream(nats.MaxWait(timeout))))
+	for _, client := range c.clients {
+		contexts = append(contexts, must(client.JetStream(nats.MaxWait(clientTimeout))))
 	}
 	admin := must(c.clients[0].JetStream())
 	addStream(admin, &nats.StreamConfig{Name: "BALLAST", Subjects: []string{"ballast"}, Replicas: replicas})
-	w := &workloads{set: newSet(c, admin, replicas), queue: newQueue(admin, replicas), register: newRegister(admin, replicas)}
+	w := &traffic{set: newSet(c, admin, replicas), queue: newQueue(admin, replicas), register: newRegister(admin, replicas)}
 	for client, js := range contexts {
 		w.repeat(20*time.Millisecond, w.set.adder(client, js))
 		w.repeat(100*time.Millisecond, w.queue.producer(client, js))
-		w.repeat(50*time.Millisecond, w.queue.consumer(c.clients[client]))
+		w.repeat(50*time.Millisecond, w.queue.consumer(c.clients[client].Conn))
 		w.repeat(30*time.Millisecond, w.register.client(client, js))
 	}
 	return w
@@ -50,7 +50,7 @@ func addStream(js nats.JetStreamContext, config *nats.StreamConfig) {
 	})
 }
 
-func (w *workloads) repeat(pause time.Duration, operation func() error) {
+func (w *traffic) repeat(pause time.Duration, operation func() error) {
 	count := &atomic.Int64{}
 	w.successes = append(w.successes, count)
 	w.clients.Go(func() {
@@ -58,7 +58,7 @@ func (w *workloads) repeat(pause time.Duration, operation func() error) {
 			if operation() == nil {
 				count.Add(1)
 			}
-			for left := *slow - 1; left > 0 && !w.hurried.Load(); left-- {
+			for left := *slowdown - 1; left > 0 && !w.hurried.Load(); left-- {
 				time.Sleep(pause)
 			}
 		}
@@ -66,14 +66,14 @@ func (w *workloads) repeat(pause time.Duration, operation func() error) {
 }
 
 // hurry lets the next fault meet slowed clients at their full rate.
-func (w *workloads) hurry() {
+func (w *traffic) hurry() {
 	w.hurried.Store(true)
 	time.AfterFunc(time.Second, func() { w.hurried.Store(false) })
 	time.Sleep(time.Second / 2)
 }
 
 // awaitProgress waits until each client has had another success.
-func (w *workloads) awaitProgress() {
+func (w *traffic) awaitProgress() {
 	for client, count := range w.successes {
 		before := count.Load()
 		await(fmt.Sprint("client ", client, " goes on"), func() error {
@@ -85,21 +85,18 @@ func (w *workloads) awaitProgress() {
 	}
 }
 
-func (w *workloads) stop() {
+func (w *traffic) stop() {
 	w.stopped.Store(true)
 	w.clients.Wait()
 }
 
-func (w *workloads) check(c *cluster, recovered bool) bool {
+func (w *traffic) check(c *cluster, recovered bool) {
 	if count := len(w.failovers); count > 0 {
 		slices.Sort(w.failovers)
 		fmt.Printf("  writes go on after %.1f s (median of %d), at most %.1f s\n",
 			w.failovers[count/2].Seconds(), count, w.failovers[count-1].Seconds())
 	}
-	return !slices.Contains([]bool{w.register.check(), w.set.check(recovered), w.queue.check(c.clients[0])}, false)
-}
-
-func verdict(ok bool, format string, values ...any) bool {
-	fmt.Printf("  %-7s%s\n", map[bool]string{true: "ok", false: "FAILED"}[ok], fmt.Sprintf(format, values...))
-	return ok
+	w.register.check(c)
+	w.set.check(recovered)
+	w.queue.check(c)
 }

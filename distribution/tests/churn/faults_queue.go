@@ -22,7 +22,7 @@ func newQueue(js nats.JetStreamContext, replicas int) *queue {
 	addStream(js, &nats.StreamConfig{Name: "QUEUE", Replicas: replicas, Retention: nats.WorkQueuePolicy})
 	await("the consumer is created", func() error {
 		_, err := js.AddConsumer("QUEUE",
-			&nats.ConsumerConfig{Durable: "worker", AckPolicy: nats.AckExplicitPolicy, AckWait: 2 * timeout})
+			&nats.ConsumerConfig{Durable: "worker", AckPolicy: nats.AckExplicitPolicy, AckWait: 2 * clientTimeout})
 		return err
 	})
 	return &queue{delivered: map[string]bool{}, finished: map[string]time.Time{}}
@@ -49,16 +49,16 @@ func (q *queue) consumer(client *nats.Conn) func() error {
 		began := time.Now()
 		inbox := must(client.SubscribeSync(nats.NewInbox()))
 		defer inbox.Unsubscribe()
-		pull := fmt.Appendf(nil, `{"batch":1,"expires":%d}`, timeout/2)
+		pull := fmt.Appendf(nil, `{"batch":1,"expires":%d}`, clientTimeout/2)
 		if err := client.PublishRequest("$JS.API.CONSUMER.MSG.NEXT.QUEUE.worker", inbox.Subject, pull); err != nil {
 			return err
 		}
-		message, err := inbox.NextMsg(timeout)
+		message, err := inbox.NextMsg(clientTimeout)
 		if err != nil || len(message.Data) == 0 {
 			return fmt.Errorf("no job: %v", err)
 		}
 		job := string(message.Data)
-		_, err = client.Request(message.Reply, []byte("+ACK"), timeout)
+		_, err = client.Request(message.Reply, []byte("+ACK"), clientTimeout)
 		q.Lock()
 		defer q.Unlock()
 		q.delivered[job] = true
@@ -81,13 +81,13 @@ func (q *queue) lost() (count int) {
 }
 
 // check drains the queue until no job is missing, or none has come for several times ack_wait.
-func (q *queue) check(client *nats.Conn) bool {
-	take := q.consumer(client)
-	for last := time.Now(); q.lost() > 0 && time.Since(last) < 10*timeout; time.Sleep(time.Millisecond) {
+func (q *queue) check(c *cluster) {
+	take := q.consumer(c.clients[0].Conn)
+	for last := time.Now(); q.lost() > 0 && time.Since(last) < 10*clientTimeout; time.Sleep(time.Millisecond) {
 		if take() == nil {
 			last = time.Now()
 		}
 	}
-	return verdict(q.lost()+q.repeated == 0, "queue: %d acknowledged, %d lost, %d delivered after they were finished",
+	c.report(q.lost()+q.repeated == 0, "queue: %d acknowledged, %d lost, %d delivered after they were finished",
 		len(q.enqueued), q.lost(), q.repeated)
 }

@@ -1,4 +1,4 @@
-"""Workers of the Python client; see work in main.go. Arguments: servers, consumer, workers, log."""
+"""Workers of the Python client; see order_workers.go. Arguments: servers, consumer, workers, log."""
 
 import asyncio
 import os

@@ -2,8 +2,7 @@ package main
 
 import (
 	"bytes"
-	"fmt"
-	"math/rand"
+	"math/rand/v2"
 	"net"
 	"sync/atomic"
 	"time"
@@ -11,32 +10,33 @@ import (
 
 // network relays the routes. A cut direction holds its bytes back, as TCP does in a partition.
 type network struct {
-	cut       [size][size]atomic.Bool
+	cut       [clusterSize][clusterSize]atomic.Bool
 	bad       atomic.Bool
 	listeners []net.Listener
 }
 
-func relayAddress(from, to int) string { return fmt.Sprint("127.0.0.1:", relayPort+from*size+to) }
-
-func newNetwork() *network {
+func newNetwork(d *deployment) *network {
 	n := &network{}
-	for from := range size {
-		for to := range size {
-			listener := must(net.Listen("tcp", relayAddress(from, to)))
-			n.listeners = append(n.listeners, listener)
-			go n.relay(listener, from, to)
+	for from, s := range d.servers {
+		succeed(d.ports.Assign(&s.deadEnd))
+		for to, target := range d.servers {
+			if to != from {
+				listener := must(net.Listen("tcp", "127.0.0.1:0"))
+				n.listeners, s.relayedRoutes = append(n.listeners, listener), append(s.relayedRoutes, listener.Addr().String())
+				go n.relay(listener, target.route, from, to)
+			}
 		}
 	}
 	return n
 }
 
-func (n *network) relay(listener net.Listener, from, to int) {
+func (n *network) relay(listener net.Listener, target string, from, to int) {
 	for {
 		near, err := listener.Accept()
 		if err != nil {
 			return
 		}
-		far, err := net.Dial("tcp", fmt.Sprint("127.0.0.1:", routePort+to))
+		far, err := net.Dial("tcp", target)
 		if err != nil {
 			near.Close()
 			continue
@@ -79,8 +79,8 @@ func (n *network) delay() time.Duration {
 	if !n.bad.Load() {
 		return 0
 	}
-	millis := 50 + rand.Intn(100)
-	if rand.Intn(20) == 0 {
+	millis := 50 + rand.IntN(100)
+	if rand.IntN(20) == 0 {
 		millis += 400
 	}
 	return time.Duration(millis) * time.Millisecond
@@ -88,7 +88,7 @@ func (n *network) delay() time.Duration {
 
 // mute stops what one server sends to others.
 func (n *network) mute(from *server, others ...*server) {
-	each(others, func(to *server) { n.cut[from.number][to.number].Store(true) })
+	each(others, func(to *server) { n.cut[from.number()][to.number()].Store(true) })
 }
 
 // separate stops both directions between one server and others.
@@ -98,8 +98,8 @@ func (n *network) separate(one *server, others ...*server) {
 }
 
 func (n *network) heal() {
-	for i := range size * size {
-		n.cut[i/size][i%size].Store(false)
+	for i := range clusterSize * clusterSize {
+		n.cut[i/clusterSize][i%clusterSize].Store(false)
 	}
 }
 

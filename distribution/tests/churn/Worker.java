@@ -16,7 +16,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ThreadLocalRandom;
 
-/** Workers of the Java client; see work in main.go. Arguments: servers, consumer, workers, log. */
+/** Workers of the Java client; see order_workers.go. Arguments: servers, consumer, workers, log. */
 public final class Worker {
 
   private Worker() {}
