@@ -11,12 +11,6 @@
   <artifactId>natrium-bench</artifactId>
   <name>Natrium benchmark</name>
   <description>Load generator, comparison with the reference server, and micro-benchmarks; not shipped</description>
-  <properties>
-    <tests.groups/>
-    <tests.excluded>soak</tests.excluded>
-    <natrium.soak.seconds>3600</natrium.soak.seconds>
-    <natrium.soak.rate>20000</natrium.soak.rate>
-  </properties>
   <dependencies>
     <!-- Generator and driver use these two alone. -->
     <dependency>
@@ -86,18 +80,6 @@
         </executions>
       </plugin>
       <plugin>
-        <artifactId>maven-surefire-plugin</artifactId>
-        <configuration>
-          <groups>${tests.groups}</groups>
-          <excludedGroups>${tests.excluded}</excludedGroups>
-          <systemPropertyVariables>
-            <natrium.soak.command>${project.basedir}/../full/target/natrium-${project.version}/bin/nats-server</natrium.soak.command>
-            <natrium.soak.seconds>${natrium.soak.seconds}</natrium.soak.seconds>
-            <natrium.soak.rate>${natrium.soak.rate}</natrium.soak.rate>
-          </systemPropertyVariables>
-        </configuration>
-      </plugin>
-      <plugin>
         <artifactId>maven-checkstyle-plugin</artifactId>
         <configuration>
           <!-- Not what JMH generates. -->
@@ -117,18 +99,4 @@
       </plugin>
     </plugins>
   </build>
-
-  <profiles>
-    <profile>
-      <!-- mvn verify -Psoak -pl distribution/full,distribution/bench -am
-           -Dnatrium.soak.seconds=3600 -Dnatrium.soak.rate=20000; the report is in
-           target/surefire-reports -->
-      <id>soak</id>
-      <properties>
-        <tests.groups>soak</tests.groups>
-        <tests.excluded/>
-        <tests.jit>-XX:TieredStopAtLevel=4</tests.jit>
-      </properties>
-    </profile>
-  </profiles>
 </project>

@@ -23,7 +23,7 @@ type deployment struct {
 }
 
 const memberConfig = `server_tags: [s%d]
-jetstream { store_dir: %q, max_file: 4GB, max_mem: 192MB, domain: %s }
+jetstream { store_dir: %q, max_file: 4GB, max_mem: 192MB, domain: %s, balance: leaders }
 mqtt { listen: %s, stream_replicas: 3, ack_wait: "2s" }
 leafnodes { listen: %s }
 plugins { store-s3 { archives {
@@ -58,7 +58,7 @@ func newDeployment(executable, directory string) (*deployment, error) {
 	}
 	for _, name := range []string{"steady", "reloaded", "restarted", "leaf"} {
 		s := &server{deployment: d, name: name}
-		err = errors.Join(err, d.ports.Assign(&s.client, &s.monitor, &s.route, &s.mqtt, &s.leafnodes, &s.websocket))
+		err = errors.Join(err, d.ports.Assign(&s.client, &s.monitor, &s.route, &s.mqtt, &s.leafnodes, &s.websocket, &s.api), s.clock().Set(0))
 		d.all = append(d.all, s)
 	}
 	d.steady, d.reloaded, d.restarted, d.leaf, d.cluster = d.all[0], d.all[1], d.all[2], d.all[3], d.all[:3]
@@ -67,15 +67,15 @@ func newDeployment(executable, directory string) (*deployment, error) {
 	}
 	for _, words := range [][]string{
 		{"cp", "-RL", home + "/.", d.path("natrium")},
-		{d.path("natrium/bin/natrium"), "plugin", "install", "store-s3"},
+		{"openssl", "req", "-x509", "-newkey", "rsa:2048", "-nodes", "-subj", "/CN=soak", "-addext", "subjectAltName=IP:127.0.0.1",
+			"-keyout", d.path("key.pem"), "-out", d.path("certificate.pem")},
 	} {
 		command := exec.Command(words[0], words[1:]...)
-		command.Env = append(os.Environ(), "NATRIUM_CACHE=off")
 		if text, err := command.CombinedOutput(); err != nil {
 			return nil, fmt.Errorf("%v: %w: %s", words, err, text)
 		}
 	}
-	return d, errors.Join(err, d.writeConfigs(), d.writeAccounts(nil))
+	return d, errors.Join(err, d.writeConfigs(), d.writeAccounts(0, nil), rig.BuildClockShim(directory))
 }
 
 func (d *deployment) path(name string) string { return filepath.Join(d.directory, name) }
@@ -91,23 +91,29 @@ func (d *deployment) writeConfigs() (err error) {
 		text := fmt.Sprintf("server_name: %s, listen: %s, http: %s\nwebsocket { listen: %s, no_tls: true }\ninclude accounts.conf\n",
 			s.name, s.client, s.monitor, s.websocket)
 		text += "max_closed_clients: 200 # the default list would take hours to fill\n"
+		text += "authorization { timeout: 60 } # logins wait during a reload of auth-basic\n"
+		if s == d.reloaded {
+			text += fmt.Sprintf("allow_non_tls: true, tls { cert_file: %q, key_file: %q, timeout: 30 }\n", d.path("certificate.pem"), d.path("key.pem"))
+		}
 		if s == d.leaf {
 			text += fmt.Sprintf("leafnodes { remotes: [{account: %s, urls: [%s]}] }\n", loadAccount, remotes)
 		} else {
 			text += fmt.Sprintf(memberConfig, i, s.files("store"), domain, s.mqtt, s.leafnodes, d.path("data/lasting"),
 				fmt.Sprintf(churnArchive, d.path("data/archive"))) + rig.ClusterBlock("east", s.route, routes)
+			text += fmt.Sprintf("http_api { listen: %q }\n", s.api)
 		}
 		err = errors.Join(err, os.MkdirAll(s.files("tmp"), 0o755), os.WriteFile(d.path(s.name+".conf"), []byte(text), 0o644))
 	}
 	return err
 }
 
-func (d *deployment) writeAccounts(guests []string) error {
+// writeAccounts also changes a limit of the clients that stay connected.
+func (d *deployment) writeAccounts(round uint64, guests []string) error {
 	text := fmt.Appendf(nil, "system_account: %s\naccounts {\n%[1]s { users: [{user: %[1]s, password: %[1]s}] }\n", systemAccount)
 	for _, name := range append([]string{loadAccount}, guests...) {
 		text = fmt.Appendf(text, "%s { jetstream: enabled, users: [{user: %[1]s, password: %[1]s}] }\n", name)
 	}
-	return os.WriteFile(d.path("accounts.conf"), append(text, "}\n"...), 0o644)
+	return os.WriteFile(d.path("accounts.conf"), fmt.Appendf(text, "}\nmax_payload: %dMB\n", 1+round%2), 0o644)
 }
 
 func (d *deployment) awaitHealth() error {

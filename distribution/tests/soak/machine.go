@@ -1,15 +1,12 @@
 package main
 
 import (
-	"bytes"
 	"context"
 	"errors"
-	"fmt"
 	"math/rand/v2"
 	"os"
 	"runtime"
 	"slices"
-	"strconv"
 	"time"
 
 	"golang.org/x/sys/unix"
@@ -71,13 +68,7 @@ func stolenTicks() (float64, error) {
 }
 
 // processTicks is the user and system time of a process.
-func processTicks(pid int) (float64, error) {
-	stat, err := os.ReadFile(fmt.Sprintf("/proc/%d/stat", pid))
-	if err != nil {
-		return 0, err
-	}
-	fields := bytes.Fields(stat[bytes.LastIndexByte(stat, ')')+1:])
-	user, userErr := strconv.ParseFloat(string(fields[11]), 64)
-	system, systemErr := strconv.ParseFloat(string(fields[12]), 64)
-	return user + system, errors.Join(userErr, systemErr)
+func (s *server) processTicks() (float64, error) {
+	spent, err := s.process.CPUTime()
+	return 100 * spent.Seconds(), err
 }

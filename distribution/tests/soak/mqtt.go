@@ -5,6 +5,8 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
+	"net"
+	"net/url"
 	"strconv"
 	"time"
 
@@ -19,6 +21,9 @@ type device struct {
 	receive mqtt.MessageHandler
 	servers []*server
 	random  *rand.Rand
+	socket  net.Conn
+	// statusTopic, if set, retains its will.
+	statusTopic string
 }
 
 func (r *run) newDevice(id string, isClean bool) *device {
@@ -36,10 +41,18 @@ func (d *device) connect() error {
 	if d.Client != nil && d.IsConnectionOpen() {
 		return nil
 	}
-	d.Client = mqtt.NewClient(mqtt.NewClientOptions().AddBroker("tcp://"+pick(d.random, d.servers).mqtt).
+	options := mqtt.NewClientOptions().AddBroker("tcp://"+pick(d.random, d.servers).mqtt).
 		SetProtocolVersion(4).SetClientID(d.id).SetCleanSession(d.isClean).SetUsername(loadAccount).SetPassword(loadAccount).
 		SetWill("gone/"+d.id, "gone", 0, false).SetAutoReconnect(false).SetConnectTimeout(requestTimeout).
-		SetWriteTimeout(requestTimeout).SetDefaultPublishHandler(d.receive))
+		SetWriteTimeout(requestTimeout).SetDefaultPublishHandler(d.receive).
+		SetCustomOpenConnectionFn(func(broker *url.URL, _ mqtt.ClientOptions) (_ net.Conn, err error) {
+			d.socket, err = net.DialTimeout("tcp", broker.Host, requestTimeout)
+			return d.socket, err
+		})
+	if d.statusTopic != "" {
+		options.SetWill(d.statusTopic, "offline", 1, true)
+	}
+	d.Client = mqtt.NewClient(options)
 	return awaitToken(d.Connect())
 }
 
@@ -67,6 +80,12 @@ func (d *device) subscribe(filter string) error {
 
 func (d *device) publish(topic string, qos byte, isRetained bool, text string) error {
 	return d.do(func() error { return awaitToken(d.Publish(topic, qos, isRetained, text)) })
+}
+
+// die ends the connection without a DISCONNECT.
+func (d *device) die() {
+	_ = d.socket.Close() // fails only if the client has closed it
+	d.Client = nil
 }
 
 func (d *device) close() {

@@ -13,8 +13,8 @@ var colors = []string{"#0072b2", "#d55e00", "#009e73", "#cc79a7", "#e69f00", "#0
 
 // plot draws all figures in one SVG image.
 func plot(samples []sample, minutes float64) []byte {
-	svg := bytes.NewBufferString(`<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 920 1120" font-family="sans-serif" font-size="12">
-<rect width="920" height="1120" fill="white"/>
+	svg := bytes.NewBufferString(`<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 920 1550" font-family="sans-serif" font-size="12">
+<rect width="920" height="1550" fill="white"/>
 <text x="895" y="22" text-anchor="end">Minutes; shaded quarters are compared</text>
 `)
 	for i, source := range sources {

@@ -22,7 +22,7 @@ func violationf(format string, values ...any) error { return violation{fmt.Error
 func retry(step func() error) error {
 	for begin := time.Now(); ; time.Sleep(200 * time.Millisecond) {
 		err := step()
-		if _, isViolation := errors.AsType[violation](err); err == nil || isViolation {
+		if _, isViolation := errors.AsType[violation](err); err == nil || isViolation || isWrongAnswer(err) {
 			return err
 		}
 		if time.Since(begin) > patience {

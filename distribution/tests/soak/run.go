@@ -8,7 +8,6 @@ import (
 	"os"
 	"os/exec"
 	"sync"
-	"syscall"
 	"time"
 )
 
@@ -60,6 +59,10 @@ func (r *run) play(interrupt context.Context, length time.Duration) error {
 	workloads := map[string]func(context.Context) error{
 		"bucket": r.useBucket, "objects": r.useObjects, "MQTT session": r.useSession,
 		"NATS visitors": r.sendVisitors, "MQTT visitors": r.sendMQTTVisitors, "monitoring": r.scrape, "machine": r.probeMachine,
+		"HTTP": r.useHTTP, "MQTT fleet": r.runFleet, "slow consumers": r.stallSubscribers,
+	}
+	for _, f := range r.coreFlows() {
+		workloads["core messages, "+f.name] = func(load context.Context) error { return r.playCore(load, f) }
 	}
 	for _, f := range r.flows() {
 		workloads["stream "+f.config.Name] = f.play
@@ -74,7 +77,9 @@ func (r *run) play(interrupt context.Context, length time.Duration) error {
 	r.begin = time.Now()
 	cycles, cancel := context.WithTimeout(interrupt, length)
 	defer cancel()
-	return errors.Join(repeat(cycles, *cycleTime, r.cycle), context.Cause(interrupt))
+	err := repeat(cycles, *cycleTime, r.cycle)
+	r.check("the plugins", retry(r.reloaded.checkPlugins))
+	return errors.Join(err, context.Cause(interrupt))
 }
 
 // cycle takes its sample when churn has deleted its streams, so that all samples are of the same contents.
@@ -90,9 +95,9 @@ func (r *run) cycle(n uint64) error {
 // churn replaces the accounts of the former round by a reload, and plays a round in the new ones.
 func (r *run) churn(round uint64) error {
 	accounts := []string{fmt.Sprint("HOME", round), fmt.Sprint("NEIGHBOR", round), fmt.Sprint("AWAY", round)}
-	err := r.writeAccounts(accounts)
+	err := r.writeAccounts(round, accounts)
 	for _, s := range r.all {
-		err = errors.Join(err, s.ask("RELOAD", ""))
+		err = errors.Join(err, s.ask("RELOAD", "", nil))
 	}
 	if err != nil {
 		return err
@@ -111,51 +116,11 @@ func (r *run) churn(round uint64) error {
 	text, err := command.Output()
 	if err != nil {
 		for _, account := range accounts { // its streams would count as growth
-			err = errors.Join(err, r.steady.request(func(string) string { return "$JS.API.ACCOUNT.PURGE." + account }, ""))
+			err = errors.Join(err, r.steady.askAPI("ACCOUNT.PURGE."+account, "", nil))
 		}
 		return fmt.Errorf("%w: %ssee %s", err, text, diary.Name())
 	}
 	r.count("rounds of churn")
+	r.count("configuration reloads")
 	return os.Remove(diary.Name())
-}
-
-// disturb follows a fixed order, so that each quarter gets the same disturbances.
-func (r *run) disturb(cycle uint64) error {
-	order := []string{"jetstream", "mqtt", "SIGTERM", "leafnode", "store-s3", "leaders",
-		"jetstream", "monitoring", "SIGKILL", "websocket", "auth-basic", "leaders"}
-	what := order[(cycle-1)%uint64(len(order))]
-	log.Printf("cycle %d: %s", cycle, what)
-	switch what {
-	case "SIGTERM":
-		return r.restart(syscall.SIGTERM)
-	case "SIGKILL":
-		return r.restart(syscall.SIGKILL)
-	case "leaders":
-		return r.spreadLeaders()
-	}
-	r.count("plugin reloads")
-	r.check("reloading "+what, r.reloaded.ask("PLUGIN.RELOAD", fmt.Sprintf(`{"id": %q, "grace": "1s"}`, what)))
-	return nil
-}
-
-func (r *run) restart(signal syscall.Signal) error {
-	r.count("restarts")
-	if err := r.restarted.process.Stop(signal, patience); err != nil {
-		return err
-	}
-	return r.restarted.start()
-}
-
-// spreadLeaders keeps the steady server from leading everything, after which no restart would hit a leader.
-func (r *run) spreadLeaders() (err error) {
-	c := newClient("leaders", r.cluster)
-	defer c.close()
-	for _, f := range r.flows() {
-		err = errors.Join(err, c.do(func(ctx context.Context) error {
-			// A refusal, as during an election, only leaves this stream as it is.
-			_, err := c.Conn().RequestWithContext(ctx, "$JS.API.STREAM.LEADER.STEPDOWN."+f.config.Name, nil)
-			return err
-		}))
-	}
-	return err
 }

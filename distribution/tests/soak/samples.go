@@ -5,7 +5,9 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"io/fs"
+	"net/http"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -24,13 +26,16 @@ var (
 	threads     = figure{"threads", "Threads"}
 	descriptors = figure{"descriptors", "File descriptors"}
 	disk        = figure{"disk", "Disk use (MiB)"}
+	buffers     = figure{"buffers", "Direct memory (MiB)"}
+	loaders     = figure{"loaders", "Class loaders"}
+	burst       = figure{"burst", "Time of a burst (ms)"}
 	p99         = figure{"p99", "p99 of publishes (ms)"}
 	cpu         = figure{"cpu", "CPU use (% of a core)"}
 	stolen      = figure{"steal", "CPU steal (% of a core)"}
 	sortTime    = figure{"sort", "CPU time of a sort (µs)"}
 	fsyncTime   = figure{"fsync", "p99 of an fsync (ms)"}
 
-	judged = []figure{liveHeap, resident, threads, descriptors, disk, p99}
+	judged = []figure{liveHeap, resident, threads, descriptors, disk, p99, buffers, loaders, burst}
 	// The other figures only explain a change of the p99.
 	figures = slices.Concat(judged, []figure{cpu, stolen, sortTime, fsyncTime})
 	sources = []string{"steady", "reloaded", "restarted", "leaf", "archive", "clients", "machine"}
@@ -74,21 +79,26 @@ func (r *run) takeSample(cycle uint64) (failures error) {
 		into(fsyncTime, "machine")(value, nil)
 	}
 	into(stolen, "machine")(r.steal.percent(stolenTicks()))
+	into(burst, "steady")(r.timeBurst())
 	into(disk, "archive")(diskUse(r.path("data/lasting")))
 	for _, s := range r.all {
-		into(cpu, s.name)(s.cpu.percent(processTicks(s.process.Pid)))
+		into(cpu, s.name)(s.cpu.percent(s.processTicks()))
 		into(resident, s.name)(s.residentMemory())
 		into(threads, s.name)(s.countEntries("task"))
 		into(descriptors, s.name)(s.countEntries("fd"))
 		into(disk, s.name)(diskUse(s.files("")))
-		into(liveHeap, s.name)(s.liveHeap(r.path(fmt.Sprintf("histograms/%s-%04d.txt", s.name, cycle))))
+		histogram, err := s.histogram(r.path(fmt.Sprintf("histograms/%s-%04d.txt", s.name, cycle)))
+		total, noTotal := numberAfter(`Total\s+\d+`, histogram)
+		into(liveHeap, s.name)(total/mebibyte, errors.Join(err, noTotal))
+		into(loaders, s.name)(countLoaders(histogram))
+		into(buffers, s.name)(s.directMemory())
 		failures = errors.Join(failures, s.dumpIfTroubled())
 	}
 	return errors.Join(failures, file.Close())
 }
 
 func numberAfter(pattern string, text []byte) (float64, error) {
-	match := regexp.MustCompile(`(?m)^` + pattern + `\s+(\d+)`).FindSubmatch(text)
+	match := regexp.MustCompile(`(?m)^` + pattern + `\s*\b(\d+)`).FindSubmatch(text)
 	if match == nil {
 		return 0, fmt.Errorf("no %s in %.200q", pattern, text)
 	}
@@ -125,12 +135,36 @@ func (s *server) dumpIfTroubled() error {
 	return err
 }
 
-// liveHeap causes a full collection, and keeps the top of the class histogram in a file.
-func (s *server) liveHeap(file string) (float64, error) {
-	histogram, runErr := s.jcmd("GC.class_histogram")
-	total, err := numberAfter(`Total\s+\d+`, histogram)
+// histogram causes a full collection, and keeps the top of the class histogram in a file.
+func (s *server) histogram(file string) ([]byte, error) {
+	histogram, err := s.jcmd("GC.class_histogram")
 	lines := bytes.SplitAfter(histogram, []byte("\n"))
-	return total / mebibyte, errors.Join(runErr, err, os.WriteFile(file, bytes.Join(lines[:min(len(lines), histogramLines)], nil), 0o644))
+	return histogram, errors.Join(err, os.WriteFile(file, bytes.Join(lines[:min(len(lines), histogramLines)], nil), 0o644))
+}
+
+// The JDK's own loaders are left out, because it makes some for reflection.
+var loaderLine = regexp.MustCompile(`(?m)^\s*\d+:\s+(\d+)\s+\d+\s+(?:io\.natrium|org\.pf4j)\.\S*Loader$`)
+
+func countLoaders(histogram []byte) (sum float64, err error) {
+	for _, match := range loaderLine.FindAllSubmatch(histogram, -1) {
+		count, badCount := strconv.ParseFloat(string(match[1]), 64)
+		sum, err = sum+count, errors.Join(err, badCount)
+	}
+	if sum == 0 {
+		return 0, errors.New("the histogram has no class loader")
+	}
+	return sum, err
+}
+
+func (s *server) directMemory() (float64, error) {
+	answer, err := (&http.Client{Timeout: patience}).Get("http://" + s.monitor + "/varz")
+	if err != nil {
+		return 0, err
+	}
+	defer answer.Body.Close()
+	page, readErr := io.ReadAll(answer.Body)
+	used, err := numberAfter(`.*"buffers_used":`, page)
+	return used / mebibyte, errors.Join(readErr, err)
 }
 
 // diskUse counts allocated blocks, and a file with several links once.

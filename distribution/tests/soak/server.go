@@ -17,11 +17,11 @@ import (
 
 // A server keeps its addresses across restarts. Only the main goroutine uses its process.
 type server struct {
-	deployment                                         *deployment
-	name                                               string
-	client, monitor, route, mqtt, leafnodes, websocket string
-	process                                            *rig.Process
-	cpu                                                cpuMeter
+	deployment                                              *deployment
+	name                                                    string
+	client, monitor, route, mqtt, leafnodes, websocket, api string
+	process                                                 *rig.Process
+	cpu                                                     cpuMeter
 }
 
 // By default a full collection leaves some garbage in place, which a histogram counts as live.
@@ -32,8 +32,9 @@ func (s *server) files(name string) string { return s.deployment.path("data/" + 
 func (s *server) start() (err error) {
 	d := s.deployment
 	command := exec.Command(d.path("natrium/bin/nats-server"), "-c", d.path(s.name+".conf"))
-	command.Env = append(os.Environ(), "NATRIUM_CACHE=off", "TMPDIR="+s.files("tmp"),
+	command.Env = append(os.Environ(), "NATRIUM_CACHE=off", "NATRIUM_PLUGINS=store-s3,http", "TMPDIR="+s.files("tmp"),
 		"NATRIUM_JAVA_OPTS="+javaOptions+os.Getenv("NATRIUM_JAVA_OPTS"))
+	command.Env = append(command.Env, s.clock().Environment()...)
 	command.SysProcAttr = childOfThisProcess()
 	s.cpu = cpuMeter{since: time.Now()}
 	s.process, err = rig.Start(command, d.path(s.name+".log"))
@@ -53,11 +54,15 @@ func (s *server) checkHealth() error {
 }
 
 // ask sends a request of the system account to this server.
-func (s *server) ask(verb, body string) error {
-	return s.request(func(id string) string { return "$SYS.REQ.SERVER." + id + "." + verb }, body)
+func (s *server) ask(verb, body string, result any) error {
+	return s.request(func(id string) string { return "$SYS.REQ.SERVER." + id + "." + verb }, body, result)
 }
 
-func (s *server) request(subjectFor func(serverID string) string, body string) error {
+func (s *server) askAPI(subject, body string, result any) error {
+	return s.request(func(string) string { return "$JS.API." + subject }, body, result)
+}
+
+func (s *server) request(subjectFor func(serverID string) string, body string, result any) error {
 	connection, err := nats.Connect(s.client, nats.UserInfo(systemAccount, systemAccount), nats.Timeout(patience))
 	if err != nil {
 		return err
@@ -71,10 +76,14 @@ func (s *server) request(subjectFor func(serverID string) string, body string) e
 	if err = json.Unmarshal(message.Data, &answer); answer.Error != nil {
 		return errors.New(string(answer.Error))
 	}
+	if result != nil {
+		return json.Unmarshal(message.Data, result)
+	}
 	return err
 }
 
-var trouble = regexp.MustCompile(`still holds its classes|OutOfMemoryError|LEAK:|^(Exception in|java\.lang\.)|\[ERR\].* (java\.lang\.|lost|corrupt)`)
+// Errors of links and of MQTT sessions are left out, because restarts and elections cause them.
+var trouble = regexp.MustCompile(`still holds its classes|OutOfMemoryError|LEAK:|\[FTL\]|^(Exception in|java\.lang\.)|\[ERR\].* (java\.lang\.|lost|corrupt|Plugin |reload|[cw]id:)`)
 
 func (s *server) checkLog() error {
 	file, err := os.Open(s.deployment.path(s.name + ".log"))

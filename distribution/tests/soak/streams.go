@@ -2,6 +2,7 @@ package main
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -34,6 +35,7 @@ func (r *run) flows() []flow {
 		{r, config{Name: "MEMORY", MaxMsgs: limit, Storage: jetstream.MemoryStorage}, r.cluster, one},
 		{r, config{Name: "INTEREST", Retention: jetstream.InterestPolicy}, r.cluster, []string{"a", "b"}},
 		{r, config{Name: "QUEUE", Retention: jetstream.WorkQueuePolicy}, []*server{r.leaf}, one},
+		{r, config{Name: "SOLE", Retention: jetstream.WorkQueuePolicy, Replicas: 1}, r.cluster, one},
 		{r, config{Name: "ARCHIVED", MaxMsgs: limit, Metadata: archived}, r.cluster, one},
 	}
 }
@@ -80,7 +82,7 @@ func (f flow) play(load context.Context) error {
 
 func (f flow) create(ctx context.Context, c *client) error {
 	config := f.config
-	config.Subjects, config.Replicas = []string{config.Name + ".>"}, 3
+	config.Subjects, config.Replicas = []string{config.Name + ".>"}, cmp.Or(config.Replicas, 3)
 	_, err := c.CreateStream(ctx, config)
 	for _, durable := range f.durables {
 		if err == nil {

@@ -11,6 +11,17 @@ import (
 
 const allowedGrowth = 0.10
 
+// limit is the highest value that counts as level.
+func (f figure) limit(before float64) float64 {
+	switch f {
+	case burst: // it competes with all other load
+		return 2 * before
+	case buffers: // pools grow in steps of megabytes
+		return before + 8
+	}
+	return before * (1 + allowedGrowth)
+}
+
 // A series has the samples of one figure and source.
 type series []sample
 
@@ -30,7 +41,7 @@ func (s series) quarter(number, minutes float64) (value float64, exists bool) {
 	if len(values) == 0 {
 		return 0, false
 	}
-	if s[0].figure == p99 || s[0].figure == fsyncTime {
+	if s[0].figure == p99 || s[0].figure == fsyncTime || s[0].figure == burst {
 		slices.Sort(values)
 		return (values[len(values)/2] + values[(len(values)-1)/2]) / 2, true
 	}
@@ -47,7 +58,7 @@ func (s series) judge(minutes float64) (text string, passed bool) {
 		return fmt.Sprintf("%9.1f %9.1f", second, last), true
 	}
 	text = fmt.Sprintf("%9.1f %9.1f %+7.1f%%", second, last, 100*(last/second-1))
-	if last > second*(1+allowedGrowth) {
+	if last > s[0].figure.limit(second) {
 		return text + " GROWS", false
 	}
 	return text, true

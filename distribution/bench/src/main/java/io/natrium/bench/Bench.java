@@ -52,10 +52,6 @@ public final class Bench {
       bench embedded [--jvms N] [--warm N] [--budget-ms N] [--out FILE.jsonl]
                                        start and stop of a server inside a JVM: the first one, and
                                        those after it
-      bench soak --natrium COMMAND [--time S] [--rate N] [--reload S] [--plugins S]
-                 [--slower FACTOR]
-                                       mixed traffic for an hour; status 1 if messages were lost,
-                                       or if the server grew or slowed down
       bench plot --in FILE.jsonl --svg FILE
                                        the plot of an earlier comparison
       COMMAND is the path of an executable, or a command line with {port} in it. It must end up
@@ -93,9 +89,6 @@ public final class Bench {
         case "mqtt" -> MqttCommand.run(rest, out);
         case "embedded" -> {
           return EmbeddedCommand.run(rest, out);
-        }
-        case "soak" -> {
-          return SoakCommand.run(rest, out);
         }
         case "plot" -> CompareCommand.plot(rest);
         default -> {

@@ -22,7 +22,6 @@ final class ChurnRun {
   private final Meter meter;
   private final byte[] hello;
   private final ByteBuffer scratch = ByteBuffer.allocateDirect(1 << 16);
-  private long begun;
   private int open;
 
   ChurnRun(Scenario.Churn scenario, NatsUrl url, Findings findings, Meter meter) {
@@ -44,8 +43,8 @@ final class ChurnRun {
     try (Selector selector = Selector.open()) {
       long now = System.nanoTime();
       while (meter.goesOnUntilDelivery(now) && findings.errors() < MOST_FAILURES) {
-        beginDue(selector, now);
-        selector.select(key -> serve(key), scenario.rate() > 0 ? 5 : 100);
+        beginDue(selector);
+        selector.select(key -> serve(key), 100);
         now = System.nanoTime();
       }
       meter.stop();
@@ -55,12 +54,9 @@ final class ChurnRun {
     }
   }
 
-  private void beginDue(Selector selector, long now) {
-    double due =
-        scenario.rate() == 0 ? Double.MAX_VALUE : (now - meter.start()) * 1e-9 * scenario.rate();
+  private void beginDue(Selector selector) {
     try {
-      while (open < scenario.parallel() && begun < due) {
-        begun++;
+      while (open < scenario.parallel()) {
         begin(selector);
         open++;
       }

@@ -36,8 +36,6 @@ final class FlowRun {
   /** The patience while the server has not read all messages, which are late and not lost. */
   private final long publishPatience;
 
-  private final long idleMillis;
-
   FlowRun(Scenario.Flow flow, Reactor reactor, Meter meter, Map<String, Object> extra, Load load) {
     this.flow = flow;
     this.reactor = reactor;
@@ -46,7 +44,6 @@ final class FlowRun {
     this.extra = extra;
     this.patience = (long) (load.patience() * 1e9);
     this.publishPatience = Math.max(patience, Meter.STALL_NANOS);
-    this.idleMillis = load.gentle() && flow.rate() > 0 ? 1 : 0;
     this.fan = flow.fan();
     this.group = new GroupCheck(findings, flow.publishers());
     long each = (long) (flow.size() + flow.headers() + 40) * Math.max(fan, 1);
@@ -119,7 +116,7 @@ final class FlowRun {
         more = publishMost();
       }
       disturber.act(now);
-      reactor.poll(more ? idleMillis : 100);
+      reactor.poll(more ? 0 : 100);
       now = System.nanoTime();
     } while (goesOn(now) && findings.errors() == 0);
     meter.stop();

@@ -16,27 +16,9 @@ import java.util.Map;
  * @param warmSeconds time before the measurement
  * @param seconds time of the measurement
  * @param patience seconds without a message after which what is missing is lost
- * @param gentle waits for sockets instead of spinning where the rate is fixed, so that several runs
- *     fit beside each other; their times are coarser by a millisecond
  */
 public record Load(
-    NatsUrl url,
-    ServerProcess server,
-    double warmSeconds,
-    double seconds,
-    double patience,
-    boolean gentle) {
-
-  /** A run that has a processor to itself. */
-  public Load(
-      NatsUrl url, ServerProcess server, double warmSeconds, double seconds, double patience) {
-    this(url, server, warmSeconds, seconds, patience, false);
-  }
-
-  /** The same at another listener. */
-  public Load at(NatsUrl other) {
-    return new Load(other, server, warmSeconds, seconds, patience, gentle);
-  }
+    NatsUrl url, ServerProcess server, double warmSeconds, double seconds, double patience) {
 
   /** Runs, and returns figures and findings by name. */
   public Map<String, Object> run(Scenario scenario) throws IOException {
@@ -88,11 +70,6 @@ public record Load(
       run.connect();
       meter.begin();
       run.run();
-    } else if (scenario instanceof Scenario.Roaming roaming) {
-      RoamingRun run = new RoamingRun(roaming, reactor, meter, patience);
-      run.connect();
-      meter.begin();
-      run.run(extra);
     }
     return meter;
   }

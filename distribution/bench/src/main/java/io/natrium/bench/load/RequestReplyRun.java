@@ -37,7 +37,7 @@ final class RequestReplyRun {
     this.findings = reactor.findings();
     this.meter = meter;
     this.patience = (long) (load.patience() * 1e9);
-    this.idleMillis = scenario.spin() ? 0 : load.gentle() && scenario.rate() > 0 ? 1 : 100;
+    this.idleMillis = scenario.spin() ? 0 : 100;
     this.size = Math.max(scenario.size(), Payload.SMALLEST_TIMED);
     // Several responders may overtake each other when requests are not one at a time.
     this.replies = new GroupCheck(findings, scenario.requesters(), scenario.rate() == 0);

@@ -1,7 +1,6 @@
 package io.natrium.bench.load;
 
 import io.natrium.bench.check.Payload;
-import io.natrium.bench.net.NatsUrl;
 
 /** What the generator does to a server. */
 public sealed interface Scenario {
@@ -43,9 +42,7 @@ public sealed interface Scenario {
     /** One more subscriber that does not read. */
     SLOW_CONSUMER,
     /** One more connection that subscribes and unsubscribes without rest. */
-    SUBSCRIPTIONS,
-    /** Connections beside it that sign in and close again. */
-    VISITORS
+    SUBSCRIPTIONS
   }
 
   /**
@@ -281,28 +278,8 @@ public sealed interface Scenario {
    * Connections that come and go: connect, sign in, PING, PONG, close.
    *
    * @param parallel connections under way at a time
-   * @param rate connections per second, 0 for as fast as it goes
    */
-  record Churn(int parallel, double rate) implements Scenario {
-
-    /** As fast as it goes. */
-    public Churn(int parallel) {
-      this(parallel, 0);
-    }
-  }
-
-  /**
-   * Connections that the server may close when it has said so: they drain, and come again.
-   *
-   * @param by where they come in; publishers and subscribers that stay are beside them
-   * @param publishers number of publishing connections that come and go
-   * @param subscribers number of subscribing connections that come and go
-   * @param size bytes of payload
-   * @param rate messages per second, in equal parts from the one that stays and each that comes and
-   *     goes
-   */
-  record Roaming(NatsUrl by, int publishers, int subscribers, int size, double rate)
-      implements Scenario {}
+  record Churn(int parallel) implements Scenario {}
 
   /**
    * Connections that do nothing.

@@ -30,7 +30,6 @@ public final class Connection {
   private boolean blocked;
   private boolean mayBeClosed;
   private boolean pushWanted;
-  private boolean leaving;
 
   Connection(
       Link link, String name, FrameListener listener, Findings findings, Runnable onWritable) {
@@ -52,11 +51,6 @@ public final class Connection {
     @Override
     public void onPong() {
       pongs++;
-    }
-
-    @Override
-    public void onInfo(String text) {
-      leaving |= text.contains("\"ldm\":true");
     }
 
     @Override
@@ -90,11 +84,6 @@ public final class Connection {
 
   public boolean isClosed() {
     return closed;
-  }
-
-  /** Whether the server said that it is going to close this connection. */
-  public boolean isLeaving() {
-    return leaving;
   }
 
   /** Whether something waits for the socket. */

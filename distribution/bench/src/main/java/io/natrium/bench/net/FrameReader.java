@@ -25,8 +25,6 @@ final class FrameReader {
 
     void onPong();
 
-    void onInfo(String text);
-
     void onError(String text);
   }
 
@@ -185,9 +183,7 @@ final class FrameReader {
       control.onPong();
     } else if (line.startsWith("-ERR")) {
       control.onError(line.trim());
-    } else if (line.startsWith("INFO")) {
-      control.onInfo(whole(in, at, length));
-    } else if (!line.startsWith("+OK")) {
+    } else if (!line.startsWith("+OK") && !line.startsWith("INFO")) {
       throw new FramingException("unknown frame: " + line.trim());
     }
   }
