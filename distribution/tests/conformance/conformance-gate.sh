@@ -5,7 +5,7 @@
 # SUITES_FOLDER holds run-nats-java.sh, run-nats-py.sh, run-nats-js.sh, smoke-cli.sh and lib.sh.
 # distribution/tests/conformance/SUITE.txt lists one test per line, named as in the suite's results.tsv; only the
 # classes, files or sections (of nats-py: tests) that occur in the list are run. A suite whose git sources are absent
-# is left out with a word why. Anything else that is missing fails the run.
+# is left out of a slice with a word why. Anything else that is missing fails the run.
 # A slice takes two suites, and of each what there is time for. Which, depends on the commit alone.
 # Fails when a picked test fails, or is missing from a suite that ran to its end. A test that was not reached within the
 # time is reported only: a slow machine is no fault of the server. So is a test that passed only on a retry.
@@ -152,7 +152,7 @@ run_suite() { # suite seconds
   missing=$(<"$WORK/log/missing")
   case $missing in
     '') ;;
-    sources*) say "$suite: left out, not here: $missing"; return ;;
+    sources*) say "$suite: left out, not here: $missing"; [ "$limit" -gt 0 ] || FAILED=1; return ;;
     *) say "$suite: needs $missing"; FAILED=1; return ;;
   esac
   prepare "$suite" || { say "$suite: cannot be prepared: $(tail -1 "$WORK/log/$suite.prepare.log")"; FAILED=1; return; }

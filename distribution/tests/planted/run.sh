@@ -1,11 +1,16 @@
 #!/bin/bash
-# run.sh [MAVEN_OPTION...]: checks that the replication simulation finds each fault in this folder.
+# run.sh [NAME] [MAVEN_OPTION...]: checks that the replication simulation finds each fault in this folder, or that of NAME.patch.
 # It applies one patch at a time to the working tree, and takes it back afterwards.
 set -euo pipefail
 cd "$(dirname "$0")/../../.."
 
+patches=(distribution/tests/planted/*.patch)
+if [[ ${1:--} != -* ]]; then
+  patches=("distribution/tests/planted/$1.patch")
+  shift
+fi
 log=$(mktemp)
-for patch in distribution/tests/planted/*.patch; do
+for patch in "${patches[@]}"; do
   (
     git apply "$patch"
     trap 'git apply --reverse "$patch"' EXIT
