@@ -1,6 +1,7 @@
 package io.natrium.http;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.natrium.testkit.Await;
 import java.util.List;
@@ -20,7 +21,7 @@ class ProtocolTest extends HttpFixture {
             "POST publish/a%0D%0APUB",
             "POST publish/%ff",
             "POST publish/%z",
-            "POST publish/a?x=1",
+            "GET streams/S?start_sq=1",
             "POST request/a?timeout=61s",
             "POST request/a?timeout=soon",
             "GET streams/a.b",
@@ -100,6 +101,9 @@ class ProtocolTest extends HttpFixture {
     peer.send("hi").answer().is(204);
     peer.call("POST publish/a", "", HttpPeer.basic("t:")).is(204);
     events("subscribe/a?access_token=t");
+    peer.call("POST publish/a?source=shop&access_token=t", "").is(204);
+    assertTrue(
+        peer.call("GET kv/b/k?access_token=t", "").is(503).body().contains("JetStream is off"));
   }
 
   @Test

@@ -137,4 +137,14 @@ class StreamsTest extends HttpFixture {
     assertEquals(
         "application/json", call("GET kv/old/k", "").is(200).headers().get("Content-Type"));
   }
+
+  @Test
+  void shouldReadAMirrorAndNameItsOriginToWriters() throws Exception {
+    api("STREAM.CREATE.KV_b", "{'name':'KV_b','subjects':['$KV.b.>']}");
+    api("STREAM.CREATE.KV_m", "{'name':'KV_m','mirror':{'name':'KV_b'}}");
+    call("PUT kv/b/k", "v").is(200);
+    assertEquals(1, events("streams/KV_m").data().number("seq"));
+    assertEquals("v", call("GET kv/m/k", "").is(200).body());
+    assertTrue(call("PUT kv/m/k", "").is(409).body().contains("KV_b"));
+  }
 }

@@ -14,6 +14,7 @@ import io.natrium.spi.session.Message;
  */
 public final class ApiErrors {
   static final int NO_MESSAGE = 10037;
+  static final int OTHER_STREAM = 10060;
   private static final int NOT_READABLE = 19001;
 
   private ApiErrors() {}
@@ -23,17 +24,24 @@ public final class ApiErrors {
     JsonObject json = JsonObject.read(new String(response.payload(), UTF_8));
     if (json.has("error")) {
       JsonObject error = json.object("error");
-      Problem problem =
-          new Problem(statusOf(error), error.text("description"), error.number("err_code"));
+      Problem problem = new Problem(statusOf(error), detailOf(error), error.number("err_code"));
       throw problem.isTemporary() ? problem.with(Problem.Fate.UNKNOWN) : problem;
     }
     return json;
   }
 
+  private static String detailOf(JsonObject error) {
+    return switch ((int) error.number("err_code")) {
+      case 10059 -> "stream or bucket not found";
+      case 10084, 10098 -> "a work queue cannot be read as events, which have no acknowledgements";
+      default -> error.text("description");
+    };
+  }
+
   private static int statusOf(JsonObject error) {
     return switch ((int) error.number("err_code")) {
       case NOT_READABLE, 10002, 10026, 10039, 10120 -> 403; // rights and limits of the account
-      case 10060 -> 404; // the subject belongs to another stream
+      case OTHER_STREAM -> 404;
       case 10099, 10098, 10100, 10101, 10084, 10109, 10158 ->
           409; // a work queue, sealed, or the same ID in flight
       case 10070, 10071, 10164 -> 412; // an expected ID or sequence

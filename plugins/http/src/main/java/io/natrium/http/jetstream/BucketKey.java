@@ -4,6 +4,7 @@ import io.natrium.http.login.Caller;
 import io.natrium.http.wire.Problem;
 import io.natrium.http.wire.Stages;
 import io.natrium.spi.session.Headers;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongFunction;
@@ -16,20 +17,35 @@ public final class BucketKey {
   private static final int MAX_CONFLICTS = 8;
 
   private final StreamClient stream;
+  private final String key;
   private final String subject;
 
   public BucketKey(Caller caller, String bucket, String key) {
     stream = new StreamClient(caller, "KV_" + bucket);
+    this.key = key;
     subject = "$KV." + bucket + '.' + key;
   }
 
   public CompletableFuture<Stored> get() {
     return stream
         .last(subject)
+        .thenCompose(
+            last -> last.isPresent() ? CompletableFuture.completedFuture(last) : lastOfOrigin())
         .thenApply(
             last ->
                 last.filter(BucketKey::isValue)
                     .orElseThrow(() -> new Problem(404, "key not found")));
+  }
+
+  /** A mirror has the subjects of its origin. */
+  private CompletableFuture<Optional<Stored>> lastOfOrigin() {
+    return stream
+        .origin()
+        .thenCompose(
+            origin ->
+                origin.startsWith("KV_")
+                    ? stream.last("$KV." + origin.substring("KV_".length()) + '.' + key)
+                    : CompletableFuture.completedFuture(Optional.empty()));
   }
 
   private static boolean isValue(Stored entry) {

@@ -88,14 +88,25 @@ public record StreamClient(Caller caller, String name) {
         publish(subject, headers, payload),
         problem -> {
           boolean isUnheard = problem.fate() == Problem.Fate.NO_RESPONDERS;
-          if (!isUnheard && problem.status() != 502 && problem.status() != 504) {
+          if (!isUnheard
+              && problem.status() != 502
+              && problem.status() != 504
+              && problem.errorCode() != ApiErrors.OTHER_STREAM) {
             throw problem;
           }
           return checkTakes(subject, problem.fate())
               .thenCompose(
                   takes -> {
-                    if (!isUnheard || System.nanoTime() - deadline > 0) {
+                    if (!isUnheard) {
                       throw problem;
+                    }
+                    if (System.nanoTime() - deadline > 0) {
+                      throw new Problem(
+                              503,
+                              "nothing stores "
+                                  + Quoted.of(subject)
+                                  + ": JetStream is off, or the stream is missing or has no leader")
+                          .with(problem.fate());
                     }
                     return pause().thenCompose(over -> store(subject, headers, payload, deadline));
                   });
@@ -115,6 +126,12 @@ public record StreamClient(Caller caller, String name) {
     return checkExists(fate)
         .thenAccept(
             info -> {
+              String origin = originOf(info);
+              if (!origin.isEmpty()) {
+                throw new Problem(
+                        409, Quoted.of(name) + " is a mirror; write to " + Quoted.of(origin))
+                    .with(fate);
+              }
               String mapped = caller.mapped(subject);
               if (info.isPresent()
                   && info.get().object("config").texts("subjects").stream()
@@ -124,6 +141,15 @@ public record StreamClient(Caller caller, String name) {
                     .with(fate);
               }
             });
+  }
+
+  /** The stream that this one mirrors; empty for none, or if the user may not ask. */
+  CompletableFuture<String> origin() {
+    return checkExists(Problem.Fate.REFUSED).thenApply(StreamClient::originOf);
+  }
+
+  private static String originOf(Optional<JsonObject> info) {
+    return info.map(found -> found.object("config").object("mirror").text("name")).orElse("");
   }
 
   private CompletableFuture<Optional<JsonObject>> checkExists(Problem.Fate fate) {

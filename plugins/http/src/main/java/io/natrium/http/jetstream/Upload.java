@@ -114,7 +114,9 @@ public final class Upload {
             info -> {
               if (info.isPresent()
                   && info.get().object("state").object("subjects").number(subject) != chunks) {
-                throw new Problem(409, "the bucket did not keep the chunks as they were sent");
+                throw new Problem(
+                    409,
+                    "the bucket did not keep the chunks as they were sent, as after a purge or with a short TTL");
               }
             });
   }

@@ -56,7 +56,11 @@ public final class Caller {
   }
 
   static Problem noResponders(String subject) {
-    return new Problem(503, "no responders on " + Quoted.of(subject))
+    return new Problem(
+            503,
+            (subject.startsWith("$JS.API.") ? "JetStream is off or unavailable: " : "")
+                + "no responders on "
+                + Quoted.of(subject))
         .with(Problem.Fate.NO_RESPONDERS);
   }
 
@@ -142,7 +146,9 @@ public final class Caller {
   }
 
   public CompletableFuture<Mailbox> subscribeInbox() {
-    return subscribe(login.replies().newInbox() + 'm', null);
+    return login.replies().isPermitted()
+        ? subscribe(login.replies().newInbox() + 'm', null)
+        : CompletableFuture.failedFuture(login.replies().refusal());
   }
 
   public void unsubscribe(Mailbox mailbox) {

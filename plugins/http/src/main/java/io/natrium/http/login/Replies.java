@@ -73,15 +73,21 @@ final class Replies implements MessageSink {
 
   /** Fails the calls whose replies cannot arrive. */
   void checkPermission() {
-    if (subscription == null || !subscription.isActive()) {
-      Problem refusal =
-          new Problem(
-              403,
-              "the user may not subscribe to "
-                  + Quoted.of(prefix + ".>")
-                  + " for the reply; inbox_prefix chooses another inbox");
-      waiting.values().forEach(call -> call.interrupt(refusal));
+    if (!isPermitted()) {
+      waiting.values().forEach(call -> call.interrupt(refusal()));
     }
+  }
+
+  boolean isPermitted() {
+    return subscription != null && subscription.isActive();
+  }
+
+  Problem refusal() {
+    return new Problem(
+        403,
+        "the user may not subscribe to "
+            + Quoted.of(prefix + ".>")
+            + " for the reply; inbox_prefix chooses another inbox");
   }
 
   @Override

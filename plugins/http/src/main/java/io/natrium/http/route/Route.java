@@ -1,6 +1,7 @@
 package io.natrium.http.route;
 
 import io.natrium.http.wire.Problem;
+import io.natrium.spi.wire.Quoted;
 import java.util.List;
 
 /**
@@ -9,9 +10,9 @@ import java.util.List;
 enum Route {
   PUBLISH("publish", 1, "POST", ""),
   REQUEST("request", 1, "POST", "timeout inbox_prefix"),
-  SUBSCRIBE("subscribe", 1, "GET", "queue access_token"),
+  SUBSCRIBE("subscribe", 1, "GET", "queue"),
   STORE("streams", 2, "POST", "inbox_prefix"),
-  READ("streams", 1, "GET", "filter start_seq start_time only_new inbox_prefix access_token"),
+  READ("streams", 1, "GET", "filter start_seq start_time only_new inbox_prefix"),
   KEY("kv", 2, "GET, HEAD, PUT, DELETE", "inbox_prefix"),
   OBJECT("objects", 2, "GET, HEAD, PUT, DELETE", "inbox_prefix"),
   DESCRIPTION("openapi.json", 0, "GET, HEAD", "");
@@ -19,7 +20,7 @@ enum Route {
   private final String prefix;
   private final int names;
   final List<String> methods;
-  final List<String> parameters;
+  private final List<String> parameters;
 
   Route(String segment, int names, String methods, String parameters) {
     prefix = "/v1/" + segment + (names == 0 ? "" : "/");
@@ -52,5 +53,20 @@ enum Route {
 
   boolean isEventStream() {
     return this == SUBSCRIBE || this == READ;
+  }
+
+  /** Refuses a misspelt parameter, except where the senders of webhooks add their own. */
+  void checkParameter(String name) {
+    if (this != PUBLISH
+        && this != STORE
+        && !name.equals("access_token")
+        && !parameters.contains(name)) {
+      throw new Problem(
+          400,
+          "unknown parameter "
+              + Quoted.of(name)
+              + "; this route takes "
+              + (parameters.isEmpty() ? "none" : String.join(", ", parameters)));
+    }
   }
 }

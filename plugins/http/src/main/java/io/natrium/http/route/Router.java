@@ -64,12 +64,7 @@ public final class Router {
       }
       throw new Problem(405, "this route takes " + methods);
     }
-    if (!route.parameters.containsAll(target.query().keySet())) {
-      throw new Problem(
-          400,
-          "unknown parameter; this route takes "
-              + (route.parameters.isEmpty() ? "none" : String.join(", ", route.parameters)));
-    }
+    target.query().keySet().forEach(route::checkParameter);
     if (exchange.request().headers().contains(HttpHeaderNames.CONTENT_RANGE)) {
       throw new Problem(400, "Content-Range is not supported: the part would replace the whole");
     }
@@ -98,6 +93,7 @@ public final class Router {
   private static CompletableFuture<Void> keepReconnecting(
       Exchange exchange, CompletableFuture<Void> served) {
     exchange.markEndless();
+    boolean resumes = exchange.request().headers().contains("Last-Event-ID");
     boolean isEventSource =
         exchange
             .request()
@@ -106,7 +102,9 @@ public final class Router {
     return Stages.recover(
         served,
         problem ->
-            isEventSource && problem.isTemporary() && !exchange.response().hasBegun()
+            isEventSource
+                    && (problem.isTemporary() || (resumes && problem.status() == 429))
+                    && !exchange.response().hasBegun()
                 ? new EventStream(exchange).end(problem)
                 : CompletableFuture.failedFuture(problem));
   }
