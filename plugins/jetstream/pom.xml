@@ -10,6 +10,11 @@
   </parent>
   <artifactId>natrium-plugin-jetstream</artifactId>
   <name>Natrium plugin: JetStream</name>
+  <properties>
+    <!-- Nearly all other modules wait for this one. -->
+    <forkCount>2</forkCount>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.natrium</groupId>

@@ -10,6 +10,11 @@
   </parent>
   <artifactId>natrium-plugin-mqtt</artifactId>
   <name>Natrium plugin: MQTT</name>
+  <properties>
+    <!-- The tests wait for wills and expiry. -->
+    <forkCount>2</forkCount>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.natrium</groupId>
