@@ -92,17 +92,17 @@
     <plugin.requires>&gt;=1.2.0 &amp; &lt;1.3.0</plugin.requires>
 
     <netty.version>4.2.18.Final</netty.version>
-    <pf4j.version>3.15.0</pf4j.version>
+    <pf4j.version>3.16.1</pf4j.version>
     <chronicle-queue.version>2026.4</chronicle-queue.version>
     <caffeine.version>3.3.1</caffeine.version>
     <aircompressor.version>2.0.3</aircompressor.version>
     <microraft.version>0.9</microraft.version>
     <aws-lightweight-client.version>0.1.24</aws-lightweight-client.version>
     <s3proxy.version>2.6.0</s3proxy.version>
-    <bouncycastle.version>1.84</bouncycastle.version>
+    <bouncycastle.version>1.87</bouncycastle.version>
     <nimbus.version>10.11.1</nimbus.version>
-    <slf4j.version>2.0.17</slf4j.version>
-    <jackson.version>3.0.3</jackson.version>
+    <slf4j.version>2.0.20</slf4j.version>
+    <jackson.version>3.3.1</jackson.version>
     <prometheus.version>1.10.0</prometheus.version>
     <maven-api.version>3.9.11</maven-api.version>
     <maven-plugin-tools.version>3.15.2</maven-plugin-tools.version>
@@ -509,6 +509,19 @@
           <groupId>com.diffplug.spotless</groupId>
           <artifactId>spotless-maven-plugin</artifactId>
           <version>3.11.0</version>
+        </plugin>
+        <plugin>
+          <groupId>org.codehaus.mojo</groupId>
+          <artifactId>versions-maven-plugin</artifactId>
+          <!-- The last that runs on Maven 3.8. -->
+          <version>2.23.0</version>
+          <configuration>
+            <processDependencyManagementTransitive>false</processDependencyManagementTransitive>
+            <dependencyExcludes>io.natrium*:*</dependencyExcludes>
+            <dependencyManagementExcludes>io.natrium*:*</dependencyManagementExcludes>
+            <ignoredVersions>(?i).*[-.0-9](alpha|beta|rc|cr|ea|m)[-.]?[0-9]+.*</ignoredVersions>
+            <outputLineWidth>120</outputLineWidth>
+          </configuration>
         </plugin>
         <!-- Holds the promises of distribution/docs/reference/spi-compatibility.md, in the modules that name it. -->
         <plugin>

@@ -68,6 +68,10 @@
                 <fileset>
                   <directory>${project.build.directory}/natrium-edge-${project.version}/cache</directory>
                 </fileset>
+                <!-- The former version of a library would stay on the class path. -->
+                <fileset>
+                  <directory>${project.build.directory}/natrium-edge-${project.version}/lib</directory>
+                </fileset>
               </filesets>
             </configuration>
           </execution>

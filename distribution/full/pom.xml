@@ -142,6 +142,10 @@
                 <fileset>
                   <directory>${project.build.directory}/natrium-${project.version}/cache</directory>
                 </fileset>
+                <!-- The former version of a library would stay on the class path. -->
+                <fileset>
+                  <directory>${project.build.directory}/natrium-${project.version}/lib</directory>
+                </fileset>
               </filesets>
             </configuration>
           </execution>

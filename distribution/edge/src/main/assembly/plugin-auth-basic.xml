@@ -49,6 +49,7 @@
           <include>org/bouncycastle/asn1/*.class</include>
           <include>org/bouncycastle/asn1/x9/*.class</include>
           <include>org/bouncycastle/crypto/*.class</include>
+          <include>org/bouncycastle/crypto/constraints/*.class</include>
           <include>org/bouncycastle/crypto/digests/*.class</include>
           <include>org/bouncycastle/crypto/generators/BCrypt*.class</include>
           <include>org/bouncycastle/crypto/params/*.class</include>

@@ -63,6 +63,7 @@ final class Secret {
   }
 
   /** Whether a guess is right. */
+  @SuppressWarnings("deprecation") // applications may bring a Bouncy Castle without the successor
   boolean matches(String guess) {
     byte[] bytes = guess.getBytes(UTF_8);
     if (!hashed) {

@@ -100,7 +100,7 @@ final class ServerLogger extends LegacyAbstractLogger {
   private LogLevel levelOf(Level level, Marker marker) {
     return switch (level) {
       case ERROR ->
-          marker != null && marker.contains(ServerLogProvider.FATAL)
+          marker != null && marker.getName().equals(ServerLogProvider.FATAL)
               ? LogLevel.FATAL
               : LogLevel.ERROR;
       case WARN -> isChatty ? LogLevel.DEBUG : LogLevel.WARN;

@@ -1,20 +1,28 @@
 package io.natrium.verify.process;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
 
 import java.io.IOException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import java.util.zip.ZipFile;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Maven can give a library of the tests the scope runtime, and a plugin would then bundle it. */
 @EnabledIf("io.natrium.verify.process.ServerUnderTest#isPackaged")
 class PluginJarsTest {
+  private static final Pattern BOUNCY_CASTLE = Pattern.compile("org/bouncycastle/[\\w/$]+");
 
   @Test
   void shouldBundleNettyWithTcpAlone() throws IOException {
@@ -30,6 +38,28 @@ class PluginJarsTest {
       }
     }
     assertEquals(Set.of("natrium-plugin-tcp"), withNetty);
+  }
+
+  /** The plugins bundle a list of its packages, which a new version can outgrow. */
+  @ParameterizedTest
+  @ValueSource(strings = {"auth-basic", "auth-callout", "auth-jwt"})
+  void shouldBundleWhatSignaturesNeedOfBouncyCastle(String plugin) throws IOException {
+    Path plugins = ServerUnderTest.script().getParent().resolveSibling("plugins");
+    try (DirectoryStream<Path> jars = Files.newDirectoryStream(plugins, "*-" + plugin + "-*.jar");
+        ZipFile jar = new ZipFile(jars.iterator().next().toFile())) {
+      assertComplete(jar, "org/bouncycastle/math/ec/rfc8032/Ed25519.class", new TreeSet<>());
+    }
+  }
+
+  private void assertComplete(ZipFile jar, String name, Set<String> seen) throws IOException {
+    if (!seen.add(name) || getClass().getResource("/" + name) == null) {
+      return;
+    }
+    assertNotNull(jar.getEntry(name), name);
+    byte[] code = jar.getInputStream(jar.getEntry(name)).readAllBytes();
+    for (Matcher used = BOUNCY_CASTLE.matcher(new String(code, ISO_8859_1)); used.find(); ) {
+      assertComplete(jar, used.group() + ".class", seen);
+    }
   }
 
   private static boolean hasNetty(Path jar) throws IOException {
