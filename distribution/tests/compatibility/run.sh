@@ -43,4 +43,5 @@ for version in "${versions[@]}"; do
     python3 -Bu "$here/archives.py" "$release/home/bin/nats-server" "$server" || failed=1
   fi
 done
+python3 -Bu "$here/load.py" "$release/home/bin/nats-server" "$server" || failed=1 # from the last release
 exit $failed
