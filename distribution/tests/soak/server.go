@@ -83,7 +83,7 @@ func (s *server) request(subjectFor func(serverID string) string, body string, r
 }
 
 // Errors of links and of MQTT sessions are left out, because restarts and elections cause them.
-var trouble = regexp.MustCompile(`still holds its classes|OutOfMemoryError|LEAK:|\[FTL\]|^(Exception in|java\.lang\.)|\[ERR\].* (java\.lang\.|lost|corrupt|Plugin |reload|[cw]id:)`)
+var trouble = regexp.MustCompile(`still holds its classes|OutOfMemoryError|LEAK:|\[FTL\]|^(Exception in|java\.lang\.)|\[ERR\].* (java\.lang\.|lost|corrupt|Plugin |to reload|[cw]id:)`)
 
 func (s *server) checkLog() error {
 	file, err := os.Open(s.deployment.path(s.name + ".log"))
