@@ -107,6 +107,8 @@ class MessagingTest extends HttpFixture {
       publisher.publish("a", (i + " ".repeat(50_000)).getBytes(UTF_8));
       assertEquals(i, Integer.parseInt(fast.data().text("data").strip()));
     }
+    fast.close();
+    Await.until("the slow one takes no more", () -> !publisher.hasInterest("a"));
     JsonObject event = slow.data();
     for (int i = 0; event.has("data"); i++, event = slow.data()) {
       assertEquals(i, Integer.parseInt(event.text("data").strip()));

@@ -90,7 +90,7 @@ final class OrderedConsumer {
                                   "filter_subject",
                                   filter));
                           if (!mayPull) { // the client libraries need no such permission to get an
-                                          // object or watch a bucket
+                            // object or watch a bucket
                             config.putAll(
                                 Map.of(
                                     "deliver_subject",

@@ -18,12 +18,15 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The NATS client of one request, with the rights of its credentials. Owner: the request's loop, on
  * which its stages complete.
  */
 public final class Caller {
+  private static final Logger LOG = LoggerFactory.getLogger(Caller.class);
   private static final String STATUS_LINE = "NATS/1.0 ";
 
   private final Login login;
@@ -124,7 +127,7 @@ public final class Caller {
 
   /** Subscribes until the request ends. */
   public CompletableFuture<Mailbox> subscribe(String subject, @Nullable String queue) {
-    Mailbox mailbox = new Mailbox(exchange, subject);
+    Mailbox mailbox = new Mailbox(exchange, subject, this::overflowed);
     return login
         .ask(
             exchange.loop(),
@@ -152,8 +155,23 @@ public final class Caller {
   }
 
   public void unsubscribe(Mailbox mailbox) {
-    Subscription subscription = subscriptions.remove(mailbox);
     mailbox.close(new Problem(503, "the subscription has ended"));
+    end(subscriptions.remove(mailbox));
+  }
+
+  /**
+   * The reader still gets what waits for it, but must take no more from the other members of a
+   * queue group.
+   */
+  private void overflowed(Mailbox mailbox) {
+    LOG.info(
+        "{} - Slow Consumer Detected: the HTTP subscription to {} ends",
+        login.peer().host(),
+        Quoted.of(mailbox.subject()));
+    end(subscriptions.get(mailbox));
+  }
+
+  private void end(@Nullable Subscription subscription) {
     login
         .loop()
         .execute(

@@ -10,6 +10,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,6 +27,7 @@ public final class Mailbox implements MessageSink {
   private final Exchange exchange;
   private final String subject;
   private final Deadline deadline;
+  private final Consumer<Mailbox> onOverflow;
 
   // guarded by this
   private final ArrayDeque<Message> messages = new ArrayDeque<>();
@@ -33,7 +35,8 @@ public final class Mailbox implements MessageSink {
   private @Nullable CompletableFuture<List<Message>> taking;
   private @Nullable Problem ended;
 
-  Mailbox(Exchange exchange, String subject) {
+  Mailbox(Exchange exchange, String subject, Consumer<Mailbox> onOverflow) {
+    this.onOverflow = onOverflow;
     this.exchange = exchange;
     this.subject = subject;
     deadline = new Deadline(exchange.loop(), this::wake);
@@ -51,6 +54,7 @@ public final class Mailbox implements MessageSink {
     if (!messages.isEmpty()
         && bytes - size(messages.element()) > exchange.connection().budget().max() / PART) {
       ended = new Problem(503, "slow consumer: later messages were dropped");
+      exchange.loop().execute(() -> onOverflow.accept(this));
       return;
     }
     Message copy = message.copy();
