@@ -27,6 +27,7 @@ with Server(realm.config(FULL, [realm.account(account, top=ago(60))], more=API))
     check("a revocation ends an event stream", '"status":401' in next_data(reader) and reader.wait(30) == 0)
     check("and the cached login", publish(server, token) == 401)
     check("no token is logged", token not in server.log())
+check("a shutdown does not wait for the listener", "did not finish draining" not in server.log())
 
 provider = Provider()
 QUOTAS = 'plugins { quotas { slow_for: "0s", limits: [{ user: "*", bytes_per_second: 1 }] }\n'

@@ -53,6 +53,8 @@ public final class HttpPlugin implements ServerPlugin {
   public CompletionStage<Void> drain(DrainReason reason, Duration grace) {
     if (reason == DrainReason.LAME_DUCK) {
       server.ifPresent(ApiServer::leave);
+    } else {
+      stop(); // the drain of tcp waits for the sockets on its loops
     }
     return Stages.done();
   }
