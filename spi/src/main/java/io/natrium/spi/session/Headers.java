@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.natrium.spi.Stable;
 import io.natrium.spi.wire.Quoted;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -67,14 +68,26 @@ public final class Headers {
    *     the value has a line end
    */
   public Headers plus(String name, String value) {
-    if (name.isEmpty() || name.chars().anyMatch(c -> c <= ' ' || c > '~' || c == ':')) {
+    if (!isName(name)) {
       throw new IllegalArgumentException(Quoted.of(name) + " is not a header name");
     }
     if (value.contains("\r") || value.contains("\n")) {
       throw new IllegalArgumentException("the value of header " + name + " has a line end");
     }
     String line = name + ": " + new String(value.getBytes(UTF_8), ISO_8859_1);
-    return new Headers(statusLine, Stream.concat(lines.stream(), Stream.of(line)).toList());
+    List<String> more = new ArrayList<>(lines);
+    more.add(line);
+    return new Headers(statusLine, more);
+  }
+
+  private static boolean isName(String text) {
+    for (int i = 0; i < text.length(); i++) {
+      char next = text.charAt(i);
+      if (next <= ' ' || next > '~' || next == ':') {
+        return false;
+      }
+    }
+    return !text.isEmpty();
   }
 
   /** These headers with one value in place of all values of the name; throws as {@link #plus}. */
@@ -84,8 +97,9 @@ public final class Headers {
 
   /** These headers without the values of a name. */
   public Headers without(String name) {
-    return new Headers(
-        statusLine, lines.stream().filter(line -> !nameOf(line).equalsIgnoreCase(name)).toList());
+    List<String> kept = new ArrayList<>(lines);
+    kept.removeIf(line -> nameOf(line).equalsIgnoreCase(name));
+    return new Headers(statusLine, kept);
   }
 
   /** The header block for {@link Message#of}; empty if there is neither a header nor a status. */

@@ -2,6 +2,7 @@ package io.natrium.http.route;
 
 import io.natrium.http.wire.Problem;
 import io.natrium.spi.wire.Quoted;
+import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -44,7 +45,8 @@ enum Route {
   }
 
   List<String> names(String path) {
-    List<String> found = split(path).stream().map(Target::decode).toList();
+    List<String> found = new ArrayList<>(split(path));
+    found.replaceAll(Target::decode);
     if (found.contains("")) {
       throw new Problem(404, "a name in the path is empty");
     }

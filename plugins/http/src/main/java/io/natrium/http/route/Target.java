@@ -42,6 +42,9 @@ record Target(String path, Map<String, String> query) {
    * UTF-8.
    */
   static String decode(String encoded) {
+    if (isPlain(encoded)) {
+      return encoded;
+    }
     try {
       byte[] bytes =
           URLDecoder.decode(encoded.replace("+", "%2B"), ISO_8859_1).getBytes(ISO_8859_1);
@@ -51,12 +54,24 @@ record Target(String path, Map<String, String> query) {
     }
   }
 
+  /** Whether a text is printable ASCII without blanks and escapes, as nearly all are. */
+  private static boolean isPlain(String text) {
+    for (int i = 0; i < text.length(); i++) {
+      char next = text.charAt(i);
+      if (next <= ' ' || next > '~' || next == '%') {
+        return false;
+      }
+    }
+    return true;
+  }
+
   /** Checks a subject, which may have wildcards. */
   static String filter(String text) {
     if (text.getBytes(UTF_8).length > MAX_SUBJECT_BYTES) {
       throw new Problem(414, "a subject has at most " + MAX_SUBJECT_BYTES + " bytes");
     }
-    if (text.chars().anyMatch(c -> c <= ' ' || c == 0x7f) || !Subjects.isValid(text)) {
+    if ((!isPlain(text) && text.chars().anyMatch(c -> c <= ' ' || c == 0x7f))
+        || !Subjects.isValid(text)) {
       throw new Problem(400, Quoted.of(text) + " is not a valid subject");
     }
     return text;

@@ -10,6 +10,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.socket.SocketChannel;
+import io.netty.handler.codec.DateFormatter;
 import io.netty.handler.codec.DecoderException;
 import io.netty.handler.codec.http.HttpObject;
 import io.netty.handler.codec.http.HttpRequest;
@@ -18,11 +19,14 @@ import io.netty.handler.ssl.SslHandler;
 import io.netty.util.ReferenceCountUtil;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Collections;
+import java.util.Date;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -72,6 +76,8 @@ public final class Connection extends ChannelInboundHandlerAdapter {
   private final Deadline deadline;
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
   private CompletableFuture<Void> answered = Stages.done();
+  private String date = "";
+  private long dateSecond;
   private State state = State.HANDSHAKE;
   private @Nullable Encryption encryption;
   private @Nullable Exchange exchange;
@@ -126,6 +132,16 @@ public final class Connection extends ChannelInboundHandlerAdapter {
   /** Completes when the socket is closed and the last request has cleaned up. */
   public CompletableFuture<Void> ended() {
     return ended;
+  }
+
+  /** The value of the header Date, formatted once a second. */
+  String date() {
+    long second = TimeUnit.MILLISECONDS.toSeconds(System.currentTimeMillis());
+    if (second != dateSecond) {
+      dateSecond = second;
+      date = DateFormatter.format(Date.from(Instant.ofEpochSecond(second)));
+    }
+    return date;
   }
 
   Channel channel() {

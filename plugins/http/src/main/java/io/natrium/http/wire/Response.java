@@ -20,9 +20,9 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
-import java.time.Instant;
-import java.util.Date;
+import io.netty.util.AsciiString;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -33,6 +33,16 @@ import org.jspecify.annotations.Nullable;
 public final class Response {
   /** Netty copies what it is given to direct memory, so it gets one slice at a time. */
   private static final int SLICE = 64 << 10;
+
+  /** Whatever a body contains, no browser runs it or lends it to another page. */
+  private static final Map<AsciiString, AsciiString> SAFEGUARDS =
+      Map.of(
+          AsciiString.of("x-content-type-options"),
+          AsciiString.of("nosniff"),
+          HttpHeaderNames.CONTENT_SECURITY_POLICY,
+          AsciiString.of("default-src 'none'; sandbox"),
+          AsciiString.of("cross-origin-resource-policy"),
+          AsciiString.of("same-origin"));
 
   private enum State {
     NEW,
@@ -121,12 +131,8 @@ public final class Response {
   }
 
   private void completeHeaders(boolean hasLength) {
-    headers.set(HttpHeaderNames.DATE, Date.from(Instant.now()));
-    // Whatever a body contains, no browser runs it or lends it to another page.
-    headers
-        .set("x-content-type-options", "nosniff")
-        .set(HttpHeaderNames.CONTENT_SECURITY_POLICY, "default-src 'none'; sandbox")
-        .set("cross-origin-resource-policy", "same-origin");
+    headers.set(HttpHeaderNames.DATE, connection.date());
+    SAFEGUARDS.forEach(headers::set);
     if (!hasLength || !HttpUtil.isKeepAlive(request) || !exchange.body().isSkippable()) {
       connection.retire();
     }
