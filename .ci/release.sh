@@ -20,6 +20,7 @@ release_steps() {
   local tests=distribution/tests
   printf '%s\n' tools lint verify:{17,25} other-jdk
   sed 's/^/cases:/' $tests/cases/ci.txt
+  printf '%s\n' cases:http_{clients,large_object,schema}
   printf '%s\n' churn:{ci,topology,crash,qos,order,replicas,http} differential migration compatibility:all startup
   $tests/scripts/fault-slice.sh --list | sed 's/^/faults:/'
   basename -a plugins/monitoring/src/test/browser/{*.test,tasks}.mjs | sed 's/^/dashboard:/'
