@@ -10,11 +10,6 @@
   </parent>
   <artifactId>natrium-plugin-jetstream</artifactId>
   <name>Natrium plugin: JetStream</name>
-  <properties>
-    <!-- Nearly all other modules wait for this one. -->
-    <forkCount>2</forkCount>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>io.natrium</groupId>

@@ -10,11 +10,6 @@
   </parent>
   <artifactId>natrium-plugin-mqtt</artifactId>
   <name>Natrium plugin: MQTT</name>
-  <properties>
-    <!-- The tests wait for wills and expiry. -->
-    <forkCount>2</forkCount>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>io.natrium</groupId>

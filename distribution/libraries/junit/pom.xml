@@ -12,11 +12,6 @@
   <name>Natrium for JUnit</name>
   <description>A NATS server inside the JVM of a test: @NatsServerTest for JUnit Jupiter</description>
 
-  <properties>
-    <!-- The tests of most plugins wait for this module. -->
-    <forkCount>2</forkCount>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>io.natrium</groupId>

@@ -15,8 +15,6 @@
   <properties>
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
-    <!-- The tests wait for elections and heartbeats. -->
-    <forkCount>2</forkCount>
   </properties>
 
   <dependencies>

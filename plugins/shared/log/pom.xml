@@ -11,11 +11,6 @@
   <artifactId>natrium-log</artifactId>
   <name>Natrium: record log</name>
   <description>The log of records and its encryption, which JetStream bundles privately</description>
-  <properties>
-    <!-- JetStream waits for this module, and its tests for the disk. -->
-    <forkCount>2</forkCount>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>io.natrium</groupId>
