@@ -9,6 +9,7 @@ import io.natrium.kernel.interest.SubscriptionEntry;
 import io.natrium.kernel.outbound.OutboundBuffer;
 import io.natrium.kernel.permission.ReservedSubjects;
 import io.natrium.kernel.route.Publication;
+import io.natrium.kernel.subject.WellKnownSubjects;
 import io.natrium.spi.Registration;
 import io.natrium.spi.auth.AuthDecision;
 import io.natrium.spi.auth.AuthOutcome;
@@ -230,7 +231,7 @@ final class ProtocolSession implements ClientSession, PeerInput, PublishPipeline
   private static boolean hasValidSubject(Message message) {
     return Subjects.isValidLiteral(
             message.buffer(), message.subjectOffset(), message.subjectLength())
-        || (message.subject().startsWith("$JS.API.CONSUMER.CREATE.")
+        || (message.subject().startsWith(WellKnownSubjects.JS_CONSUMER_CREATE)
             && Subjects.isValid(message.subject()));
   }
 

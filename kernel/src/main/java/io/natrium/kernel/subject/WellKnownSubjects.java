@@ -18,6 +18,9 @@ public final class WellKnownSubjects {
   /** Requests to JetStream in the server's own domain. */
   public static final byte[] JS_API = "$JS.API.".getBytes(US_ASCII);
 
+  /** Requests that create a consumer, and end in its filter. */
+  public static final String JS_CONSUMER_CREATE = "$JS.API.CONSUMER.CREATE.";
+
   /** Pull requests, which get many replies. */
   public static final byte[] JS_PULL = "$JS.API.CONSUMER.MSG.NEXT.".getBytes(US_ASCII);
 
