@@ -12,7 +12,7 @@ from plugin_lib import ADMIN, CONFIG, USER
 
 HOUR = 3600
 folder = tempfile.mkdtemp()
-shim = Path(__file__).resolve().parent.parent / "churn/clock/step.c"
+shim = Path(__file__).resolve().parent.parent / "rig/clock/step.c"
 subprocess.run(["cc", "-shared", "-fPIC", "-o", f"{folder}/step.so", shim, "-ldl"], check=True)
 clock = os.open(f"{folder}/clock", os.O_RDWR | os.O_CREAT)
 os.pwrite(clock, struct.pack("q", 0), 0)

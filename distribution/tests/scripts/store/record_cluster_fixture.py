@@ -109,7 +109,7 @@ def record(work: Path, members: list[Member]) -> None:
 def main() -> None:
     with tempfile.TemporaryDirectory() as folder:
         work, routes = Path(folder), [free_port() for _ in range(3)]
-        subprocess.run(['cc', '-shared', '-fPIC', '-o', work / 'step.so', TESTS / 'churn/clock/step.c'], check=True)
+        subprocess.run(['cc', '-shared', '-fPIC', '-o', work / 'step.so', TESTS / 'rig/clock/step.c'], check=True)
         members = [Member(work, number, routes) for number in range(3)]
         try:
             record(work, members)
