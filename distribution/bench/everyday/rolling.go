@@ -2,13 +2,13 @@ package main
 
 import (
 	"fmt"
-	"net/http"
 	"sync"
 	"sync/atomic"
 	"syscall"
 	"time"
 
 	"github.com/nats-io/nats.go/jetstream"
+	"natrium.io/tests/rig"
 )
 
 // rolling restarts each server but the clients' own through lame duck mode, twice, while 12 streams get publishes.
@@ -49,10 +49,9 @@ func roll(s *system) {
 	for step := range 2 * (*servers - 1) {
 		time.Sleep(*warm)
 		i := 1 + step%(*servers-1)
-		check(s.processes[i].Process.Signal(syscall.SIGUSR2))
-		s.processes[i].Wait()
-		s.processes[i] = launch(s.processes[i].Args...)
-		eventually(func() (int, error) { return health(s.monitors[i]) })
+		check(s.processes[i].Stop(syscall.SIGUSR2, 5*time.Minute))
+		s.processes[i] = s.launch(i)
+		eventually(func() (any, error) { return nil, rig.Health(s.monitors[i], "", time.Minute) })
 	}
 	time.Sleep(*length)
 	done.Store(true)
@@ -67,16 +66,4 @@ func roll(s *system) {
 	s.note("publish", "failed", float64(failed))
 	s.note("publish", "max_us", float64(longest.Microseconds()))
 	s.note("publish", "most_leaders", float64(most))
-}
-
-func health(address string) (int, error) {
-	answer, err := http.Get("http://" + address + "/healthz")
-	if err != nil {
-		return 0, err
-	}
-	answer.Body.Close()
-	if answer.StatusCode != http.StatusOK {
-		err = fmt.Errorf("/healthz says %s", answer.Status)
-	}
-	return answer.StatusCode, err
 }

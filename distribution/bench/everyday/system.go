@@ -3,7 +3,6 @@ package main
 import (
 	"context"
 	"fmt"
-	"net"
 	"os"
 	"os/exec"
 	"strconv"
@@ -13,32 +12,30 @@ import (
 
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
+	"natrium.io/tests/rig"
 )
 
 // A system is one server or a cluster, with a stream ORDERS, its consumer, a bucket and an echo service.
 type system struct {
 	name, dir, url string
 	monitors       []string
-	processes      []*exec.Cmd
+	executable     string
+	ports          *rig.Ports
+	processes      []*rig.Process
 	clients        []*nats.Conn
 	worker         jetstream.Consumer
 	js             jetstream.JetStream
 	figures        []*figure
 }
 
-func freeAddresses(count int) (addresses []string) {
-	for range count {
-		listener := must(net.Listen("tcp", "127.0.0.1:0"))
-		defer listener.Close()
-		addresses = append(addresses, listener.Addr().String())
-	}
-	return addresses
-}
-
 func start(name, executable string) *system {
-	addresses := freeAddresses(3 * *servers)
+	ports, addresses := must(rig.ReservePorts()), make([]string, 3**servers)
+	for i := range addresses {
+		check(ports.Assign(&addresses[i]))
+	}
 	routes := addresses[*servers : 2**servers]
-	s := &system{name: name, dir: must(os.MkdirTemp("", "everyday")), url: addresses[0], monitors: addresses[2**servers:]}
+	s := &system{name: name, executable: executable, dir: must(os.MkdirTemp("", "everyday")),
+		ports: ports, url: addresses[0], monitors: addresses[2**servers:]}
 	for i := range *servers {
 		text := fmt.Sprintf("server_name: s%d\nlisten: %q\njetstream {\n store_dir: \"%s/%d\"\n", i, addresses[i], s.dir, i)
 		if *interval != "" {
@@ -46,11 +43,10 @@ func start(name, executable string) *system {
 		}
 		text += fmt.Sprintf("}\nhttp: %q\n", s.monitors[i])
 		if *servers > 1 {
-			text += fmt.Sprintf("cluster { name: c, listen: %q, routes: [\"nats://%s\"] }\n", routes[i], strings.Join(routes, `", "nats://`))
+			text += rig.ClusterBlock("c", routes[i], routes)
 		}
-		file := fmt.Sprintf("%s/%d.conf", s.dir, i)
-		check(os.WriteFile(file, []byte(text), 0o600))
-		s.processes = append(s.processes, launch(executable, "-c", file))
+		check(os.WriteFile(s.configFile(i), []byte(text), 0o600))
+		s.processes = append(s.processes, s.launch(i))
 	}
 	nc, js := s.connect()
 	must(nc.Subscribe("echo", func(m *nats.Msg) { m.Respond(m.Data) }))
@@ -65,11 +61,12 @@ func start(name, executable string) *system {
 	return s
 }
 
-func launch(args ...string) *exec.Cmd {
-	process := exec.Command(args[0], args[1:]...)
-	process.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
-	check(process.Start())
-	return process
+func (s *system) configFile(i int) string { return fmt.Sprintf("%s/%d.conf", s.dir, i) }
+
+func (s *system) launch(i int) *rig.Process {
+	command := exec.Command(s.executable, "-c", s.configFile(i))
+	command.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
+	return must(rig.Start(command, fmt.Sprintf("%s/%d.log", s.dir, i)))
 }
 
 func eventually[T any](try func() (T, error)) T {
@@ -89,10 +86,9 @@ func (s *system) connect() (*nats.Conn, jetstream.JetStream) {
 // usage returns the CPU time and resident megabytes of all servers.
 func (s *system) usage() (cpu time.Duration, resident int) {
 	for _, process := range s.processes {
-		_, stat, _ := strings.Cut(string(must(os.ReadFile(fmt.Sprintf("/proc/%d/stat", process.Process.Pid)))), ") ")
-		field := func(number int) int { return must(strconv.Atoi(strings.Fields(stat)[number-3])) }
-		cpu += time.Duration(field(14)+field(15)) * 10 * time.Millisecond
-		resident += field(24) * os.Getpagesize() >> 20
+		pages := strings.Fields(string(must(os.ReadFile(fmt.Sprintf("/proc/%d/statm", process.Pid)))))[1]
+		cpu += must(process.CPUTime())
+		resident += must(strconv.Atoi(pages)) * os.Getpagesize() >> 20
 	}
 	return cpu, resident
 }
@@ -102,8 +98,10 @@ func (s *system) stop() {
 		nc.Close()
 	}
 	for _, process := range s.processes {
-		process.Process.Kill()
-		process.Wait()
+		if process.IsRunning() {
+			check(process.Stop(syscall.SIGKILL, time.Minute))
+		}
 	}
+	check(s.ports.Close())
 	os.RemoveAll(s.dir)
 }

@@ -1,7 +1,8 @@
-// Package rig launches the servers and clusters of the testers that are written in Go.
+// Package rig launches the servers and clusters of the testers and benchmarks that are written in Go.
 package rig
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"io"
@@ -16,7 +17,8 @@ import (
 // A Process is one run of a server.
 type Process struct {
 	*os.Process
-	exited chan struct{}
+	// Life ends when the process has exited.
+	Life context.Context
 }
 
 // Start runs a server. Its output, and in the end its exit status, are appended to the log.
@@ -29,29 +31,19 @@ func Start(command *exec.Cmd, logFile string) (*Process, error) {
 	if err := command.Start(); err != nil {
 		return nil, errors.Join(err, log.Close())
 	}
-	p := &Process{command.Process, make(chan struct{})}
+	life, end := context.WithCancel(context.Background())
 	go func() {
-		defer close(p.exited)
+		defer end()
 		defer log.Close()
 		if err := command.Wait(); err != nil {
 			fmt.Fprintln(log, "the server has exited:", err)
 		}
 	}()
-	return p, nil
+	return &Process{command.Process, life}, nil
 }
 
 // IsRunning is false for nil too.
-func (p *Process) IsRunning() bool {
-	if p == nil {
-		return false
-	}
-	select {
-	case <-p.exited:
-		return false
-	default:
-		return true
-	}
-}
+func (p *Process) IsRunning() bool { return p != nil && p.Life.Err() == nil }
 
 // Stop sends a signal and waits for the end. It returns os.ErrProcessDone if the server has ended by itself.
 func (p *Process) Stop(signal syscall.Signal, limit time.Duration) error {
@@ -59,7 +51,7 @@ func (p *Process) Stop(signal syscall.Signal, limit time.Duration) error {
 		return err
 	}
 	select {
-	case <-p.exited:
+	case <-p.Life.Done():
 		return nil
 	case <-time.After(limit):
 		return fmt.Errorf("process %d still runs %v after signal %d", p.Pid, limit, signal)

@@ -7,11 +7,10 @@ The first one's log says "Server is ready" only when the cluster is healthy.
 import os
 import pathlib
 import re
-import subprocess
 import sys
 import urllib.request
 
-from lab import cluster_block, free_port, until
+from lab import ServerProcess, cluster_block, free_port, until
 
 
 def is_healthy(config):
@@ -41,8 +40,10 @@ def join_cluster(program, file):
     log, writer = os.pipe()
     if os.fork() == 0:
         os.close(writer)
-        others = [subprocess.Popen([program, '-c', own], stderr=subprocess.DEVNULL) for own in files[1:]]
+        others = [ServerProcess(f'{own}.log') for own in files[1:]]
         try:
+            for other, own in zip(others, files[1:]):
+                other.launch([program, '-c', own])
             pass_log(open(log), configs)
         finally:
             for other in others:
