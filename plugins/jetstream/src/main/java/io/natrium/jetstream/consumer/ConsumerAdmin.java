@@ -2,6 +2,7 @@ package io.natrium.jetstream.consumer;
 
 import static java.util.Objects.requireNonNull;
 
+import io.natrium.jetstream.config.AckPolicy;
 import io.natrium.jetstream.config.ApiException;
 import io.natrium.jetstream.config.ConsumerConfig;
 import io.natrium.jetstream.config.ConsumerRules;
@@ -89,6 +90,7 @@ final class ConsumerAdmin {
     if (consumers.has(name)) {
       ScheduledConsumer known = consumers.existing(name);
       ConsumerConfig old = known.config();
+      ErrorCode.CONSUMER_ALREADY_EXISTS.when(action == Action.CREATE && isCreatedOnlyOnce(wanted));
       ConsumerConfig changed = wanted.sourcing() ? withStart(wanted, old) : wanted;
       change(known, ConsumerRules.pause(complete(changed), old.pauseUntil()), action, now);
       if (wanted.sourcing()) {
@@ -126,6 +128,17 @@ final class ConsumerAdmin {
       context.events().paused(name, complete.pauseUntil(), true);
     }
     return created.quickInfo(true, now);
+  }
+
+  /**
+   * Up to 2.15.3, nats-server refuses to repeat the creation of an ephemeral consumer that gets the
+   * default threshold, and the Java client's tests count on that. The refusal stays for consumers
+   * with acks, where a second creator would acknowledge the messages of the first.
+   */
+  private static boolean isCreatedOnlyOnce(ConsumerConfig wanted) {
+    return wanted.durableName().isEmpty()
+        && wanted.inactiveThreshold().isZero()
+        && wanted.ackPolicy() != AckPolicy.NONE;
   }
 
   /** The start that a request for a copy names is behind messages that it has not acknowledged. */

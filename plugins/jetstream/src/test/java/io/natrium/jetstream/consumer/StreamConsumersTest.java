@@ -82,6 +82,21 @@ class StreamConsumersTest {
   }
 
   @Test
+  void repeatsTheCreationOfAnEphemeralConsumerWithoutAcksOrWithAThreshold() {
+    UnaryOperator<ConsumerConfig.Builder> noAcks = config -> config.ackPolicy(AckPolicy.NONE);
+    UnaryOperator<ConsumerConfig.Builder> threshold =
+        config -> config.inactiveThreshold(Duration.ofSeconds(5));
+    create("A", Action.CREATE, noAcks);
+    create("B", Action.CREATE, threshold);
+    create("C", Action.CREATE, config -> config);
+
+    assertFalse(create("A", Action.CREATE, noAcks).isNew());
+    assertFalse(create("B", Action.CREATE, threshold).isNew());
+    assertEquals(10148, rejected(() -> create("C", Action.CREATE, config -> config)));
+    assertFalse(create("C", Action.ANY, config -> config).isNew());
+  }
+
+  @Test
   void createsOnceAndChangesWhatMayChange() {
     ConsumerInfo created = create("A", Action.CREATE, config -> config.durableName("A"));
     assertTrue(created.isNew());
