@@ -9,6 +9,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A source of JWTs that pushes do not change: the preload or a web server. What it gives competes
@@ -16,6 +18,8 @@ import java.util.concurrent.CompletionStage;
  */
 record ReadOnlyResolver(AccountResolver source, ClaimStore store, Clock clock)
     implements AccountResolver {
+
+  private static final Logger LOG = LoggerFactory.getLogger(ReadOnlyResolver.class);
 
   @Override
   public CompletionStage<Optional<String>> fetch(String account) {
@@ -54,6 +58,9 @@ record ReadOnlyResolver(AccountResolver source, ClaimStore store, Clock clock)
     if (!outcome.verdict().isAccepted()) {
       throw new BadTokenException(outcome.verdict().reason());
     }
+    LOG.warn(
+        "A restart undoes the push for account {}, with any revocations, unless you also update the resolver's source",
+        claim.account());
     try {
       return outcome.applied().toCompletableFuture().join() ? "jwt updated" : "jwt update skipped";
     } catch (CompletionException refused) {

@@ -18,6 +18,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The TLS contexts of a transport, made once per {@link TlsOptions} object. Specs are told apart by
@@ -27,6 +29,8 @@ import java.util.concurrent.RejectedExecutionException;
  * <p>Thread: any. The files are read on the executor.
  */
 public final class TlsContexts {
+
+  private static final Logger LOG = LoggerFactory.getLogger(TlsContexts.class);
 
   private record Entry(WeakReference<TlsOptions> spec, boolean client, TlsContext context) {}
 
@@ -209,6 +213,11 @@ public final class TlsContexts {
       return known;
     }
     TlsContext made = TlsContext.of(spec, client, engine(client, material), material);
+    if (!client && material.admitsPublicCertificates()) {
+      LOG.warn(
+          "The listener with {} has no ca_file, so it accepts peers' certificates from any public CA",
+          spec.certificates().get(0).certFile());
+    }
     if (made.asksOthers()) {
       answers.begin();
     }

@@ -265,11 +265,13 @@ class ResolversTest {
   @ValueSource(strings = {"MEMORY", "full", "cache"})
   void shouldKeepARevocationThroughAnOlderPushAndReloads(String type) throws Exception {
     String update = "ACCOUNT." + ACCOUNT.name() + ".CLAIMS.UPDATE";
-    try (NatsServer server =
-        start(type.equals("MEMORY") ? type : directory(type), SYSTEM, ACCOUNT)) {
+    try (LogLines log = new LogLines(folder);
+        NatsServer server =
+            start(type.equals("MEMORY") ? type : directory(type), SYSTEM, ACCOUNT)) {
       // Before the first login, and most likely in the second of the preloaded JWT.
       ask(server, update, OPERATOR.accountToken(ACCOUNT, ",\"revocations\":{\"*\":4000000000}"));
       assertEquals(REFUSED, login(server, ACCOUNT));
+      assertEquals(type.equals("MEMORY"), log.contain("A restart undoes the push"));
       server.reload();
       String answer = ask(server, update, OPERATOR.accountToken(ACCOUNT, 1, ""));
       assertTrue(answer.contains("jwt is older than the stored jwt"), answer);

@@ -317,4 +317,16 @@ class CertificatesTest {
       assertFalse(last.stream().anyMatch(line -> line.contains("did not finish")), last::toString);
     }
   }
+
+  @Test
+  void shouldWarnIfClientsAreVerifiedWithoutAnAuthority() throws Exception {
+    String warning = "from any public CA";
+    try (LogLines log = new LogLines(folder)) {
+      server = TlsServer.start(folder, tls(first, ""));
+      server.reload(tls(first, "\nverify: true, ca_file: '" + folder.resolve("ca.pem") + "'"));
+      assertFalse(log.contain(warning));
+      server.reload(tls(first, "\nverify: true"));
+      log.await(warning);
+    }
+  }
 }
