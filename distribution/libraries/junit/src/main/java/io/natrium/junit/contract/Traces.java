@@ -8,6 +8,8 @@ import java.security.Security;
 import java.time.Duration;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -57,6 +59,8 @@ record Traces(Set<String> beans, Set<String> providers, String uncaught) {
     T seen = look.get();
     while (!seen.equals(wanted) && System.nanoTime() < end) {
       System.gc();
+      // Collections without a pause would stop the threads that have yet to end.
+      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(50));
       seen = look.get();
     }
     return seen;

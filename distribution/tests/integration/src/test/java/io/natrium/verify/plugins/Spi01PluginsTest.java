@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.natrium.auth.basic.BasicAuthPlugin;
@@ -14,7 +13,6 @@ import io.natrium.spi.json.JsonObject;
 import io.natrium.spi.session.InternalClient;
 import io.natrium.tcp.TcpPlugin;
 import io.natrium.testkit.RawClient;
-import io.nats.client.AuthenticationException;
 import io.nats.client.Connection;
 import io.nats.client.Nats;
 import io.nats.client.Options;
@@ -81,7 +79,10 @@ class Spi01PluginsTest {
           new String(client.request("hello", null, PATIENCE).getData(), UTF_8));
       String time = new String(client.request("clock", null, PATIENCE).getData(), UTF_8);
       assertEquals(ZoneOffset.ofHours(-3), OffsetDateTime.parse(time).getOffset());
-      assertThrows(AuthenticationException.class, () -> connect(server, "wrong"));
+      // The Java client would report the refusal only at the end of its timeout.
+      try (RawClient stranger = RawClient.login(server, "alice", "wrong")) {
+        assertEquals("-ERR 'Authorization Violation'", stranger.rest());
+      }
 
       Subscription stamped = client.subscribe("stamped");
       client.flush(PATIENCE);

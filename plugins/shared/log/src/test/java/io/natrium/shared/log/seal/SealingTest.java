@@ -249,7 +249,10 @@ class SealingTest {
     store.commit();
     store.open();
 
-    store.owner.runUntil(() -> !hasAny(secrets));
+    for (String secret : secrets) { // a search for all after each task would take most of the time
+      store.owner.runUntil(() -> !hasAny(List.of(secret)));
+    }
+    assertFalse(hasAny(secrets));
     store.assertOpensAs(streams.state());
   }
 
