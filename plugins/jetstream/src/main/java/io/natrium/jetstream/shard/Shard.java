@@ -138,6 +138,9 @@ public final class Shard implements Executor {
 
   private long now;
 
+  /** The result of the last round. */
+  private boolean hasMoreWork;
+
   /** Why the shard has stopped, empty while it runs. */
   private volatile String failure = "";
 
@@ -495,13 +498,18 @@ public final class Shard implements Executor {
       if (!turn.isOpen()) {
         return false;
       }
-      outboxes.flush(); // PubAcks need not wait for the decisions on newer messages
+      // PubAcks do not wait for other work. Without any, they leave together with the deliveries of
+      // their messages, so that a publisher's next get does not reach a mirror ahead of its
+      // message.
+      if (hasMoreWork || queues.waiting() > 0 || queues.hasRequests()) {
+        outboxes.flush();
+      }
       readClock();
     }
-    boolean isMore = round.run(now, isGuest);
+    hasMoreWork = round.run(now, isGuest);
     answers.send();
     outboxes.flush();
-    return isMore;
+    return hasMoreWork;
   }
 
   /** The ns from the last round until there is something to do. */

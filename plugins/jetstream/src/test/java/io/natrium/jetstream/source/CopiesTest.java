@@ -7,13 +7,19 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import io.natrium.jetstream.StoreServer;
 import io.natrium.spi.json.JsonObject;
 import io.natrium.spi.session.HeaderBlock;
+import io.natrium.spi.session.Message;
+import io.natrium.spi.session.MessageSink;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Mirrors and sources in a server. */
@@ -47,6 +53,34 @@ class CopiesTest {
     }
     server.api("STREAM.DELETE.O", "");
     assertEquals("M", whoAnswers());
+  }
+
+  /** Over a leaf node's link, a get that follows the PubAck then finds the copy at its mirror. */
+  @Test
+  @Timeout(60)
+  void quietOriginSendsAPubAckAndTheDeliveryInOneBatch() throws Exception {
+    BlockingQueue<Integer> batches = new LinkedBlockingQueue<>();
+    AtomicInteger messages = new AtomicInteger();
+    MessageSink link =
+        new MessageSink() {
+          @Override
+          public void onMessage(Message message) {
+            messages.incrementAndGet();
+          }
+
+          @Override
+          public boolean onBatchEnd() {
+            return batches.add(messages.getAndSet(0));
+          }
+        };
+    server.client().subscribe("link", null, link);
+    server.api(
+        "CONSUMER.CREATE.O.C",
+        "{'stream_name':'O','config':{'durable_name':'C','deliver_subject':'link'}}");
+    assertEquals(1, batches.take());
+
+    server.client().publish(Message.of("O", "link", null, new byte[1]));
+    assertEquals(2, batches.take());
   }
 
   @Test
