@@ -259,6 +259,25 @@ scenario('waiting, busy and subscribed workers are listed, and no other connecti
   await lists('member');
 });
 
+scenario('a worker is listed although each of its pulls has a new inbox', async () => {
+  await fill(app, 'HASTY', {}, []);
+  await add('HASTY', 'worker');
+  const { nc } = await server.connect('app', { name: 'hasty' });
+  let pulls = 0;
+  let inbox;
+  const pull = () => {
+    const former = inbox;
+    inbox = nc.subscribe(`hasty-${++pulls}`);
+    nc.publish('$JS.API.CONSUMER.MSG.NEXT.HASTY.worker', '1', { reply: inbox.getSubject() });
+    former?.unsubscribe();
+    return nc.flush();
+  };
+  const page = await open(server, 'streams/APP/HASTY/worker');
+  await page.route(/connz/, route => pull().then(() => route.continue()));
+  await see(row(page, 'hasty'), 'waiting for messages');
+  await page.unrouteAll({ behavior: 'wait' });
+});
+
 scenario('the lag chart has the time before the visit', async () => {
   await fill(app, 'PAST', {}, numbered(7, () => ['past.a', 'x']));
   await add('PAST', 'worker');

@@ -359,4 +359,18 @@ class DelayGaugeTest {
     assertEquals(2, activity().backlog().size());
     assertEquals(new Activity.Sample(600 * SECOND, 700, 0), activity().backlog().get(0));
   }
+
+  @Test
+  void predictsNoRecoveryFromOneTerminatedMessage() {
+    create("C", same -> same);
+    publish("a", 5);
+    Inboxes.Got stuck = fetch("C", 1).get(0);
+    traffic(60, 0, 0);
+    it.answer(stuck, "+TERM");
+    assertEquals(Double.NaN, delay().growth());
+    assertEquals(Verdict.SLOW, delay().verdict());
+
+    traffic(2, 0, 1);
+    assertEquals(Verdict.CATCHING_UP, delay().verdict());
+  }
 }

@@ -35,7 +35,7 @@ function consequence(stream, consumer) {
 
 function Content({ client, stream, seq, onTerminate }) {
   const { data: message, error } = usePolled(() => getMessage(client, stream, { seq }), [], found => (found === undefined ? RETRY_MILLIS : Infinity));
-  if (error) return h(Trouble, { error: new Error(`This login cannot read it. ${error.message}`) });
+  if (error) return h(Trouble, { error: new Error(`This login cannot read it: ${error.message}`) });
   if (message === null) return h('p', { class: 'hint' }, 'It is no longer in the stream.');
   return message && h('ul', { class: 'messages' }, h(MessageItem, { message, file: `${stream}-${seq}` },
     h('button', { class: 'small danger', onClick: onTerminate }, 'Terminate')));

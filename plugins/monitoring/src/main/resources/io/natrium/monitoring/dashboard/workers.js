@@ -7,6 +7,7 @@ import { activityOf, span } from './diagnosis.js';
 import { pauseFor, usePolled } from './poll.js';
 import { serverName, whole } from './format.js';
 import { activeConnections } from './connection-list.js';
+import { describeStream } from './catalog.js';
 import { live } from './server.js';
 import { useSession } from './session.js';
 
@@ -35,15 +36,17 @@ export function Workers({ account, consumer, go }) {
   const { data, error } = usePolled(async () => {
     if (!isKnown) return undefined;
     const { connections, ...rest } = await activeConnections(account);
+    // Read afterwards, so that its pulls include the inbox of a worker that takes a new one each time.
+    const latest = (await describeStream(account, consumer.stream_name, { consumer: consumer.name }))?.consumers[0] ?? consumer;
     const size = connections.reduce((sum, one) => sum + 4 + one.subscriptions, 0);
-    return { ...rest, size, rows: connections.map(one => ({ ...one, work: workOf(one, consumer) })).filter(one => one.work) };
+    return { ...rest, size, rows: connections.map(one => ({ ...one, work: workOf(one, latest) })).filter(one => one.work) };
   }, [session.clients, isKnown], found => pauseFor(found?.size));
   const scope = [
     live.inCluster && !session.system && !session.of(account) && `Without a login, only workers on ${ownName()} are found.`,
     data?.skipped > 0 && `The ${whole(data.skipped)} least recently active connections were not searched.`,
   ].filter(Boolean).join(' ');
   const empty = consumer.num_waiting || consumer.push_bound
-    ? 'A worker is attached, but its connection was not found. It may be in another account or on another server.'
+    ? 'A worker is attached, but its connection was not found. It may be new, in another account or on another server.'
     : 'No worker is listening. One that fetches batches may appear only while it waits.';
   return isKnown && h(Card, { title: 'Workers' },
     h(Trouble, { error }),

@@ -40,9 +40,16 @@ public final class LagHistory {
     return (int) (sample % SAMPLES);
   }
 
-  /** Messages a second by which the lag has grown; NaN if the history is too short. */
+  private int firstSlot() {
+    return slot(Math.max(0, count - SAMPLES));
+  }
+
+  /**
+   * Messages a second by which the lag has grown; NaN if the history is too short. One message
+   * less, as after an operator has terminated it, gives no rate either.
+   */
   double growth(long lag, long now) {
-    return rate(lags, lag, now);
+    return lag == lags[firstSlot()] - 1 ? Double.NaN : rate(lags, lag, now);
   }
 
   /** Messages a second that the stream has stored, likewise. */
@@ -51,7 +58,7 @@ public final class LagHistory {
   }
 
   private double rate(long[] values, long value, long now) {
-    int first = slot(Math.max(0, count - SAMPLES));
+    int first = firstSlot();
     long span = now - times[first];
     return span < INTERVAL ? Double.NaN : (value - values[first]) * 1e9 / span;
   }
