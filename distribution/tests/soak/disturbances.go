@@ -87,10 +87,10 @@ func (s *server) checkPlugins() error {
 			return fmt.Errorf("%s is %s: %s", plugin.ID, plugin.State, plugin.Reason)
 		}
 	}
-	if list.Uncollected+list.Refused > 0 {
-		return fmt.Errorf("%d former builds are not collected, and %d messages were refused for want of a plugin", list.Uncollected, list.Refused)
+	if list.Refused > 0 {
+		return fmt.Errorf("%d messages were refused for want of a plugin", list.Refused)
 	}
-	return err
+	return errors.Join(err, s.checkUnloaded())
 }
 
 func (r *run) restart(signal syscall.Signal) error {

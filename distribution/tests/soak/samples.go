@@ -92,7 +92,10 @@ func (r *run) takeSample(cycle uint64) (failures error) {
 		into(liveHeap, s.name)(total/mebibyte, errors.Join(err, noTotal))
 		into(loaders, s.name)(countLoaders(histogram))
 		into(buffers, s.name)(s.directMemory())
-		failures = errors.Join(failures, s.dumpIfTroubled())
+		if s.checkLog() != nil {
+			failures = errors.Join(failures, s.dumpHeapOnce())
+		}
+		failures = errors.Join(failures, s.checkUnloaded())
 	}
 	return errors.Join(failures, file.Close())
 }
@@ -125,10 +128,28 @@ func (s *server) jcmd(request ...string) ([]byte, error) {
 	return command.CombinedOutput()
 }
 
-// dumpIfTroubled keeps the heap once the log shows trouble. What holds a plugin's classes may be gone by the end of the run.
-func (s *server) dumpIfTroubled() error {
+// checkUnloaded fails if the classes that the server reports as held survive full collections.
+// G1's concurrent cycles keep whatever busy compiled code refers to, and a full one what a thread is running.
+func (s *server) checkUnloaded() error {
+	for collections := 0; ; collections++ {
+		list, err := s.plugins()
+		if err != nil || list.Uncollected == 0 {
+			return err
+		}
+		if collections == 3 {
+			return errors.Join(fmt.Errorf("%s holds the classes of %d unloaded plugins", s.name, list.Uncollected), s.dumpHeapOnce())
+		}
+		if _, err := s.jcmd("GC.class_histogram"); err != nil {
+			return err
+		}
+		time.Sleep(1500 * time.Millisecond) // the server looks once a second
+	}
+}
+
+// dumpHeapOnce keeps the heap at the first trouble, whose cause may be gone by the end of the run.
+func (s *server) dumpHeapOnce() error {
 	file := s.deployment.path(s.name + ".hprof")
-	if _, err := os.Stat(file); err == nil || s.checkLog() == nil {
+	if _, err := os.Stat(file); err == nil {
 		return nil
 	}
 	_, err := s.jcmd("GC.heap_dump", file)

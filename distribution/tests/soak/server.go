@@ -8,6 +8,7 @@ import (
 	"os"
 	"os/exec"
 	"regexp"
+	"strings"
 	"syscall"
 	"time"
 
@@ -82,8 +83,17 @@ func (s *server) request(subjectFor func(serverID string) string, body string, r
 	return err
 }
 
-// Errors of links and of MQTT sessions are left out, because restarts and elections cause them.
-var trouble = regexp.MustCompile(`still holds its classes|OutOfMemoryError|LEAK:|\[FTL\]|^(Exception in|java\.lang\.)|\[ERR\].* (java\.lang\.|lost|corrupt|Plugin |to reload|[cw]id:)`)
+var (
+	alarming = regexp.MustCompile(`OutOfMemoryError|LEAK:|\[FTL\]|^(Exception in|java\.lang\.)|\[ERR\].* (java\.lang\.|lost|corrupt)`)
+	// Restarts and elections cause these.
+	expectedError = regexp.MustCompile(`Error trying to connect (to route|as leafnode)|No INFO within first_info_timeout|` +
+		`(a publish was not stored|unable to keep the MQTT session in JetStream): .*` +
+		`(no answer on|did not answer in time|nobody answers|no stream takes|temporarily unavailable|leader of the stream has changed)`)
+)
+
+func isTrouble(line string) bool {
+	return alarming.MatchString(line) || strings.Contains(line, "[ERR]") && !expectedError.MatchString(line)
+}
 
 func (s *server) checkLog() error {
 	file, err := os.Open(s.deployment.path(s.name + ".log"))
@@ -93,7 +103,7 @@ func (s *server) checkLog() error {
 	defer file.Close()
 	lines := bufio.NewScanner(file)
 	for lines.Scan() {
-		if trouble.Match(lines.Bytes()) {
+		if isTrouble(lines.Text()) {
 			return fmt.Errorf("%s", lines.Bytes())
 		}
 	}
