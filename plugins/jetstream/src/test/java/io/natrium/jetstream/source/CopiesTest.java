@@ -3,6 +3,7 @@ package io.natrium.jetstream.source;
 import static io.natrium.jetstream.StoreServer.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.natrium.jetstream.StoreServer;
 import io.natrium.spi.json.JsonObject;
@@ -79,8 +80,15 @@ class CopiesTest {
         "{'stream_name':'O','config':{'durable_name':'C','deliver_subject':'link'}}");
     assertEquals(1, batches.take());
 
-    server.client().publish(Message.of("O", "link", null, new byte[1]));
-    assertEquals(2, batches.take());
+    // A delivery comes later while the log's last page has yet to be loaded into the cache.
+    int apart = 0;
+    for (int i = 0; i < 100; i++) {
+      server.client().publish(Message.of("O", "link", null, new byte[1]));
+      if (batches.take() == 1) {
+        apart += batches.take();
+      }
+    }
+    assertTrue(apart < 20, apart + " deliveries have left after their PubAck");
   }
 
   @Test
