@@ -145,7 +145,8 @@ public final class JetStreamCluster {
             control);
     decisions = new Decisions(node, membership);
     durables = new DurableRecorder(node, decisions);
-    reconciler = new Reconciler(node, decisions, durables);
+    Foundings foundings = new Foundings(node);
+    reconciler = new Reconciler(node, decisions, durables, foundings);
     admission =
         new Admission(
             node, reconciler, durables.catchUp(), host, membership.notices(), isServerReady);
@@ -169,7 +170,12 @@ public final class JetStreamCluster {
             peers.self(),
             (id, created) ->
                 node.replica(id).filter(replica -> replica.created() == created).isPresent());
-    node.state().onChange(id -> control.execute(() -> reassigned(id)));
+    node.state()
+        .onChange(
+            id -> {
+              foundings.reassigned(id);
+              control.execute(() -> reassigned(id));
+            });
   }
 
   /** Begins to talk to the other servers, once the store is open. Blocks briefly. */

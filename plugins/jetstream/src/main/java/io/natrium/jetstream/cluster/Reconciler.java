@@ -52,14 +52,16 @@ final class Reconciler {
   private final Ownership ownership;
   private final DivergedReplicas diverged;
   private final DurableRecorder durables;
+  private final Foundings foundings;
   private final Set<StreamId> waiting = new HashSet<>();
   private final Set<StreamId> busy = new HashSet<>();
   private final Map<StreamId, String> failures = new ConcurrentHashMap<>();
   private final Set<StreamId> unassigned = new HashSet<>();
   private long discarded;
 
-  Reconciler(Node node, Decisions decisions, DurableRecorder durables) {
+  Reconciler(Node node, Decisions decisions, DurableRecorder durables, Foundings foundings) {
     this.node = node;
+    this.foundings = foundings;
     this.ownership = new Ownership(node);
     this.diverged = new DivergedReplicas(node);
     this.durables = durables;
@@ -217,10 +219,11 @@ final class Reconciler {
   }
 
   private Optional<Step> next(StreamId id) {
+    Optional<Replicas.Local> replica = node.replica(id);
+    replica.ifPresent(present -> foundings.opened(id, present.created()));
     if (isBuried(id)) {
       return Optional.of(() -> bury(id));
     }
-    Optional<Replicas.Local> replica = node.replica(id);
     Optional<Assignment> assigned = assignment(id).filter(Assignment::isSupported);
     if (replica.isEmpty()) {
       return assigned.map(stream -> () -> open(stream));
@@ -275,9 +278,10 @@ final class Reconciler {
   }
 
   private CompletionStage<?> open(Assignment stream) {
-    Assignment.Founding founding = stream.founding();
-    if (founding.runs().contains(node.peers().own().run()) && !diverged.wasReplaced(stream)) {
-      return founding.peers().size() == 1 ? create(stream) : open(stream, founding.peers(), true);
+    Optional<Assignment> first = foundings.first(stream);
+    if (first.isPresent() && !diverged.wasReplaced(stream)) {
+      List<String> founders = first.get().founding().peers();
+      return founders.size() == 1 ? create(first.get()) : open(first.get(), founders, true);
     }
     if (stream.peers().size() > 1) {
       return open(stream, stream.peers(), false);

@@ -41,7 +41,7 @@ public record Assignment(
       runs = List.copyOf(runs);
     }
 
-    /** From the first change on, a server that lacks the stream gets it from the others. */
+    /** From the first change on, a server that has lost the stream gets it from the others. */
     private Founding closed() {
       return new Founding(created, group, List.of(), List.of());
     }
