@@ -196,6 +196,41 @@ class ReplicatedStreamTest {
     assertEquals(6, world.await(leader().ask(leader().consumers.info("S", "C"))).waiting());
   }
 
+  /** A second election would drop the requests that the former leader has relayed. */
+  private void transferInOneElection(String successor, Runnable whenLeaderHasVoted) {
+    ConsensusGroup former = leader().group().orElseThrow();
+    long term = former.status().term();
+    CompletableFuture<?> transfer =
+        leader().ask(former.transferLeadership(successor)).toCompletableFuture();
+    while (former.status().term() == term && !transfer.isDone()) {
+      world.pass(MILLISECOND);
+    }
+    whenLeaderHasVoted.run();
+    world.await(transfer);
+    assertEquals(term + 1, leader().group().orElseThrow().status().term());
+  }
+
+  @Test
+  void doesNotStandAgainstASlowSuccessor() {
+    found(SimulatedCluster.stream());
+    for (int i = 0; i < 50; i++) {
+      String successor = i % 2 == 0 ? "b" : "a";
+      world.cuts.add(successor + "c"); // so c would still vote for the former leader
+      transferInOneElection(successor, () -> cluster.server(successor).pause(300 * MILLISECOND));
+      world.cuts.clear();
+      cluster.awaitHealth();
+    }
+  }
+
+  @Test
+  void takesOverAgainBeforeItsLastElectionTimesOut() {
+    found(SimulatedCluster.stream());
+    for (int i = 0; i < 200; i++) {
+      world.latency = world.random.nextLong(1, 10) * MILLISECOND;
+      transferInOneElection(i % 2 == 0 ? "b" : "a", () -> {});
+    }
+  }
+
   @Test
   void leavesRequestsToTheSuccessorDuringATransfer() {
     found(SimulatedCluster.stream());

@@ -2,6 +2,7 @@ package io.natrium.shared.raft;
 
 import io.natrium.shared.raft.PeerMessage.Ballot;
 import io.natrium.shared.raft.PeerMessage.Probe;
+import io.natrium.shared.raft.PeerMessage.Step;
 
 /**
  * Decides which ballots pass between the library and the other members. It protects the leader's
@@ -61,7 +62,15 @@ final class Election {
 
   /** Leaves the leadership to others for some ns. */
   void standBack(long time) {
-    standsFrom = host.now() + time;
+    standsFrom = Math.max(standsFrom, host.now() + time);
+  }
+
+  /**
+   * Lets the successor of a transfer win. The library would stand at its next heartbeat without a
+   * leader, and a second election drops the relayed requests.
+   */
+  private void yieldToSuccessor() {
+    standBack(2 * host.heartbeat());
   }
 
   /** Whether this member may hand over its leadership because reads fail. */
@@ -115,6 +124,8 @@ final class Election {
       if (!mayStand() || yields || ballot.flag() && host.now() < Math.max(loyalUntil, standsFrom)) {
         return;
       }
+    } else if (ballot.step() == Step.TAKE_OVER) {
+      yieldToSuccessor();
     }
     group.sendWhenStored(peer, ballot, ballot.isRequest() ? census.ownAnnex() : null);
   }
@@ -129,7 +140,9 @@ final class Election {
   }
 
   private void consider(String candidate, Ballot ballot, Annex.OfVoter annex) {
-    if (ballot.flag() && host.now() < loyalUntil && !candidate.equals(lastLeader)) {
+    if (!ballot.flag()) {
+      yieldToSuccessor();
+    } else if (host.now() < loyalUntil && !candidate.equals(lastLeader)) {
       return;
     }
     if (census

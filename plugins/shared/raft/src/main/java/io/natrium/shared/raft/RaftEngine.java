@@ -6,6 +6,7 @@ import io.microraft.RaftEndpoint;
 import io.microraft.RaftNode;
 import io.microraft.RaftNodeStatus;
 import io.microraft.executor.RaftNodeExecutor;
+import io.microraft.impl.task.LeaderElectionTimeoutTask;
 import io.microraft.model.log.LogEntry;
 import io.microraft.model.message.AppendEntriesSuccessResponse;
 import io.microraft.model.message.RaftMessage;
@@ -243,18 +244,24 @@ final class RaftEngine {
       } else if (!isHandingOver && millis != BACKOFF && millis < TIMEOUT * SECOND) {
         // Followers whose timers run in step would split their votes.
         long half = millis * host.heartbeat() / SECOND / 2;
+        int term = group.log().term();
         host.schedule(
             group,
             half + host.random().nextLong(half),
             () -> {
               if (!isClosed && !group.log().canLead() && leader().isEmpty() && isOnlyVoter()) {
                 schedule(task, delay, unit); // it would elect itself without a ballot
-              } else {
+              } else if (!isStale(task, term)) {
                 tasks.add(task);
                 drain();
               }
             });
       }
+    }
+
+    /** The library would end a running election at the timeout of an earlier one. */
+    private boolean isStale(Runnable task, int term) {
+      return task instanceof LeaderElectionTimeoutTask && term != group.log().term();
     }
   }
 
