@@ -20,6 +20,7 @@ import io.natrium.mqtt.message.PublishedMessage;
 import io.natrium.mqtt.message.Sender;
 import io.natrium.mqtt.session.AllowedWill;
 import io.natrium.mqtt.session.LastingSession;
+import io.natrium.mqtt.session.Presence;
 import io.natrium.mqtt.session.SessionConsumer;
 import io.natrium.mqtt.session.SessionOwner;
 import io.natrium.mqtt.session.SessionRecord;
@@ -61,6 +62,9 @@ final class Login implements Occupant {
   /** How the JSON object in front of every JWT begins in Base64. */
   private static final String JWT = "eyJ";
 
+  /** The server that ends an orphaned connection writes its record up to three times. */
+  private static final int MAX_RETRIES = 3;
+
   private final MqttConnection connection;
   private final MqttAccounts accounts;
   private final ConnectPacket connect;
@@ -73,6 +77,7 @@ final class Login implements Occupant {
   private Sender sender;
   private SessionRecord record;
   private LastingSession lasting;
+  private int retries;
   private volatile ConnectedClient connected;
 
   // These are null for a session without a record, and before their time.
@@ -197,9 +202,12 @@ final class Login implements Occupant {
                   TimeUnit.NANOSECONDS);
       connection.after(occupied, free -> timer.close());
     }
+    resume(occupied.thenCompose(free -> load()));
+  }
+
+  private void resume(CompletionStage<Optional<StoredSession>> loaded) {
     await(
-        occupied
-            .thenCompose(free -> load())
+        loaded
             .thenCompose(this::takeOver)
             .thenApply(this::requireHandedOver)
             .thenCompose(this::settleWill)
@@ -216,7 +224,32 @@ final class Login implements Occupant {
               }
               return null;
             });
-    connection.after(next, then);
+    connection.after(
+        next.<Runnable>thenApply(result -> () -> then.accept(result))
+            .exceptionally(failure -> () -> retryOrFail(failure)),
+        Runnable::run);
+  }
+
+  /** After a crash, another server may end the former connection just as the device returns. */
+  private void retryOrFail(Throwable failure) {
+    if (!StreamException.isOutdated(failure) || ++retries > MAX_RETRIES) {
+      connection.onFailure(StreamException.causeOf(failure));
+      return;
+    }
+    claim = null;
+    lasting = null;
+    status = Optional.empty();
+    resume(load().thenApply(this::requireNoRival));
+  }
+
+  /** Two simultaneous logins would otherwise close each other. */
+  private Optional<StoredSession> requireNoRival(Optional<StoredSession> found) {
+    if (found.isPresent()
+        && found.get().presence().phase() == Presence.Phase.CONNECTED
+        && account.identifiers().isOtherRunning(found.get().server())) {
+      throw new IllegalStateException("a connection to another server has just taken it");
+    }
+    return found;
   }
 
   private CompletionStage<Optional<StoredSession>> load() {

@@ -311,7 +311,7 @@ public final class MqttConnection implements StreamHandler, PacketFramer.Packets
 
   // ---- the end
 
-  private void onFailure(Throwable cause) {
+  void onFailure(Throwable cause) {
     if (cause instanceof SecurityException) {
       LOG.error("{} - {}", name(), cause.getMessage());
       tell(ReasonCode.NOT_AUTHORIZED, cause.getMessage());

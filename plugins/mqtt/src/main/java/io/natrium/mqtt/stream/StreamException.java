@@ -20,6 +20,7 @@ public final class StreamException extends RuntimeException {
   private static final Set<Integer> TEMPORARY = Set.of(10008, 10118, 10167, 10158);
 
   private static final Set<Integer> WRONG_SEQUENCE = Set.of(10071, 10164);
+  private static final Set<Integer> NOT_DELETED = Set.of(10043, 10057);
 
   private static final long serialVersionUID = 1L;
 
@@ -58,5 +59,10 @@ public final class StreamException extends RuntimeException {
   /** Whether a subject had another last sequence than a publish expected. */
   public static boolean isConflict(Throwable failure) {
     return WRONG_SEQUENCE.contains(codeOf(failure));
+  }
+
+  /** Whether a message that was to be replaced or deleted may have changed since it was read. */
+  public static boolean isOutdated(Throwable failure) {
+    return isConflict(failure) || NOT_DELETED.contains(codeOf(failure));
   }
 }

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Wills through faults. The test writes the records that other servers would. */
@@ -154,6 +155,37 @@ class WillsTest {
         back.publish("once", "birth", 1, false);
         assertEquals("once birth 0", witness.receive().text());
       }
+    }
+  }
+
+  /** A login probes the former holder between its read and its write of the record. */
+  private static InternalClient overwriteDuringLogins(String id, String holder, String changed) {
+    InternalClient other = server.nats().server().client("$G");
+    other.subscribe(
+        "$MQTT.sess.server-" + AccountHash.of(holder),
+        null,
+        probe -> other.publish(subjectOf(id), changed.getBytes(UTF_8)));
+    return other;
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true,true", "true,false", "false,true", "false,false"})
+  void shouldLetADeviceInWhileAnotherServerEndsItsFormerConnection(boolean hasWill, boolean resumes)
+      throws Exception {
+    String id = "raced-" + hasWill + '-' + resumes;
+    server.connect(5).keep(1000).open(id).leave();
+    Await.until("the end is stored", () -> !record(id).contains("\"server\""));
+    String ended = record(id);
+    MqttPeer.Connect device = server.connect(5).keep(1000);
+    crash(hasWill ? device.will(id, "x") : device, id, id);
+
+    InternalClient other = overwriteDuringLogins(id, id, ended);
+    try (other;
+        MqttPeer witness = witness(id);
+        MqttPeer back = (resumes ? server.connect(5).keep(1000) : server.connect(5)).open(id)) {
+      back.publish(id, "birth", 1, false);
+      assertEquals(id + " birth 0", witness.receive().text());
+      assertEquals(resumes, record(id).contains(JsonObject.read(ended).text("key")));
     }
   }
 
