@@ -27,6 +27,9 @@ public final class RemovalNotices {
 
   private String sender = "";
 
+  /** The id of the server whose heartbeat had the notice. */
+  private String informant = "";
+
   RemovalNotices(MetaGroup meta, Peers peers) {
     this.meta = meta;
     this.state = meta.state();
@@ -69,8 +72,25 @@ public final class RemovalNotices {
               peer.name());
         }
         notice = heard;
+        informant = peer.id();
       }
     }
+    if (isRetracted()) {
+      LOG.warn("The JetStream cluster has lost the removal of this server, which stays a member");
+      notice = Peer.Removed.NOBODY;
+    }
+  }
+
+  /** Whether the notice came from a history that the group has given up, for old stores. */
+  private boolean isRetracted() {
+    return isAhead()
+        && meta.hasSynced()
+        && !state.isRemoved(peers.self())
+        && !meta.leader().isEmpty()
+        && !followsRemovedLeader()
+        && peers.isOnline(informant)
+        && peers.online().stream()
+            .noneMatch(peer -> peer.meta().removed().peers().contains(peers.self()));
   }
 
   /** Whether this server is removed, by its own state or by a newer notice. */
