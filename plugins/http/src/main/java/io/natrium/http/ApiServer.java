@@ -61,7 +61,11 @@ final class ApiServer implements Connection.Service {
     STOPPED
   }
 
-  private record Settings(HttpOptions options, @Nullable ListenerTls tls) {}
+  private record Settings(HttpOptions options, @Nullable ListenerTls tls) {
+    boolean keepsConnectionsOf(HttpOptions former) {
+      return former.listen().equals(options.listen()) && former.tls().equals(options.tls());
+    }
+  }
 
   private final PluginContext context;
   private final NettyHost tcp;
@@ -134,13 +138,12 @@ final class ApiServer implements Connection.Service {
     HttpOptions former = settings.options;
     settings = next;
     logins.retire();
-    boolean moves = !former.listen().equals(next.options.listen());
-    if (moves) {
+    if (!former.listen().equals(next.options.listen())) {
       stopAccepting();
       listener = prepared;
       prepared = null;
     }
-    if (moves || !former.tls().equals(next.options.tls())) {
+    if (!next.keepsConnectionsOf(former)) {
       each(
           connection ->
               connection.abort(RECONFIGURED)); // their certificates passed the former rules
@@ -208,9 +211,9 @@ final class ApiServer implements Connection.Service {
     } else {
       now.tls.secure(pipeline, connection);
     }
-    if (state == State.STOPPED || settings != now) {
-      loop.execute(connection::cut);
-    } // the stop or reload may have missed it
+    if (state == State.STOPPED || !settings.keepsConnectionsOf(now.options)) {
+      loop.execute(connection::cut); // the stop or reload may have missed it
+    }
   }
 
   @Override
