@@ -20,6 +20,12 @@ class KeyOrderSimulationTest {
     runSeeds(FIRST, SEEDS);
   }
 
+  /** Seed 5807 removes a pending message that a new filter no longer matches. */
+  @Test
+  void goesOnWhenAnInfoMakesRoom() {
+    runSeeds(5800, 20);
+  }
+
   @Test
   @Tag("long")
   void doesWhatTheModelDoesWithMoreSeeds() {

@@ -453,12 +453,13 @@ public final class ScheduledConsumer extends ConsumerSchedule.Entry implements M
   private ConsumerInfo info(boolean isNew, long left, long now) {
     ConsumerState state = consumer.state();
     PullRequests requests = consumer.requests();
+    boolean wasFull = consumer.dispatcher().isFull();
     consumer.gone().dropAll(now);
     if (host.isQueue(config())) {
       requireNonNull(host.queues()).countMissed(consumer, now);
     }
-    if (consumer.dispatcher().order() != null) {
-      host.schedule().wake(this); // that may have freed a key
+    if (wasFull || consumer.dispatcher().order() != null) {
+      host.schedule().wake(this); // that may have made room, or freed a key
     }
     if (requests == null) {
       requireNonNull(consumer.subscribers()).checkInterest(now);
