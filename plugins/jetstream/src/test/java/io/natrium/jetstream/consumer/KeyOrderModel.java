@@ -178,7 +178,7 @@ final class KeyOrderModel {
     }
   }
 
-  /** A backup does not say which messages were passed over behind the last pending one. */
+  /** Without an order, a backup does not say what was passed over behind the last delivery. */
   void restored(long next) {
     done.removeIf(each -> each >= next && !acknowledged.contains(each) && !givenUp.contains(each));
   }

@@ -173,6 +173,7 @@ final class KeyOrderSimulation implements Outlet, ConsumerEvents {
       schedule.wake(each);
     }
     schedule.run(now);
+    model.follow(consumer().state().pending(), now);
     store();
   }
 
@@ -380,7 +381,9 @@ final class KeyOrderSimulation implements Outlet, ConsumerEvents {
     log = new SimulatedLog();
     start(new RecoveredConsumers());
     new ConsumerAdmin(consumers).adopt(snapshots, now);
-    model.restored(consumer().state().next());
+    if (!model.config.metadata().containsKey("natrium.order_by")) {
+      model.restored(consumer().state().next());
+    }
     store();
     assertEquals(model.number, consumer().state().deliveredNumber());
   }

@@ -1,6 +1,7 @@
 package io.natrium.jetstream.consumer.state;
 
 import io.natrium.jetstream.config.ConsumerConfig;
+import io.natrium.jetstream.config.OrderBy;
 import io.natrium.shared.log.Packed;
 import io.natrium.shared.log.Record;
 import io.natrium.shared.log.RecordType;
@@ -12,7 +13,7 @@ import java.util.TreeMap;
  * A consumer as a backup has it. The fields are those of nats-server. Immutable.
  *
  * @param config its configuration, with its name
- * @param delivered its last delivery, or the last message that it holds for its key
+ * @param delivered its last delivery; with an order by key, the last message that it has looked at
  * @param floor up to where everything is acknowledged
  * @param pending the unacknowledged messages by sequence
  * @param redelivered by sequence, the deliveries after the first; a message that is here and not
@@ -89,10 +90,11 @@ public record ConsumerSnapshot(
     for (int i = 0; i < state.givenUp().size(); i++) {
       redelivered.put(state.givenUp().get(i), Math.max(1L, config.maxDeliver()));
     }
+    // What a former filter has passed over must not come behind later messages of its key.
+    long passed = OrderBy.isWanted(config) ? state.next() - 1 : messages.lastSequence();
     return new ConsumerSnapshot(
         config.toBuilder().name(name).build(),
-        new Mark(
-            state.deliveredNumber(), Math.max(state.deliveredSequence(), messages.lastSequence())),
+        new Mark(state.deliveredNumber(), Math.max(state.deliveredSequence(), passed)),
         new Mark(state.floorNumber(), state.floorSequence()),
         pending,
         redelivered,
