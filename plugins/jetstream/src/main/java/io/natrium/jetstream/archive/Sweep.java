@@ -9,6 +9,7 @@ import io.natrium.jetstream.cold.Buckets;
 import io.natrium.jetstream.cold.Catalog;
 import io.natrium.jetstream.cold.LedgerChange;
 import io.natrium.jetstream.cold.LedgerEntry;
+import io.natrium.jetstream.cold.Lineage;
 import io.natrium.jetstream.cold.Location;
 import io.natrium.jetstream.cold.Standing;
 import io.natrium.jetstream.stream.Stream;
@@ -186,12 +187,17 @@ final class Sweep {
    */
   private CompletableFuture<Void> takeOver(Findings found) {
     report.accept(Standing.UNKNOWN, "");
-    if (catalog.archive().isEmpty()) {
+    String newest = found.all().newest();
+    if (catalog.archive().isEmpty() && newest.isEmpty()) {
       return settle(found, "");
     }
+    long mark = archiver.server.random().nextLong();
+    Lineage lineage = claim.lineage();
+    if (catalog.archive().isEmpty()) { // it was copied before the owner's first manifest
+      lineage = lineage.with(folder.prefix(), folder.archive(), mark);
+    }
     return archiver
-        .commit(
-            claim.lineage().takingOver(found.all().newest(), archiver.server.random().nextLong()))
+        .commit(lineage.takingOver(newest, mark))
         .thenCompose(
             done ->
                 settle(new Findings(found.all(), found.ids(), found.expected(), List.of()), ""));

@@ -21,6 +21,11 @@ class OwnershipSimulationTest {
   }
 
   @Test
+  void takesOverWithACopyFromBeforeTheFirstManifest() {
+    runAll(1447, 1);
+  }
+
+  @Test
   @Tag("long")
   void passesTwoThousandSeeds() {
     runAll(1, 2000);
