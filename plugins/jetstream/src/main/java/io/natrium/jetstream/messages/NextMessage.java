@@ -42,9 +42,12 @@ public final class NextMessage implements Query<Long> {
         return Lookup.PENDING;
       }
       cursor.at(start.result());
-      start = null;
     }
-    return messages.seek(cursor, filter, ReadQueue.SLICE_STEPS, waiter);
+    Lookup found = messages.seek(cursor, filter, ReadQueue.SLICE_STEPS, waiter);
+    if (start != null && cursor.sequence != start.result()) {
+      start = null; // the filter has passed that message, so its removal changes nothing
+    }
+    return found;
   }
 
   @Override

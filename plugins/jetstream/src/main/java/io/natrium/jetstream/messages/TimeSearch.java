@@ -61,15 +61,28 @@ final class TimeSearch implements Query<Long> {
   @Override
   public Lookup advance(Waiter waiter) {
     Lookup step = Lookup.FOUND;
-    while (phase != Phase.FOUND && step == Lookup.FOUND) {
+    while (step == Lookup.FOUND && (phase != Phase.FOUND || isCandidateGone())) {
       step =
           switch (phase) {
             case LOWER_BOUND -> findLowerBound(waiter);
             case UPPER_BOUND -> findUpperBound(waiter);
-            default -> bisect(waiter);
+            case BISECTING -> bisect(waiter);
+            case FOUND -> passCandidate();
           };
     }
     return step;
+  }
+
+  private boolean isCandidateGone() {
+    Lookup next = pages.index().nextSequence(candidate, entry);
+    return next == Lookup.ABSENT || entry.sequence > candidate;
+  }
+
+  /** The message behind a removed one is older if the dates step back there. */
+  private Lookup passCandidate() {
+    low = candidate + 1;
+    phase = Phase.LOWER_BOUND;
+    return Lookup.FOUND;
   }
 
   private Lookup findLowerBound(Waiter waiter) {
