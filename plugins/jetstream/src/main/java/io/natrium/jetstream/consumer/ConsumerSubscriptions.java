@@ -22,6 +22,13 @@ import java.util.function.ToIntFunction;
  */
 final class ConsumerSubscriptions {
 
+  private enum Role {
+    SERVING,
+    FOLLOWING,
+    /** It has lost the lead without a transfer, so its successor may have the same acks. */
+    DEPOSED
+  }
+
   private final Shard shard;
   private final AccountOutlet outlet;
   private final long number;
@@ -29,7 +36,7 @@ final class ConsumerSubscriptions {
   private final ConsumerTraffic traffic;
   private final Supplier<AckForm> form;
   private final List<Subscription> subscriptions = new ArrayList<>();
-  private boolean isAllowed = true;
+  private Role role = Role.SERVING;
 
   /** The subscriptions that outlast the leadership, for the sake of the {@link #relay}. */
   private final List<Subscription> relayed = new ArrayList<>();
@@ -57,7 +64,7 @@ final class ConsumerSubscriptions {
 
   /** Subscribes, unless it has. */
   void open() {
-    if (isAllowed && subscriptions.isEmpty()) {
+    if (role == Role.SERVING && subscriptions.isEmpty()) {
       if (parking == null) {
         subscribe("$JS.API.CONSUMER.MSG.NEXT." + stream + ".*", sink(traffic::request));
       } else {
@@ -95,7 +102,7 @@ final class ConsumerSubscriptions {
   }
 
   private void acknowledge(Message ack, long now) {
-    if (relay == null || !relay.test(ack)) {
+    if (role != Role.DEPOSED && (relay == null || !relay.test(ack))) {
       traffic.acknowledge(ack, now);
     }
   }
@@ -152,13 +159,18 @@ final class ConsumerSubscriptions {
   }
 
   /** Sets whether it may subscribe; only the leader of a replicated stream does. */
-  void allow(boolean newAllowed) {
-    isAllowed = newAllowed;
+  void allow(boolean isAllowed) {
+    role = isAllowed ? Role.SERVING : Role.FOLLOWING;
     if (isAllowed) {
       relay = null;
     } else {
       close();
     }
+  }
+
+  /** Leaves the acks that still arrive unanswered, until the next {@link #allow}. */
+  void deposed() {
+    role = Role.DEPOSED;
   }
 
   /**

@@ -206,6 +206,11 @@ final class ReplicatedConsumers implements ConsumerReplica {
   }
 
   @Override
+  public void deposed() {
+    subscriptions.deposed();
+  }
+
+  @Override
   public void deleting() {
     running.close(Status.CONSUMER_DELETED);
   }

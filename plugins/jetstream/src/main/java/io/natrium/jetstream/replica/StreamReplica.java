@@ -393,10 +393,14 @@ final class StreamReplica implements ReplicatedState, Replica {
     settled.clear();
     leavingByRecord.clear();
     leaving = 0;
+    boolean isDeposed = decides() && group.takesPart();
     become(Role.FOLLOWER);
     sender.deposed();
     receiver.breakOff("the leader has changed again");
     consumers.follow();
+    if (isDeposed) {
+      consumers.deposed();
+    }
     stream.follow();
     failTickets(ErrorCode.CLUSTER_NOT_AVAILABLE);
   }

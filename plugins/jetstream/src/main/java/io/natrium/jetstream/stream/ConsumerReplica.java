@@ -54,6 +54,9 @@ public interface ConsumerReplica {
   /** Stops the consumers, and fails requests that wait for records. */
   void follow();
 
+  /** Follows {@link #follow} if there was no transfer, so another leader may serve already. */
+  void deposed();
+
   /** Stops the consumers and tells their clients that they are deleted. */
   void deleting();
 }

@@ -67,6 +67,13 @@ class ReplicationSimulationTest {
     runAll(1, 2000);
   }
 
+  /** An ack reaches a paused leader and its successor; a purge overtakes a get by time. */
+  @ParameterizedTest
+  @ValueSource(longs = {1397, 1623})
+  void passesRareRaces(long seed) {
+    runAll(seed, 1);
+  }
+
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3})
   void repeatsTheRunOfASeed(long seed) {

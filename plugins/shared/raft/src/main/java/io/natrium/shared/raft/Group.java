@@ -118,6 +118,11 @@ public final class Group {
     return isServing() && host.now() < leadership.deadline();
   }
 
+  /** False once the member is being deleted, has failed, or its server stops. */
+  public boolean takesPart() {
+    return memberState.takesPart();
+  }
+
   /** Whether this member has its whole state and knows a leader. */
   public boolean isInTouch() {
     return !log.isPartial() && (is(MemberState.FOLLOWER) || is(MemberState.LEADER));
