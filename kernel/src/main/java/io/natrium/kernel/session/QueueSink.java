@@ -13,7 +13,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Copies messages into a queue, which is drained on the executor of the subscriber. Publishers
- * pause while the queue is long, and at its limit it drops the newest messages. Thread: any.
+ * pause while the queue is long, and at its limit it drops the newest messages. A task takes only
+ * the messages that came before it began, so a busy subject cannot starve the executor's other
+ * tasks. Thread: any.
  */
 final class QueueSink implements MessageSink, Backlog {
 
@@ -32,6 +34,10 @@ final class QueueSink implements MessageSink, Backlog {
   private long bytes;
   private boolean draining;
   private long dropped;
+  private long refusals;
+
+  /** How many of the waiting messages have their turn. One task is queued for all the others. */
+  private int due;
 
   QueueSink(String subject, Executor executor, MessageSink sink) {
     this.subject = subject;
@@ -51,15 +57,19 @@ final class QueueSink implements MessageSink, Backlog {
       }
       bytes += size;
       waiting.add(message.copy());
-      if (draining) {
+      if (waiting.size() > due + 1) {
         return;
       }
-      draining = true;
     }
     try {
       executor.execute(this::drain);
-    } catch (RejectedExecutionException ended) {
-      LOG.debug("The executor of the service on \"{}\" has ended", subject, ended);
+    } catch (RejectedExecutionException refused) {
+      synchronized (waiting) {
+        if (refusals++ == 0) {
+          LOG.debug("The executor of the service on \"{}\" is full or has ended", subject, refused);
+        }
+        due = waiting.size(); // for the running task, or that of the next message
+      }
     }
   }
 
@@ -100,11 +110,18 @@ final class QueueSink implements MessageSink, Backlog {
   }
 
   private void drain() {
+    synchronized (waiting) {
+      due = waiting.size();
+      if (draining) {
+        return; // in a pool, or further up this stack
+      }
+      draining = true;
+    }
     Message message = next();
     while (message != null) {
       try {
         sink.onMessage(message);
-      } catch (RuntimeException failure) {
+      } catch (RuntimeException | Error failure) {
         LOG.error("The service on \"{}\" failed", subject, failure);
       }
       message = next();
@@ -116,12 +133,15 @@ final class QueueSink implements MessageSink, Backlog {
     Message message;
     long lost = 0;
     synchronized (waiting) {
-      message = waiting.poll();
-      if (message == null) {
-        draining = false;
+      if (waiting.isEmpty()) {
         lost = dropped;
         dropped = 0;
+      }
+      message = due == 0 ? null : waiting.remove();
+      if (message == null) {
+        draining = false;
       } else {
+        due--;
         bytes -= size(message);
       }
       if (!publishers.isEmpty() && bytes <= PAUSE_AT / 2) {

@@ -37,7 +37,7 @@ public final class SystemThread implements Executor {
 
   /**
    * Takes the task of a subscription whatever waits. A subscription bounds its own queue and has
-   * one task at a time; after a lost one it would never deliver again.
+   * one task waiting; after a lost one it would never deliver again.
    */
   void deliver(Runnable task) {
     waiting.incrementAndGet();
