@@ -42,6 +42,7 @@ final class Synchronization {
   private final CompletableFuture<Void> caughtUp = new CompletableFuture<>();
   private State state = State.ALONE;
   private long aloneMillis;
+  private long nextAskBackNanos = System.nanoTime();
 
   Synchronization(
       Packs packs,
@@ -127,6 +128,18 @@ final class Synchronization {
     }
     requests.answer(request, new byte[0]);
     if (state == State.ALONE && request.payload().length > 0) {
+      askBack();
+    }
+  }
+
+  /**
+   * A server's request shows that it can be asked now. All servers hear each request, so without a
+   * pause those that start together would multiply them.
+   */
+  private void askBack() {
+    long now = System.nanoTime();
+    if (now - nextAskBackNanos >= 0) {
+      nextAskBackNanos = now + TimeUnit.MILLISECONDS.toNanos(MIN_PAUSE_MILLIS);
       ask();
     }
   }

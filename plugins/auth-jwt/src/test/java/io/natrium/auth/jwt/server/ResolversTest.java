@@ -10,6 +10,7 @@ import io.natrium.auth.basic.BasicAuthPlugin;
 import io.natrium.auth.jwt.JwtAuthPlugin;
 import io.natrium.kernel.NatsServer;
 import io.natrium.spi.session.InternalClient;
+import io.natrium.spi.session.Message;
 import io.natrium.tcp.TcpPlugin;
 import io.natrium.testkit.LogLines;
 import io.natrium.testkit.RawClient;
@@ -21,6 +22,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -93,6 +95,31 @@ class ResolversTest {
       assertEquals(REFUSED, login(server, ACCOUNT));
       ask(server, "CLAIMS.UPDATE", OPERATOR.accountToken(ACCOUNT, ""));
       assertEquals("", login(server, ACCOUNT));
+    }
+  }
+
+  @Test
+  void shouldNotMultiplyTheRequestsOfServersThatStartWithIt() throws Exception {
+    String pack = "$SYS.REQ.CLAIMS.PACK";
+    int requests = 1000;
+    try (NatsServer server = start(directory("full"), SYSTEM);
+        InternalClient peers = server.client(SYSTEM.name())) {
+      AtomicInteger own = new AtomicInteger();
+      CountDownLatch answered = new CountDownLatch(requests);
+      peers.subscribe(pack, null, request -> own.addAndGet(request.reply().equals("peer") ? 0 : 1));
+      peers.subscribe(
+          "peer",
+          null,
+          line -> {
+            if (line.payloadLength() == 0) {
+              answered.countDown();
+            }
+          });
+      for (int i = 0; i < requests; i++) {
+        peers.publish(Message.of(pack, "peer", null, new byte[32]));
+      }
+      answered.await();
+      assertTrue(own.get() > 0 && own.get() < requests / 2, own + " requests");
     }
   }
 
