@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.natrium.testkit.Await;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Test;
 
 class ProtocolTest extends HttpFixture {
@@ -143,5 +144,26 @@ class ProtocolTest extends HttpFixture {
                 && figure("pending_bytes") < body.length() + 2000);
     call("POST publish/a", body).is(204);
     stalled.answer().is(503);
+  }
+
+  @Test
+  void shouldServeAConnectionThatIsAcceptedDuringAReload() throws Exception {
+    start("", "");
+    FutureTask<Void> reloads =
+        new FutureTask<>(
+            () -> {
+              for (int i = 0; i < 200; i++) {
+                reload("max_connections: " + (1000 + i), "");
+              }
+              return null;
+            });
+    new Thread(reloads).start();
+    try {
+      while (!reloads.isDone()) {
+        call("GET nothing", "").is(404);
+      }
+    } finally {
+      reloads.get();
+    }
   }
 }
