@@ -20,6 +20,9 @@ import org.jspecify.annotations.Nullable;
 final class PublishQueue {
   private static final long MAX_WAIT_NANOS = TimeUnit.SECONDS.toNanos(30);
 
+  /** Other loops may add faster than this one publishes, and it has sockets to serve. */
+  private static final int MAX_PUBLISHES_PER_TASK = 256;
+
   private record Entry(Call call, @Nullable String reply) {}
 
   private final IoLoop loop;
@@ -63,7 +66,11 @@ final class PublishQueue {
       close(closed);
       return;
     }
-    while (!isPaused && held == null && !waiting.isEmpty()) {
+    for (int taken = 0; !isPaused && held == null && !waiting.isEmpty(); taken++) {
+      if (taken == MAX_PUBLISHES_PER_TASK) {
+        drainSoon();
+        break;
+      }
       Entry next = waiting.remove();
       Message message = next.call.send(next.reply);
       if (message != null) {

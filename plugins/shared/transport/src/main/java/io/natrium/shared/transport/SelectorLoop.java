@@ -35,6 +35,9 @@ final class SelectorLoop implements IoLoop, AutoCloseable {
   private static final Logger LOG = System.getLogger(SelectorLoop.class.getName());
   private static final int READ_BUFFER = 64 << 10;
 
+  /** Sockets and timers get their turn however fast tasks come. */
+  private static final int MAX_TASKS_PER_ROUND = 1024;
+
   private record Timer(long due, Runnable task, AtomicBoolean cancelled)
       implements Comparable<Timer> {
 
@@ -163,7 +166,11 @@ final class SelectorLoop implements IoLoop, AutoCloseable {
   private void run() {
     try {
       while (!ending) {
-        selector.select(this::ready, untilNextTimer());
+        if (tasks.isEmpty()) {
+          selector.select(this::ready, untilNextTimer());
+        } else {
+          selector.selectNow(this::ready);
+        }
         long now = System.nanoTime();
         if (!timers.isEmpty() && timers.peek().due() - now <= 0) {
           selector.selectNow(
@@ -173,7 +180,9 @@ final class SelectorLoop implements IoLoop, AutoCloseable {
         runTimers(now);
         runTasks();
       }
-      runTasks();
+      while (!tasks.isEmpty()) {
+        runTasks();
+      }
       closeAll();
       selector.keys().forEach(key -> closeQuietly(key.channel()));
     } catch (IOException | ClosedSelectorException failure) {
@@ -184,9 +193,6 @@ final class SelectorLoop implements IoLoop, AutoCloseable {
   }
 
   private long untilNextTimer() {
-    if (!tasks.isEmpty()) {
-      return 1;
-    }
     Timer next = timers.peek();
     if (next == null) {
       return 0; // until something happens
@@ -213,8 +219,8 @@ final class SelectorLoop implements IoLoop, AutoCloseable {
   }
 
   private void runTasks() {
-    for (Runnable task = tasks.poll(); task != null; task = tasks.poll()) {
-      guard(task);
+    for (int i = 0; i < MAX_TASKS_PER_ROUND && !tasks.isEmpty(); i++) {
+      guard(tasks.remove());
     }
   }
 
