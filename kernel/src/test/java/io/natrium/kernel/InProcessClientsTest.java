@@ -106,6 +106,16 @@ class InProcessClientsTest {
   }
 
   @Test
+  void aPublisherFindsAnInboxThatIsSubscribedDuringItsBatch() {
+    byte[] to = "_INBOX.a".getBytes(UTF_8);
+    Message message = Message.of("shown", null, null, new byte[0]);
+    MessagePublisher publisher = server.client().publisher();
+    assertEquals(PublishResult.NO_INTEREST, publisher.publish(to, message));
+    server.client().subscribe("_INBOX.a", null, received -> {});
+    assertEquals(PublishResult.DELIVERED, publisher.publish(to, message));
+  }
+
+  @Test
   void aPublisherShowsReceiversAnotherSubjectThanTheirOwn() throws Exception {
     byte[] to = "inbox".getBytes(UTF_8);
     byte[] reply = "ack.12".getBytes(UTF_8);

@@ -142,7 +142,7 @@ final class InternalPublisher implements MessagePublisher, Publisher {
 
   /** Messages to one subject mostly come one after another. */
   private MatchResult match(byte[] to) {
-    if (to != latest || !latestMatch.holds(cache.index())) {
+    if (to != latest || !latestMatch.isLasting() || !latestMatch.holds(cache.index())) {
       latestMatch = cache.match(to, 0, to.length);
       latest = to;
     }
