@@ -203,6 +203,7 @@ scenario('a stuck message is shown and terminated only with the permissions', as
   const page = await openAs(server, 'sys', 'streams/APP/STUCK/worker');
   const stuck = card(page, 'Stuck on message #1');
   await see(stuck, 'A user of APP who may read it');
+  await see(page.getByRole('status'), 'message #1 is unacknowledged after 2 deliveries');
   assert.doesNotMatch(JSON.stringify(await server.read('streamz?stream=STUCK&consumer=worker')), /onerror|_INBOX/);
 
   await logIn(page, 'reader');

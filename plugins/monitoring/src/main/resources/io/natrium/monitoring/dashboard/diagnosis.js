@@ -43,11 +43,13 @@ function overdue(consumer) {
 const stall = (consumer, leads) =>
   overdue(consumer) || (leads && waitsFor(consumer) ? `waits for ${waitsFor(consumer)}` : `has delivered nothing for ${duration(idleSeconds(consumer))}`);
 
+const redelivered = delay => `message #${whole(delay.seq)} is unacknowledged after ${whole(delay.deliveries)} deliveries`;
+
 function lateness(consumer, delay, leads) {
   if (leads && waitsFor(consumer).startsWith('dead letter')) return `waits for ${waitsFor(consumer)}`;
   switch (delay.status) {
     case 'stalled': return stall(consumer, leads);
-    case 'redelivering': return `message #${whole(delay.seq)} is unacknowledged after ${whole(delay.deliveries)} deliveries`;
+    case 'redelivering': return redelivered(delay);
     case 'unacknowledged': return `message #${whole(delay.seq)} is not acknowledged`;
     case 'catching_up': return trendOf(delay);
     default: return trendOf(delay) && `too slow, ${trendOf(delay)}`;
@@ -91,6 +93,7 @@ export function consumerState(consumer, stream, deadLetters) {
   if (overdue(consumer)) return ['', overdue(consumer)];
   if (!consumer.num_pending && !consumer.num_ack_pending) return ['good', 'up to date'];
   if (!consumer.delivered.consumer_seq) return ['', stall(consumer, stream.leads)];
+  if (delayOf(consumer)?.deliveries > 1) return ['', redelivered(delayOf(consumer))];
   return delayOf(consumer) ? ['good', 'on time'] : ['', 'delay unknown'];
 }
 
