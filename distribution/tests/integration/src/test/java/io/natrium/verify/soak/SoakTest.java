@@ -1,5 +1,6 @@
 package io.natrium.verify.soak;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -43,7 +44,10 @@ class SoakTest {
       }
       long verified = 0;
       for (Task<Long> worker : workers) {
-        verified += worker.join(TimeUnit.SECONDS.toMillis(SECONDS + 120));
+        verified +=
+            assertDoesNotThrow(
+                () -> worker.join(TimeUnit.SECONDS.toMillis(SECONDS + 120)),
+                () -> "slow consumers: " + server.statistics().slowConsumers());
       }
       assertTrue(verified > 1000, "messages received: " + verified);
       assertTrue(server.statistics().totalConnections() > CLIENTS, "clients came and went");

@@ -12,6 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Some of the clients of a soak run and the account of what each has to receive. The subjects are
@@ -24,12 +25,16 @@ final class SoakWorker {
   /** On a busy machine the time may be over before all clients are connected. */
   private static final int LEAST_STEPS = 100;
 
+  /** By chance a client may have no turn for so long that it passes the write deadline. */
+  private static final long MAX_UNREAD_NANOS = TimeUnit.SECONDS.toNanos(3);
+
   /** A client with what it subscribed to and what it has to receive by subscription. */
   private static final class Member {
     private final RawClient client;
     private final Map<String, String> subjects = new LinkedHashMap<>();
     private final Map<String, Integer> expected = new LinkedHashMap<>();
     private int nextSid;
+    private long readAt = System.nanoTime();
 
     Member(RawClient client) {
       this.client = client;
@@ -57,6 +62,11 @@ final class SoakWorker {
     }
     for (int steps = 0; steps < LEAST_STEPS || System.nanoTime() < endNanos; steps++) {
       step();
+      for (Member member : members) {
+        if (System.nanoTime() - member.readAt > MAX_UNREAD_NANOS) {
+          collect(member);
+        }
+      }
     }
     for (Member member : members) {
       verify(member);
@@ -162,6 +172,7 @@ final class SoakWorker {
       member.expected.merge(sid, -1, Integer::sum);
       verified++;
     }
+    member.readAt = System.nanoTime();
   }
 
   /** Everything published before has been routed, so everything expected is there. */
