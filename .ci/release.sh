@@ -66,6 +66,6 @@ run_long_slice() { # slice
   local module classes phase=test
   module=$(long_tests | awk -v slice="$1" '$1 == slice { print $2 }' | sort -u)
   classes=$(long_tests | awk -v slice="$1" '$1 == slice { print $3 }' | paste -sd,)
-  [ "$module" != distribution/tests/integration ] || phase=verify
+  [ "$module" != distribution/tests/integration ] || phase=package
   within 90 mvn -B -ntp $phase -Plong -pl "$module" -am -Dtest="$classes" -Dsurefire.failIfNoSpecifiedTests=false -Denforcer.skip
 }

@@ -317,6 +317,45 @@
       </dependencies>
     </profile>
     <profile>
+      <!-- -Dtest replaces the includes and excludes, so a class would run in each execution. -->
+      <id>chosen-tests</id>
+      <activation>
+        <property>
+          <name>test</name>
+        </property>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <configuration>
+              <failIfNoSpecifiedTests>false</failIfNoSpecifiedTests>
+            </configuration>
+            <executions>
+              <execution>
+                <id>default-test</id>
+                <configuration>
+                  <test>${test},!%regex[.*/(allocation|contract|plugins)/.*]</test>
+                </configuration>
+              </execution>
+              <execution>
+                <id>unloading</id>
+                <configuration>
+                  <test>${test},!%regex[(?!.*/(contract|plugins)/).*]</test>
+                </configuration>
+              </execution>
+              <execution>
+                <id>allocation</id>
+                <configuration>
+                  <test>${test},!%regex[(?!.*/allocation/).*]</test>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
       <!-- mvn verify -Plong -pl distribution/tests/integration -am -->
       <id>long</id>
       <properties>
