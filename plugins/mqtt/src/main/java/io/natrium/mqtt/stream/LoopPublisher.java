@@ -26,6 +26,7 @@ import org.slf4j.LoggerFactory;
 public final class LoopPublisher {
   private static final Logger LOG = LoggerFactory.getLogger(LoopPublisher.class);
   private static final byte[] ERROR = "{\"error\"".getBytes(US_ASCII);
+  private static final String NO_STREAM = "no stream takes the message";
 
   /** A number is written as so many letters, four bits in each. */
   private static final int LETTERS = 8;
@@ -80,7 +81,7 @@ public final class LoopPublisher {
     }
     used = true;
     if (publisher.publish(null, message, reply, 0, reply.length) != PublishResult.DELIVERED) {
-      listener.notStored("no stream takes the message");
+      listener.notStored(NO_STREAM);
       return;
     }
     if (next - oldest == listeners.length) {
@@ -165,7 +166,11 @@ public final class LoopPublisher {
       int at = message.payloadOffset();
       if (message.payloadLength() < ERROR.length
           || Arrays.equals(message.buffer(), at, at + ERROR.length, ERROR, 0, ERROR.length)) {
-        String refusal = HeaderBlock.of(message).strip() + new String(message.payload(), UTF_8);
+        String status = HeaderBlock.of(message).strip();
+        String refusal =
+            status.startsWith(Requests.NO_RESPONDERS)
+                ? NO_STREAM
+                : status + new String(message.payload(), UTF_8);
         onLoop(() -> settle(number, refusal));
       } else if (!domain.get().isForeign(message)) {
         add(number);

@@ -23,7 +23,7 @@ import java.util.concurrent.atomic.AtomicLong;
  */
 public final class Requests {
   private static final long PAUSE_NANOS = 1_000_000_000;
-  private static final String NO_RESPONDERS = "NATS/1.0 503";
+  static final String NO_RESPONDERS = "NATS/1.0 503";
 
   private final InternalClient client;
   private final String inbox;
