@@ -65,6 +65,8 @@ final class Login implements Occupant {
   /** The server that ends an orphaned connection writes its record up to three times. */
   private static final int MAX_RETRIES = 3;
 
+  private static final long RIVAL_PAUSE_MILLIS = 1000;
+
   private final MqttConnection connection;
   private final MqttAccounts accounts;
   private final ConnectPacket connect;
@@ -239,14 +241,30 @@ final class Login implements Occupant {
     claim = null;
     lasting = null;
     status = Optional.empty();
-    resume(load().thenApply(this::requireNoRival));
+    await(load(), this::resumeAfterRival);
+  }
+
+  /** The rival may be an attempt that this device has given up, which ends by itself. */
+  private void resumeAfterRival(Optional<StoredSession> found) {
+    if (!hasRival(found)) {
+      resume(CompletableFuture.completedStage(found));
+      return;
+    }
+    Runnable lookAgain = () -> resume(load().thenApply(this::requireNoRival));
+    connection
+        .loop()
+        .schedule(() -> connection.later(lookAgain), RIVAL_PAUSE_MILLIS, TimeUnit.MILLISECONDS);
+  }
+
+  private boolean hasRival(Optional<StoredSession> found) {
+    return found.isPresent()
+        && found.get().presence().phase() == Presence.Phase.CONNECTED
+        && account.identifiers().isOtherRunning(found.get().server());
   }
 
   /** Two simultaneous logins would otherwise close each other. */
   private Optional<StoredSession> requireNoRival(Optional<StoredSession> found) {
-    if (found.isPresent()
-        && found.get().presence().phase() == Presence.Phase.CONNECTED
-        && account.identifiers().isOtherRunning(found.get().server())) {
+    if (hasRival(found)) {
       throw new IllegalStateException("a connection to another server has just taken it");
     }
     return found;

@@ -189,6 +189,34 @@ class WillsTest {
     }
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void shouldYieldToASimultaneousLoginOnlyIfThatStays(boolean stays) throws Exception {
+    String id = "rivalled-" + stays;
+    server.connect(5).keep(1000).open(id).leave();
+    Await.until("the end is stored", () -> !record(id).contains("\"server\""));
+    String ended = record(id);
+    crash(server.connect(5).keep(1000), id, id);
+    String taken = record(id).replace(AccountHash.of(id), AccountHash.of("rival of " + id));
+    String encoded = Base64.getEncoder().encodeToString(taken.getBytes(UTF_8));
+
+    try (InternalClient rival = overwriteDuringLogins(id, id, taken)) {
+      rival.subscribe("$MQTT.takeover." + AccountHash.of("rival of " + id), null, request -> {});
+      rival.subscribe(
+          ">",
+          null,
+          answer -> {
+            if (!stays && new String(answer.payload(), UTF_8).contains(encoded)) {
+              rival.publish(subjectOf(id), ended.getBytes(UTF_8)); // the login has seen the rival
+            }
+          });
+      try (MqttPeer device = server.connect(5).keep(1000).open(id)) {
+        assertTrue(stays ? device.connack() == null : device.hasSession());
+        assertEquals(stays, record(id).equals(taken));
+      }
+    }
+  }
+
   @Test
   void shouldCloseAConnectionWhoseSessionIsTakenAndKeepItsStatusOut() throws Exception {
     try (MqttPeer stale = server.connect(5).will("taken", "offline").retainWill().open("taken")) {
