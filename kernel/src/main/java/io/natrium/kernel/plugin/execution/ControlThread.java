@@ -151,7 +151,7 @@ public final class ControlThread {
 
     /** Takes the result if there is one, and else abandons the thread without blaming it. */
     public T takeOrCancel(String why) throws PluginCallFailed {
-      if (!answer.isDone()) {
+      if (answer.cancel(false)) {
         abandon();
         throw new PluginCallFailed(why, true);
       }
@@ -175,6 +175,9 @@ public final class ControlThread {
   }
 
   private <T> void run(String what, Callable<T> body, CompletableFuture<T> answer) {
+    if (answer.isCancelled()) {
+      return; // it has missed the interrupt, and would hold up the next thread
+    }
     long began = System.nanoTime();
     try {
       T result = body.call();
