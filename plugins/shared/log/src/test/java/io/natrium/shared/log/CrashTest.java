@@ -142,7 +142,7 @@ class CrashTest {
 
   /** What is committed together takes several batches if it is long. */
   @ParameterizedTest
-  @CsvSource({"0, 3", "100, 0", "10000000, 0", "20000000, 0"})
+  @CsvSource({"0, 3", "1, 0", "100, 0", "10000000, 0", "20000000, 0"})
   void keepsAllOfALongCommitOrNothing(int cut, int expected) throws Exception {
     owner = new OwnerThread();
     ScheduledExecutorService workers = Executors.newScheduledThreadPool(2);
@@ -150,7 +150,7 @@ class CrashTest {
     JournalLog.Settings durable = JournalLog.Settings.durable();
     JournalLog log = new JournalLog(directory, disk, durable, owner, workers);
     log.recover(new Applied());
-    String text = "x".repeat(9 << 20);
+    String text = "x".repeat(9 << 20) + '\0'; // a zero is also what a read finds behind a cut
     for (int sequence = 1; sequence <= 3; sequence++) {
       log.add(Applied.message(1, sequence, "long", text));
     }

@@ -8,6 +8,7 @@ import io.natrium.shared.log.engine.JournalLog;
 import io.natrium.shared.log.format.BatchHeader;
 import io.natrium.shared.log.format.RecordFormat;
 import io.natrium.shared.log.journal.FileJournals;
+import io.natrium.shared.log.tool.StoreBackup;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -34,6 +35,7 @@ class DamageTest {
 
   private static final int SEGMENT = 64 << 10;
   private static final int PAGE = 4096;
+  private static final int SECTOR = 512;
 
   @TempDir private static Path original;
 
@@ -51,6 +53,8 @@ class DamageTest {
   enum Damage {
     BIT(1),
     HOLE(60),
+    /** Up to a sector of random bytes, near one of the file's ends. */
+    NOISE(20),
     OLD_BLOCK(60),
     TRUNCATED(10_000),
     REMOVED(10_000);
@@ -107,12 +111,17 @@ class DamageTest {
   }
 
   private static ModelStreams open(Path directory, OwnerThread owner) throws IOException {
+    return open(directory, owner, Encryption.NONE);
+  }
+
+  private static ModelStreams open(Path directory, OwnerThread owner, Encryption encryption)
+      throws IOException {
     ModelStreams streams = new ModelStreams();
     streams.log =
         new JournalLog(
             directory,
             new FileJournals(),
-            TestLogs.neverSealing(SEGMENT, 0, Encryption.NONE),
+            TestLogs.neverSealing(SEGMENT, 0, encryption),
             owner,
             new DirectWorkers());
     streams.log.recover(streams);
@@ -149,6 +158,14 @@ class DamageTest {
     switch (damage) {
       case BIT -> changed[at] ^= (byte) (1 << random.nextInt(8));
       case HOLE -> Arrays.fill(changed, page, end, (byte) 0);
+      case NOISE -> {
+        int distance = at % (1 << 5 + random.nextInt(9));
+        int from = random.nextBoolean() ? distance : bytes.length - 1 - distance;
+        int to = Math.min(bytes.length, from + 1 + random.nextInt(SECTOR >> random.nextInt(4)));
+        for (int i = from; i < to; i++) {
+          changed[i] = (byte) random.nextInt();
+        }
+      }
       case OLD_BLOCK -> {
         byte[] before = EARLIER.getOrDefault(file, new byte[0]);
         for (int i = page; i < end; i++) {
@@ -194,13 +211,37 @@ class DamageTest {
       harmed += lost > 0 ? 1 : 0;
       streams.log.close();
       owner.run();
-      // what was found once is found again, without another complaint about the same
-      ModelStreams again = open(copy, owner);
-      assertEquals(streams.state(), again.state(), what);
-      again.log.close();
-      owner.run();
+      assertLasts(streams.state(), what);
     }
     assertTrue(harmed > 0, "nothing was hit");
+  }
+
+  /** What was found once is found again, and so is what is written after it. */
+  private void assertLasts(String found, String what) throws IOException {
+    String expected = found;
+    for (int start = 0; start < 3; start++) {
+      OwnerThread owner = new OwnerThread();
+      ModelStreams streams = open(copy, owner);
+      assertEquals(expected, streams.state(), what + ", start " + start);
+      streams.streams.keySet().forEach(streams::publish);
+      streams.log.close();
+      owner.run();
+      expected = streams.state();
+    }
+  }
+
+  @Test
+  void keepsTheLastBatchWithoutItsHeaderOverLaterStarts() throws IOException {
+    List<Path> files = copyAll();
+    Path last = copy.resolve(files.get(files.size() - 1));
+    byte[] bytes = Files.readAllBytes(last);
+    bytes[lastBatch(bytes)] ^= 1;
+    Files.write(last, bytes);
+
+    assertLasts(state, "last batch");
+    ModelStreams streams = open(copy, new OwnerThread());
+    streams.log.close();
+    assertEquals(0, streams.losses);
   }
 
   @ParameterizedTest
@@ -260,6 +301,72 @@ class DamageTest {
     }
     assertEquals(List.of("1/1", "1/3"), List.copyOf(found.messages.keySet()));
     assertTrue(found.events.contains("lost"));
+  }
+
+  @Test
+  void keepsTheSegmentsThatBothCopiesOfACheckpointHaveLost() throws IOException {
+    List<Path> files = copyAll();
+    Path last = copy.resolve(files.get(files.size() - 1));
+    byte[] bytes = Files.readAllBytes(last);
+    int firstRecord = BatchHeader.LENGTH + RecordFormat.HEADER;
+    bytes[firstRecord] ^= 1;
+    bytes[BatchHeader.LENGTH + RecordFormat.getInt(bytes, 40) + firstRecord] ^= 1;
+    Files.write(last, bytes);
+
+    assertQuarantines(copy.resolve("journal/0000000001.seg"), Encryption.NONE);
+  }
+
+  @Test
+  void keepsTheSegmentsOfARewriteWhoseCheckpointIsLost() throws IOException {
+    copyAll();
+    Encryption encryption = Encryption.of("key");
+    open(copy, new OwnerThread(), encryption).log.close();
+    StoreBackup.clear(copy.resolve("journal"));
+
+    assertQuarantines(copy.resolve("compacted/0000000001.seg"), encryption);
+  }
+
+  private void assertQuarantines(Path file, Encryption encryption) throws IOException {
+    byte[] content = Files.readAllBytes(file);
+    ModelStreams streams = open(copy, new OwnerThread(), encryption);
+    streams.log.close();
+
+    assertTrue(streams.losses > 0);
+    assertTrue(
+        StoreContent.read(copy.resolve("quarantine")).values().stream()
+            .anyMatch(kept -> Arrays.equals(kept, content)));
+  }
+
+  /** A file reads as zeros behind its end, so the record's checksum may still be right. */
+  @Test
+  void findsTheSameAtEachStartAfterACutThroughZeros() throws Exception {
+    copyAll();
+    OwnerThread owner = new OwnerThread();
+    ModelStreams streams = open(copy, owner);
+    streams.remove(1, streams.streams.get(1L).positions.firstKey()); // its time ends with zeros
+    streams.log.commit();
+    owner.runUntil(streams::isCaughtUp);
+    Path last;
+    try (Stream<Path> segments = Files.list(copy.resolve("journal"))) {
+      last = segments.max(Path::compareTo).orElseThrow();
+    }
+    streams.publish(1);
+    streams.log.close();
+    byte[] bytes = Files.readAllBytes(last);
+    Files.write(last, Arrays.copyOf(bytes, lastBatch(bytes) - 1));
+
+    ModelStreams first = open(copy, new OwnerThread());
+    first.log.close();
+    assertTrue(first.losses > 0);
+    assertLasts(first.state(), "cut");
+  }
+
+  private static int lastBatch(byte[] segment) {
+    int batch = segment.length - 4;
+    while (RecordFormat.getInt(segment, batch) != BatchHeader.MAGIC) {
+      batch--;
+    }
+    return batch;
   }
 
   private void deleteAll() throws IOException {

@@ -222,6 +222,7 @@ public final class JournalLog implements RecordLog {
     writer.begin(secret, recovery.highest(), recovery.last());
     assemble(applier, secret);
     new Replay(files, chunks, indexes, this::release, applier, shredding).run(recovery, segments);
+    writer.recovered(recovery.last());
     if (!chunks.adopted().isEmpty()) {
       writer.allowAdoptedSegments(); // in case the identity of the store was lost
     }

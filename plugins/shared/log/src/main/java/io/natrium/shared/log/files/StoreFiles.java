@@ -230,6 +230,12 @@ public final class StoreFiles implements AutoCloseable {
     return quarantine(folder(segment.isCompacted), segment.number, segment.size());
   }
 
+  /** Keeps a segment likewise that no table has. */
+  public Path quarantine(boolean isCompacted, int number, long size) throws IOException {
+    directory.directory(folder(isCompacted));
+    return quarantine(folder(isCompacted), number, size);
+  }
+
   /** Keeps a chunk file likewise. */
   public Path quarantine(int number, long size) throws IOException {
     directory.directory(CHUNKS);

@@ -147,6 +147,27 @@ public final class RecordFormat {
     return (int) crc.getValue() ^ key;
   }
 
+  /**
+   * The length that a record's content suggests, up to a max: the shortest that fits its checksum,
+   * or where the zeros of an erased one end.
+   */
+  static int findLength(byte[] bytes, int at, int max, int key, CRC32C crc) {
+    int length = HEADER;
+    if (isErased(bytes, at)) {
+      while (length < max && bytes[at + length] == 0) {
+        length++;
+      }
+      return length == max ? max : length & ~3;
+    }
+    int stored = getInt(bytes, at + 4) ^ key;
+    crc.reset();
+    crc.update(bytes, at + 8, HEADER - 8);
+    while (length < max && (int) crc.getValue() != stored) {
+      crc.update(bytes[at + length++]);
+    }
+    return length;
+  }
+
   /** What the checksums of a store are mixed with: a payload cannot contain an intact record. */
   public static int key(long secret) {
     return (int) (secret ^ secret >>> 32);

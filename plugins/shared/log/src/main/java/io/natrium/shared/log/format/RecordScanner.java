@@ -62,7 +62,9 @@ public final class RecordScanner {
       number = header.number;
       end = batches.end();
     }
-    if (last > number && number >= 0) {
+    if (end > input.size()) {
+      receiver.lost(); // a cut between two records leaves none that is damaged
+    } else if (last > number && number >= 0) {
       if (input.size() - end > MOST_BETWEEN) {
         salvage(end, input.size(), last - number);
       } else {
@@ -111,11 +113,14 @@ public final class RecordScanner {
   }
 
   private long afterDamage(long offset, long end) throws IOException {
+    if (offset + RecordFormat.HEADER > end) {
+      return end;
+    }
     int length = RecordFormat.getInt(input.bytes(), input.at(offset, 4));
     long next = offset + RecordFormat.padded(length);
     if (RecordFormat.isLength(length)
         && (next == end || next < end && intactLength(next, end) >= 0)) {
-      return next;
+      return input.recordEnd(offset, length, end, key);
     }
     return nextIntact(offset + 4, end);
   }

@@ -130,8 +130,24 @@ public final class SegmentInput {
     if (length < 0 && reread(offset)) {
       length = checkRecord(offset, end, key);
     }
+    if (length > 0
+        && RecordFormat.isErased(bytes, (int) (offset - from))
+        && recordEnd(offset, length, end, key) < offset + length) {
+      length = -length;
+    }
     isReread &= length < 0;
     return length;
+  }
+
+  /**
+   * Where a record ends whose length is in doubt. No checksum covers the length, and a damaged one
+   * may reach over intact records.
+   */
+  long recordEnd(long offset, int length, long end, int key) throws IOException {
+    int at = at(offset, length);
+    long claimed = offset + RecordFormat.padded(length);
+    long found = offset + RecordFormat.padded(RecordFormat.findLength(bytes, at, length, key, crc));
+    return found < claimed && checkRecord(found, end, key) > 0 ? found : claimed;
   }
 
   private int checkRecord(long offset, long end, int key) throws IOException {

@@ -2,6 +2,7 @@ package io.natrium.shared.log.wal;
 
 import io.natrium.shared.log.format.BatchHeader;
 import io.natrium.shared.log.format.BatchReader;
+import io.natrium.spi.store.Journal;
 
 /** A batch whose header was found. */
 final class FoundBatch {
@@ -14,11 +15,15 @@ final class FoundBatch {
   final long previous;
   final long durable;
 
-  FoundBatch(int segment, BatchReader batches) {
+  /** Whether its segment ends before it does. */
+  final boolean isCut;
+
+  FoundBatch(Journal.Segment segment, BatchReader batches) {
     BatchHeader header = batches.header();
-    this.segment = segment;
+    this.segment = segment.number();
     offset = batches.offset();
     end = batches.end();
+    isCut = end > segment.size();
     flags = header.flags;
     number = header.number;
     previous = header.previous;

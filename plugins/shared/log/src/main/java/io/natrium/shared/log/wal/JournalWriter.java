@@ -62,6 +62,12 @@ public final class JournalWriter {
     durable = newLast;
   }
 
+  /** Learns of the last batch that the replay has applied, which may have lost its header. */
+  public void recovered(long batch) {
+    last = Math.max(last, batch);
+    durable = Math.max(durable, batch);
+  }
+
   /** Number of the last batch. */
   public long last() {
     return last;

@@ -106,7 +106,7 @@ public final class Recovery {
     return highest;
   }
 
-  /** The last batch that counts. */
+  /** The last batch that counts. {@link #apply} may find a later one without a header. */
   public long last() {
     return last;
   }
@@ -132,9 +132,16 @@ public final class Recovery {
   /** Gives it to a receiver. */
   public void apply(Receiver receiver) throws IOException {
     applier = receiver;
-    restore();
-    applier.restored(checkpoint == null || checkpoint.isWhole());
+    Map<Integer, Long> journal = sizes(files.journal());
+    recent.forEach(one -> journal.remove(one.number()));
+    Map<Integer, Long> compacted =
+        files.hasCompacted() ? sizes(files.compacted()) : new HashMap<>();
+    restore(journal, compacted);
+    boolean isWhole = checkpoint == null || checkpoint.isWhole();
+    applier.restored(isWhole);
     applyRecent();
+    deleteUnknownSegments(false, journal, !isWhole);
+    deleteUnknownSegments(true, compacted, losses > 0);
     deleteUnknownChunks(checkpoint == null || losses > 0);
     if (losses > 0) {
       LOG.error(
@@ -172,7 +179,7 @@ public final class Recovery {
     List<FoundBatch> found = new ArrayList<>();
     BatchReader reader = new BatchReader(files.journal(), segment, 0, secret);
     while (reader.next()) {
-      found.add(new FoundBatch(segment.number(), reader));
+      found.add(new FoundBatch(segment, reader));
       secret = reader.secret();
       highest = Math.max(highest, reader.header().number);
       durable = Math.max(durable, reader.header().durable);
@@ -214,6 +221,9 @@ public final class Recovery {
     private int segment;
 
     boolean test(FoundBatch batch) throws IOException {
+      if (batch.isCut) {
+        return false; // checksums would not miss zeros at its end
+      }
       if (input == null || segment != batch.segment) {
         segment = batch.segment;
         input = new SegmentInput(files.journal(), segment, Long.MAX_VALUE);
@@ -305,15 +315,15 @@ public final class Recovery {
     }
   }
 
-  /** Restores states and messages, and deletes segments that the checkpoint does not know. */
-  private void restore() throws IOException {
-    Map<Integer, Long> journal = new HashMap<>();
-    files.journal().segments().forEach(one -> journal.put(one.number(), one.size()));
-    recent.forEach(one -> journal.remove(one.number()));
-    Map<Integer, Long> compacted = new HashMap<>();
-    if (files.hasCompacted()) {
-      files.compacted().segments().forEach(one -> compacted.put(one.number(), one.size()));
-    }
+  private static Map<Integer, Long> sizes(Journal journal) {
+    Map<Integer, Long> sizes = new HashMap<>();
+    journal.segments().forEach(one -> sizes.put(one.number(), one.size()));
+    return sizes;
+  }
+
+  /** Restores states and messages, and takes the segments of the checkpoint out of the maps. */
+  private void restore(Map<Integer, Long> journal, Map<Integer, Long> compacted)
+      throws IOException {
     if (checkpoint != null) {
       if (!checkpoint.isWhole()) {
         lost();
@@ -336,11 +346,23 @@ public final class Recovery {
         restore(segment, size == null ? 0 : size);
       }
     }
-    for (int number : journal.keySet()) {
-      files.delete(false, number);
-    }
-    for (int number : compacted.keySet()) {
-      files.delete(true, number);
+  }
+
+  /**
+   * Deletes the segments that the checkpoint does not list.
+   *
+   * @param isInDoubt whether damage may have taken the records that listed them
+   */
+  private void deleteUnknownSegments(
+      boolean isCompacted, Map<Integer, Long> sizes, boolean isInDoubt) throws IOException {
+    for (Map.Entry<Integer, Long> file : sizes.entrySet()) {
+      if (isInDoubt && !files.isReadOnly()) {
+        LOG.error(
+            "No checkpoint knows the segment {}; it is kept in {}",
+            file.getKey(),
+            files.quarantine(isCompacted, file.getKey(), file.getValue()));
+      }
+      files.delete(isCompacted, file.getKey());
     }
   }
 
@@ -452,14 +474,19 @@ public final class Recovery {
       // batches before the next one that counts may be here, without their headers
       long expected = next < counted.size() ? counted.get(next).previous : durable;
       boolean isMore = expected > number;
-      segment.endAt(isMore ? one.size() : end, isMore ? expected : number);
+      segment.endAt(isMore ? Math.max(one.size(), end) : end, isMore ? expected : number);
       if (segment.size() == 0) {
         segments.drop(segment);
         segments.deleted(segment);
         files.journal().delete(one.number());
       } else {
         segments.order().add(segment);
-        apply(segment, from, first == null ? 0 : first.recordsEnd);
+        if (apply(segment, from, first == null ? 0 : first.recordsEnd) > end) {
+          // A batch has counted without its header. If the log went on from the one before it,
+          // the next recovery would take its records for those of a failed write.
+          last = Math.max(last, expected);
+          number++;
+        }
       }
     }
     if (recent.isEmpty() && durable > 0) {
@@ -467,7 +494,9 @@ public final class Recovery {
     }
   }
 
-  private void apply(Segment segment, long from, long checkpointEnd) throws IOException {
+  /** Returns where the last record ends that was applied, or 0. */
+  private long apply(Segment segment, long from, long checkpointEnd) throws IOException {
+    long[] reached = {0};
     new RecordScanner(
             files.journal(),
             new Journal.Segment(segment.number, segment.size()),
@@ -484,6 +513,7 @@ public final class Recovery {
                   segment.addMessage(position);
                 }
                 applier.apply(RecordFormat.read(bytes, at, length, record), position);
+                reached[0] = offset + length;
               }
 
               @Override
@@ -493,6 +523,7 @@ public final class Recovery {
               }
             })
         .run(from, segment.before, segment.last());
+    return reached[0];
   }
 
   private void lost() {
