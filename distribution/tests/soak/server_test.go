@@ -9,6 +9,8 @@ func TestAnErrorIsTroubleUnlessADisturbanceExplainsIt(t *testing.T) {
 		`[ERR] mid:7 - "device1" - a publish was not stored: no stream takes the message`:    false,
 		`[ERR] mid:7 - "device1" - a publish was not stored: insufficient resources`:         true,
 		`[ERR] Error trying to connect to route (attempt 1): java.lang.NullPointerException`: true,
+		`[ERR] mid:7 - "device1" - a publish was not stored: stream not found`:               true,
+		`[ERR] mid:7 - "sensor" - a publish was not stored: stream not found`:                false,
 		`[ERR] rid:3 - Route error: parser error`:                                            true,
 		`[ERR] Something new`: true,
 	} {
