@@ -44,15 +44,14 @@
     <module>plugins/gateway</module>
     <module>plugins/leafnode</module>
     <module>plugins/jetstream</module>
+    <module>plugins/jetstream/log</module>
+    <module>plugins/jetstream/raft</module>
     <module>plugins/jetstream/server-tests</module>
     <module>plugins/mqtt</module>
     <module>plugins/store-chronicle</module>
-    <module>plugins/shared/http</module>
+    <module>plugins/shared/http-client</module>
     <module>plugins/shared/jwt-codec</module>
     <module>plugins/shared/link</module>
-    <module>plugins/shared/log</module>
-    <module>plugins/shared/raft</module>
-    <module>plugins/shared/transport</module>
     <module>plugins/auth-basic</module>
     <module>plugins/auth-basic/server-tests</module>
     <module>plugins/auth-callout</module>
@@ -66,6 +65,7 @@
     <module>distribution/server/migrate</module>
     <module>distribution/authoring/maven-plugin</module>
     <module>distribution/authoring/archetype</module>
+    <module>distribution/authoring/transport</module>
     <module>distribution/full</module>
     <module>distribution/edge</module>
     <module>distribution/libraries/bom</module>

@@ -55,7 +55,7 @@ class GuidePluginsTest {
   private static final Pattern PLUGIN =
       Pattern.compile("(?s)```java\n(public final class (\\w+).*?)```");
   private static final Path TRANSPORT =
-      Path.of("../../../plugins/shared/transport/src/main/java/io/natrium/shared/transport");
+      Path.of("../../authoring/transport/src/main/java/io/natrium/shared/transport");
 
   @TempDir private Path plugins;
   @TempDir private Path home;

@@ -63,7 +63,7 @@
 
   <profiles>
     <profile>
-      <!-- mvn verify -Plong -pl plugins/shared/log -am: how often stores are killed and damaged. -->
+      <!-- mvn verify -Plong -pl plugins/jetstream/log -am: how often stores are killed and damaged. -->
       <id>long</id>
       <build>
         <plugins>
