@@ -36,6 +36,7 @@
     <module>kernel/config</module>
     <module>kernel/s2</module>
     <module>kernel/system</module>
+    <module>plugins</module>
     <module>plugins/tcp</module>
     <module>plugins/tcp/server-tests</module>
     <module>plugins/websocket</module>

@@ -4,23 +4,15 @@
   <modelVersion>4.0.0</modelVersion>
   <parent>
     <groupId>io.natrium</groupId>
-    <artifactId>natrium</artifactId>
+    <artifactId>natrium-plugins</artifactId>
     <version>0.5.0</version>
-    <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>natrium-plugin-auth-callout</artifactId>
   <name>Natrium plugin: auth callout</name>
+  <properties>
+    <plugin.includes>io/natrium/**, ${bouncycastle.ed25519}, ${bouncycastle.xsalsa20}</plugin.includes>
+  </properties>
   <dependencies>
-    <dependency>
-      <groupId>io.natrium</groupId>
-      <artifactId>natrium-spi</artifactId>
-      <scope>provided</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.slf4j</groupId>
-      <artifactId>slf4j-api</artifactId>
-      <scope>provided</scope>
-    </dependency>
     <dependency>
       <groupId>io.natrium</groupId>
       <artifactId>natrium-jwt-codec</artifactId>
@@ -40,69 +32,21 @@
 
   <build>
     <plugins>
-      <!-- Found by this when it is on the class path. -->
       <plugin>
         <artifactId>maven-jar-plugin</artifactId>
         <configuration>
           <archive>
             <manifestEntries>
               <Plugin-Id>auth-callout</Plugin-Id>
-              <Plugin-Version>${project.version}</Plugin-Version>
               <Plugin-Class>io.natrium.auth.callout.AuthCalloutPlugin</Plugin-Class>
               <Natrium-Start>configured</Natrium-Start>
+              <Natrium-Prepared>true</Natrium-Prepared>
             </manifestEntries>
           </archive>
         </configuration>
       </plugin>
       <plugin>
         <artifactId>maven-failsafe-plugin</artifactId>
-        <executions>
-          <execution>
-            <goals>
-              <goal>integration-test</goal>
-              <goal>verify</goal>
-            </goals>
-          </execution>
-        </executions>
-        <configuration>
-          <systemPropertyVariables>
-            <plugin.jar>${project.build.directory}/${project.build.finalName}-plugin.jar</plugin.jar>
-          </systemPropertyVariables>
-        </configuration>
-      </plugin>
-      <plugin>
-        <artifactId>maven-assembly-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>plugin</id>
-            <phase>package</phase>
-            <goals>
-              <goal>single</goal>
-            </goals>
-            <configuration>
-              <descriptors>
-                <descriptor>src/assembly/plugin.xml</descriptor>
-              </descriptors>
-              <!-- A stored jar loads faster. -->
-              <archiverConfig>
-                <compress>false</compress>
-              </archiverConfig>
-              <archive>
-                <addMavenDescriptor>false</addMavenDescriptor>
-                <manifestEntries>
-                  <Plugin-Id>auth-callout</Plugin-Id>
-                  <Plugin-Version>${project.version}</Plugin-Version>
-                  <Plugin-Class>io.natrium.auth.callout.AuthCalloutPlugin</Plugin-Class>
-                  <Natrium-Start>configured</Natrium-Start>
-                  <Plugin-Provider>Natrium</Plugin-Provider>
-                  <Plugin-Requires>${plugin.requires}</Plugin-Requires>
-                  <Natrium-Java>17</Natrium-Java>
-                  <Natrium-Prepared>true</Natrium-Prepared>
-                </manifestEntries>
-              </archive>
-            </configuration>
-          </execution>
-        </executions>
       </plugin>
     </plugins>
   </build>

@@ -4,23 +4,16 @@
   <modelVersion>4.0.0</modelVersion>
   <parent>
     <groupId>io.natrium</groupId>
-    <artifactId>natrium</artifactId>
+    <artifactId>natrium-plugins</artifactId>
     <version>0.5.0</version>
-    <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>natrium-plugin-auth-oidc</artifactId>
   <name>Natrium plugin: OIDC login</name>
+  <properties>
+    <plugin.optional>true</plugin.optional>
+    <plugin.excludes/>
+  </properties>
   <dependencies>
-    <dependency>
-      <groupId>io.natrium</groupId>
-      <artifactId>natrium-spi</artifactId>
-      <scope>provided</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.slf4j</groupId>
-      <artifactId>slf4j-api</artifactId>
-      <scope>provided</scope>
-    </dependency>
     <dependency>
       <groupId>io.natrium</groupId>
       <artifactId>natrium-http</artifactId>
@@ -39,47 +32,11 @@
           <archive>
             <manifestEntries>
               <Plugin-Id>auth-oidc</Plugin-Id>
-              <Plugin-Version>${project.version}</Plugin-Version>
               <Plugin-Class>io.natrium.auth.oidc.OidcPlugin</Plugin-Class>
-              <Plugin-Provider>Natrium</Plugin-Provider>
-              <Plugin-Requires>${plugin.requires}</Plugin-Requires>
-              <Natrium-Java>17</Natrium-Java>
               <Natrium-Start>configured</Natrium-Start>
             </manifestEntries>
           </archive>
         </configuration>
-      </plugin>
-      <!-- The jar for the plugins directory, under the same classifier as those of other plugins. -->
-      <plugin>
-        <artifactId>maven-shade-plugin</artifactId>
-        <executions>
-          <execution>
-            <goals>
-              <goal>shade</goal>
-            </goals>
-            <configuration>
-              <shadedArtifactAttached>true</shadedArtifactAttached>
-              <shadedClassifierName>plugin</shadedClassifierName>
-              <createDependencyReducedPom>false</createDependencyReducedPom>
-              <!-- Maven gives the Netty of the tests the scope runtime. -->
-              <artifactSet>
-                <includes>
-                  <include>io.natrium:natrium-http</include>
-                  <include>com.nimbusds:nimbus-jose-jwt</include>
-                </includes>
-              </artifactSet>
-              <filters>
-                <filter>
-                  <artifact>com.nimbusds:*</artifact>
-                  <excludes>
-                    <exclude>META-INF/MANIFEST.MF</exclude>
-                    <exclude>**/module-info.class</exclude>
-                  </excludes>
-                </filter>
-              </filters>
-            </configuration>
-          </execution>
-        </executions>
       </plugin>
     </plugins>
   </build>

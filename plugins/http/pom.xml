@@ -4,23 +4,15 @@
   <modelVersion>4.0.0</modelVersion>
   <parent>
     <groupId>io.natrium</groupId>
-    <artifactId>natrium</artifactId>
+    <artifactId>natrium-plugins</artifactId>
     <version>0.5.0</version>
-    <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>natrium-plugin-http</artifactId>
   <name>Natrium plugin: NATS over HTTP</name>
+  <properties>
+    <plugin.optional>true</plugin.optional>
+  </properties>
   <dependencies>
-    <dependency>
-      <groupId>io.natrium</groupId>
-      <artifactId>natrium-spi</artifactId>
-      <scope>provided</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.slf4j</groupId>
-      <artifactId>slf4j-api</artifactId>
-      <scope>provided</scope>
-    </dependency>
     <!-- Owns the loops and all of Netty; at run time its class loader shows them. -->
     <dependency>
       <groupId>io.natrium</groupId>
@@ -63,28 +55,12 @@
           <archive>
             <manifestEntries>
               <Plugin-Id>http</Plugin-Id>
-              <Plugin-Version>${project.version}</Plugin-Version>
               <Plugin-Class>io.natrium.http.HttpPlugin</Plugin-Class>
-              <Plugin-Provider>Natrium</Plugin-Provider>
-              <Plugin-Requires>${plugin.requires}</Plugin-Requires>
               <Plugin-Dependencies>tcp</Plugin-Dependencies>
-              <Natrium-Java>17</Natrium-Java>
               <Natrium-Start>configured</Natrium-Start>
             </manifestEntries>
           </archive>
         </configuration>
-        <executions>
-          <!-- The jar for the plugins directory. -->
-          <execution>
-            <id>plugin</id>
-            <goals>
-              <goal>jar</goal>
-            </goals>
-            <configuration>
-              <classifier>plugin</classifier>
-            </configuration>
-          </execution>
-        </executions>
       </plugin>
     </plugins>
   </build>

@@ -4,23 +4,17 @@
   <modelVersion>4.0.0</modelVersion>
   <parent>
     <groupId>io.natrium</groupId>
-    <artifactId>natrium</artifactId>
+    <artifactId>natrium-plugins</artifactId>
     <version>0.5.0</version>
-    <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>natrium-plugin-jetstream</artifactId>
   <name>Natrium plugin: JetStream</name>
+  <properties>
+    <plugin.includes>
+      io/natrium/**, io/microraft/**, io/airlift/compress/*.class, io/airlift/compress/zstd/**
+    </plugin.includes>
+  </properties>
   <dependencies>
-    <dependency>
-      <groupId>io.natrium</groupId>
-      <artifactId>natrium-spi</artifactId>
-      <scope>provided</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.slf4j</groupId>
-      <artifactId>slf4j-api</artifactId>
-      <scope>provided</scope>
-    </dependency>
     <dependency>
       <groupId>io.natrium</groupId>
       <artifactId>natrium-s2</artifactId>
@@ -51,58 +45,17 @@
     <plugins>
       <plugin>
         <artifactId>maven-jar-plugin</artifactId>
-        <executions>
-          <execution>
-            <!-- Found by this when it is on the class path. -->
-            <id>default-jar</id>
-            <configuration>
-              <archive>
-                <manifestEntries>
-                  <Plugin-Id>jetstream</Plugin-Id>
-                  <Plugin-Version>${project.version}</Plugin-Version>
-                  <Plugin-Class>io.natrium.jetstream.JetStreamPlugin</Plugin-Class>
-                  <Natrium-Command>store io.natrium.jetstream.migration.StoreCommands, import-store io.natrium.jetstream.migration.ImportCommand</Natrium-Command>
-                  <Natrium-Start>configured</Natrium-Start>
-                </manifestEntries>
-              </archive>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <!-- One jar for the plugins directory, with its own classes only. -->
-      <plugin>
-        <artifactId>maven-assembly-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>plugin</id>
-            <phase>package</phase>
-            <goals>
-              <goal>single</goal>
-            </goals>
-            <configuration>
-              <descriptors>
-                <descriptor>src/assembly/plugin.xml</descriptor>
-              </descriptors>
-              <archiverConfig>
-                <compress>false</compress>
-              </archiverConfig>
-              <archive>
-                <addMavenDescriptor>false</addMavenDescriptor>
-                <manifestEntries>
-                  <Plugin-Id>jetstream</Plugin-Id>
-                  <Plugin-Version>${project.version}</Plugin-Version>
-                  <Plugin-Class>io.natrium.jetstream.JetStreamPlugin</Plugin-Class>
-                  <Natrium-Command>store io.natrium.jetstream.migration.StoreCommands, import-store io.natrium.jetstream.migration.ImportCommand</Natrium-Command>
-                  <Plugin-Provider>Natrium</Plugin-Provider>
-                  <Plugin-Requires>${plugin.requires}</Plugin-Requires>
-                  <Natrium-Start>configured</Natrium-Start>
-                  <Natrium-Java>17</Natrium-Java>
-                  <Natrium-Prepared>true</Natrium-Prepared>
-                </manifestEntries>
-              </archive>
-            </configuration>
-          </execution>
-        </executions>
+        <configuration>
+          <archive>
+            <manifestEntries>
+              <Plugin-Id>jetstream</Plugin-Id>
+              <Plugin-Class>io.natrium.jetstream.JetStreamPlugin</Plugin-Class>
+              <Natrium-Command>store io.natrium.jetstream.migration.StoreCommands, import-store io.natrium.jetstream.migration.ImportCommand</Natrium-Command>
+              <Natrium-Start>configured</Natrium-Start>
+              <Natrium-Prepared>true</Natrium-Prepared>
+            </manifestEntries>
+          </archive>
+        </configuration>
       </plugin>
     </plugins>
   </build>

@@ -4,23 +4,19 @@
   <modelVersion>4.0.0</modelVersion>
   <parent>
     <groupId>io.natrium</groupId>
-    <artifactId>natrium</artifactId>
+    <artifactId>natrium-plugins</artifactId>
     <version>0.5.0</version>
-    <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>natrium-plugin-monitoring</artifactId>
   <name>Natrium plugin: monitoring over HTTP</name>
+  <properties>
+    <plugin.excludes>
+      META-INF/maven/**, META-INF/versions/**, **/uplot/*/dist/uPlot.??s.js, **/uplot/*/dist/uPlot.iife.js,
+      **/preact/*/compat/**, **/preact/*/debug/**, **/preact/*/devtools/**, **/preact/*/jsx-runtime/**,
+      **/preact/*/test-utils/**, **/webjars/**/src/**, **/*.ts, **/*.map
+    </plugin.excludes>
+  </properties>
   <dependencies>
-    <dependency>
-      <groupId>io.natrium</groupId>
-      <artifactId>natrium-spi</artifactId>
-      <scope>provided</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.slf4j</groupId>
-      <artifactId>slf4j-api</artifactId>
-      <scope>provided</scope>
-    </dependency>
     <!-- Owns the loops and all of Netty; at run time its class loader shows them. -->
     <dependency>
       <groupId>io.natrium</groupId>
@@ -86,71 +82,19 @@
 
   <build>
     <plugins>
-      <!-- Found by this when it is on the class path. -->
       <plugin>
         <artifactId>maven-jar-plugin</artifactId>
         <configuration>
           <archive>
             <manifestEntries>
               <Plugin-Id>monitoring</Plugin-Id>
-              <Plugin-Version>${project.version}</Plugin-Version>
               <Plugin-Class>io.natrium.monitoring.MonitoringPlugin</Plugin-Class>
               <Plugin-Dependencies>tcp</Plugin-Dependencies>
               <Natrium-Start>configured</Natrium-Start>
+              <Natrium-Prepared>true</Natrium-Prepared>
             </manifestEntries>
           </archive>
         </configuration>
-      </plugin>
-      <plugin>
-        <artifactId>maven-failsafe-plugin</artifactId>
-        <executions>
-          <execution>
-            <goals>
-              <goal>integration-test</goal>
-              <goal>verify</goal>
-            </goals>
-          </execution>
-        </executions>
-        <configuration>
-          <systemPropertyVariables>
-            <plugin.jar>${project.build.directory}/${project.build.finalName}-plugin.jar</plugin.jar>
-          </systemPropertyVariables>
-        </configuration>
-      </plugin>
-      <!-- One jar for the plugins directory, with its own classes only. -->
-      <plugin>
-        <artifactId>maven-assembly-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>plugin</id>
-            <phase>package</phase>
-            <goals>
-              <goal>single</goal>
-            </goals>
-            <configuration>
-              <descriptors>
-                <descriptor>src/assembly/plugin.xml</descriptor>
-              </descriptors>
-              <archiverConfig>
-                <compress>false</compress>
-              </archiverConfig>
-              <archive>
-                <addMavenDescriptor>false</addMavenDescriptor>
-                <manifestEntries>
-                  <Plugin-Id>monitoring</Plugin-Id>
-                  <Plugin-Version>${project.version}</Plugin-Version>
-                  <Plugin-Class>io.natrium.monitoring.MonitoringPlugin</Plugin-Class>
-                  <Plugin-Provider>Natrium</Plugin-Provider>
-                  <Plugin-Requires>${plugin.requires}</Plugin-Requires>
-                  <Plugin-Dependencies>tcp</Plugin-Dependencies>
-                  <Natrium-Start>configured</Natrium-Start>
-                  <Natrium-Java>17</Natrium-Java>
-                  <Natrium-Prepared>true</Natrium-Prepared>
-                </manifestEntries>
-              </archive>
-            </configuration>
-          </execution>
-        </executions>
       </plugin>
     </plugins>
   </build>

@@ -4,23 +4,12 @@
   <modelVersion>4.0.0</modelVersion>
   <parent>
     <groupId>io.natrium</groupId>
-    <artifactId>natrium</artifactId>
+    <artifactId>natrium-plugins</artifactId>
     <version>0.5.0</version>
-    <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>natrium-plugin-mqtt</artifactId>
   <name>Natrium plugin: MQTT</name>
   <dependencies>
-    <dependency>
-      <groupId>io.natrium</groupId>
-      <artifactId>natrium-spi</artifactId>
-      <scope>provided</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.slf4j</groupId>
-      <artifactId>slf4j-api</artifactId>
-      <scope>provided</scope>
-    </dependency>
     <dependency>
       <groupId>com.github.ben-manes.caffeine</groupId>
       <artifactId>caffeine</artifactId>
@@ -35,55 +24,19 @@
 
   <build>
     <plugins>
-      <!-- Found by this when it is on the class path. -->
       <plugin>
         <artifactId>maven-jar-plugin</artifactId>
         <configuration>
           <archive>
             <manifestEntries>
               <Plugin-Id>mqtt</Plugin-Id>
-              <Plugin-Version>${project.version}</Plugin-Version>
               <Plugin-Class>io.natrium.mqtt.MqttPlugin</Plugin-Class>
               <Plugin-Dependencies>tcp, jetstream?</Plugin-Dependencies>
               <Natrium-Start>configured</Natrium-Start>
+              <Natrium-Prepared>true</Natrium-Prepared>
             </manifestEntries>
           </archive>
         </configuration>
-      </plugin>
-      <!-- One jar for the plugins directory, with its own classes only. -->
-      <plugin>
-        <artifactId>maven-assembly-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>plugin</id>
-            <phase>package</phase>
-            <goals>
-              <goal>single</goal>
-            </goals>
-            <configuration>
-              <descriptors>
-                <descriptor>src/assembly/plugin.xml</descriptor>
-              </descriptors>
-              <archiverConfig>
-                <compress>false</compress>
-              </archiverConfig>
-              <archive>
-                <addMavenDescriptor>false</addMavenDescriptor>
-                <manifestEntries>
-                  <Plugin-Id>mqtt</Plugin-Id>
-                  <Plugin-Version>${project.version}</Plugin-Version>
-                  <Plugin-Class>io.natrium.mqtt.MqttPlugin</Plugin-Class>
-                  <Plugin-Dependencies>tcp, jetstream?</Plugin-Dependencies>
-                  <Plugin-Provider>Natrium</Plugin-Provider>
-                  <Plugin-Requires>${plugin.requires}</Plugin-Requires>
-                  <Natrium-Start>configured</Natrium-Start>
-                  <Natrium-Java>17</Natrium-Java>
-                  <Natrium-Prepared>true</Natrium-Prepared>
-                </manifestEntries>
-              </archive>
-            </configuration>
-          </execution>
-        </executions>
       </plugin>
     </plugins>
   </build>

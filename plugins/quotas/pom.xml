@@ -4,23 +4,16 @@
   <modelVersion>4.0.0</modelVersion>
   <parent>
     <groupId>io.natrium</groupId>
-    <artifactId>natrium</artifactId>
+    <artifactId>natrium-plugins</artifactId>
     <version>0.5.0</version>
-    <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>natrium-plugin-quotas</artifactId>
   <name>Natrium plugin: quotas</name>
+  <properties>
+    <plugin.optional>true</plugin.optional>
+    <plugin.includes>io/natrium/shared/jwt/Networks.class</plugin.includes>
+  </properties>
   <dependencies>
-    <dependency>
-      <groupId>io.natrium</groupId>
-      <artifactId>natrium-spi</artifactId>
-      <scope>provided</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.slf4j</groupId>
-      <artifactId>slf4j-api</artifactId>
-      <scope>provided</scope>
-    </dependency>
     <!-- For its networks in CIDR notation. -->
     <dependency>
       <groupId>io.natrium</groupId>
@@ -41,45 +34,11 @@
           <archive>
             <manifestEntries>
               <Plugin-Id>quotas</Plugin-Id>
-              <Plugin-Version>${project.version}</Plugin-Version>
               <Plugin-Class>io.natrium.quotas.QuotasPlugin</Plugin-Class>
-              <Plugin-Provider>Natrium</Plugin-Provider>
-              <Plugin-Requires>${plugin.requires}</Plugin-Requires>
-              <Natrium-Java>17</Natrium-Java>
               <Natrium-Start>configured</Natrium-Start>
             </manifestEntries>
           </archive>
         </configuration>
-      </plugin>
-      <!-- The jar for the plugins directory. -->
-      <plugin>
-        <artifactId>maven-shade-plugin</artifactId>
-        <executions>
-          <execution>
-            <goals>
-              <goal>shade</goal>
-            </goals>
-            <configuration>
-              <shadedArtifactAttached>true</shadedArtifactAttached>
-              <shadedClassifierName>plugin</shadedClassifierName>
-              <createDependencyReducedPom>false</createDependencyReducedPom>
-              <!-- Maven gives the Netty of the tests the scope runtime. -->
-              <artifactSet>
-                <includes>
-                  <include>io.natrium:natrium-jwt-codec</include>
-                </includes>
-              </artifactSet>
-              <filters>
-                <filter>
-                  <artifact>io.natrium:natrium-jwt-codec</artifact>
-                  <includes>
-                    <include>io/natrium/shared/jwt/Networks.class</include>
-                  </includes>
-                </filter>
-              </filters>
-            </configuration>
-          </execution>
-        </executions>
       </plugin>
     </plugins>
   </build>

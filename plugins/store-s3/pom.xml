@@ -4,23 +4,16 @@
   <modelVersion>4.0.0</modelVersion>
   <parent>
     <groupId>io.natrium</groupId>
-    <artifactId>natrium</artifactId>
+    <artifactId>natrium-plugins</artifactId>
     <version>0.5.0</version>
-    <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>natrium-plugin-store-s3</artifactId>
   <name>Natrium plugin: S3 archives</name>
+  <properties>
+    <plugin.optional>true</plugin.optional>
+    <plugin.excludes/>
+  </properties>
   <dependencies>
-    <dependency>
-      <groupId>io.natrium</groupId>
-      <artifactId>natrium-spi</artifactId>
-      <scope>provided</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.slf4j</groupId>
-      <artifactId>slf4j-api</artifactId>
-      <scope>provided</scope>
-    </dependency>
     <dependency>
       <groupId>io.natrium</groupId>
       <artifactId>natrium-http</artifactId>
@@ -39,39 +32,12 @@
           <archive>
             <manifestEntries>
               <Plugin-Id>store-s3</Plugin-Id>
-              <Plugin-Version>${project.version}</Plugin-Version>
               <Plugin-Class>io.natrium.s3.S3Plugin</Plugin-Class>
-              <Plugin-Provider>Natrium</Plugin-Provider>
-              <Plugin-Requires>${plugin.requires}</Plugin-Requires>
-              <Natrium-Java>17</Natrium-Java>
               <Natrium-Start>configured</Natrium-Start>
               <Natrium-Extends-Command>store</Natrium-Extends-Command>
             </manifestEntries>
           </archive>
         </configuration>
-      </plugin>
-      <!-- The jar for the plugins directory, under the same classifier as those of other plugins. -->
-      <plugin>
-        <artifactId>maven-shade-plugin</artifactId>
-        <executions>
-          <execution>
-            <goals>
-              <goal>shade</goal>
-            </goals>
-            <configuration>
-              <shadedArtifactAttached>true</shadedArtifactAttached>
-              <shadedClassifierName>plugin</shadedClassifierName>
-              <createDependencyReducedPom>false</createDependencyReducedPom>
-              <!-- The test kit brings Netty in a scope that would be packed. -->
-              <artifactSet>
-                <includes>
-                  <include>io.natrium:natrium-http</include>
-                  <include>com.github.davidmoten:*</include>
-                </includes>
-              </artifactSet>
-            </configuration>
-          </execution>
-        </executions>
       </plugin>
     </plugins>
   </build>

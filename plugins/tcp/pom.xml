@@ -4,27 +4,20 @@
   <modelVersion>4.0.0</modelVersion>
   <parent>
     <groupId>io.natrium</groupId>
-    <artifactId>natrium</artifactId>
+    <artifactId>natrium-plugins</artifactId>
     <version>0.5.0</version>
-    <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>natrium-plugin-tcp</artifactId>
   <name>Natrium plugin: TCP</name>
   <properties>
     <!-- As in src/assembly/tcp.jvmargs. -->
     <argLine>${tests.jit} --add-opens=java.base/sun.security.ssl=ALL-UNNAMED</argLine>
+    <plugin.excludedGroups/>
+    <plugin.excludes>
+      META-INF/maven/**, META-INF/versions/**, META-INF/native-image/**, META-INF/services/reactor.*
+    </plugin.excludes>
   </properties>
   <dependencies>
-    <dependency>
-      <groupId>io.natrium</groupId>
-      <artifactId>natrium-spi</artifactId>
-      <scope>provided</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.slf4j</groupId>
-      <artifactId>slf4j-api</artifactId>
-      <scope>provided</scope>
-    </dependency>
     <dependency>
       <groupId>io.natrium</groupId>
       <artifactId>natrium-http</artifactId>
@@ -84,17 +77,11 @@
   <build>
     <plugins>
       <plugin>
-        <groupId>com.github.siom79.japicmp</groupId>
-        <artifactId>japicmp-maven-plugin</artifactId>
-      </plugin>
-      <!-- Found by this when it is on the class path. -->
-      <plugin>
         <artifactId>maven-jar-plugin</artifactId>
         <configuration>
           <archive>
             <manifestEntries>
               <Plugin-Id>tcp</Plugin-Id>
-              <Plugin-Version>${project.version}</Plugin-Version>
               <Plugin-Class>io.natrium.tcp.TcpPlugin</Plugin-Class>
             </manifestEntries>
           </archive>
@@ -102,50 +89,10 @@
       </plugin>
       <plugin>
         <artifactId>maven-failsafe-plugin</artifactId>
-        <executions>
-          <execution>
-            <goals>
-              <goal>integration-test</goal>
-              <goal>verify</goal>
-            </goals>
-          </execution>
-        </executions>
-        <configuration>
-          <systemPropertyVariables>
-            <plugin.jar>${project.build.directory}/${project.build.finalName}-plugin.jar</plugin.jar>
-          </systemPropertyVariables>
-        </configuration>
       </plugin>
-      <!-- One jar for the plugins directory, with Netty inside; stored, because inflating costs start-up time. -->
       <plugin>
-        <artifactId>maven-assembly-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>plugin</id>
-            <phase>package</phase>
-            <goals>
-              <goal>single</goal>
-            </goals>
-            <configuration>
-              <descriptors>
-                <descriptor>src/assembly/plugin.xml</descriptor>
-              </descriptors>
-              <archiverConfig>
-                <compress>false</compress>
-              </archiverConfig>
-              <archive>
-                <addMavenDescriptor>false</addMavenDescriptor>
-                <manifestEntries>
-                  <Plugin-Id>tcp</Plugin-Id>
-                  <Plugin-Version>${project.version}</Plugin-Version>
-                  <Plugin-Class>io.natrium.tcp.TcpPlugin</Plugin-Class>
-                  <Plugin-Provider>Natrium</Plugin-Provider>
-                  <Plugin-Requires>${plugin.requires}</Plugin-Requires>
-                </manifestEntries>
-              </archive>
-            </configuration>
-          </execution>
-        </executions>
+        <groupId>com.github.siom79.japicmp</groupId>
+        <artifactId>japicmp-maven-plugin</artifactId>
       </plugin>
     </plugins>
   </build>

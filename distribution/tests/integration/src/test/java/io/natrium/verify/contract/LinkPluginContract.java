@@ -41,7 +41,7 @@ abstract class LinkPluginContract extends PluginContractTest {
             .results()
             .map(found -> found.group(1))
             .toList();
-    assertEquals(List.of("tcp", "tcp"), needed);
+    assertEquals(List.of("tcp"), needed);
   }
 
   @Override
