@@ -11,7 +11,7 @@
   <name>Natrium plugin: OIDC login</name>
   <properties>
     <plugin.optional>true</plugin.optional>
-    <plugin.excludes/>
+    <plugin.excludes>META-INF/versions/**</plugin.excludes>
   </properties>
   <dependencies>
     <dependency>
