@@ -81,6 +81,8 @@
         <artifactId>maven-jar-plugin</artifactId>
         <configuration>
           <skipIfEmpty>false</skipIfEmpty>
+          <!-- A second build would otherwise shade the shaded jar. -->
+          <forceCreation>true</forceCreation>
           <archive>
             <manifestEntries>
               <Plugin-Id>tcp</Plugin-Id>

@@ -1,6 +1,7 @@
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import org.objectweb.asm.ClassReader;
 import org.objectweb.asm.ClassVisitor;
 import org.objectweb.asm.ClassWriter;
@@ -48,7 +49,11 @@ public final class AddFormerDescriptors {
               }
             },
             0);
-    Files.write(file, writer.toByteArray());
+    byte[] amended = writer.toByteArray();
+    // A new modification time would make Maven compile every module again.
+    if (!Arrays.equals(amended, Files.readAllBytes(file))) {
+      Files.write(file, amended);
+    }
   }
 
   private static void addMethod(ClassWriter writer) {
