@@ -12,7 +12,7 @@ import java.util.List;
 /** Shows that a rule catches the class of the fixture that breaks it. */
 final class Bite {
 
-  private final JavaClasses fixture =
+  private static final JavaClasses FIXTURE =
       new ClassFileImporter().importPackages(Codebase.FIXTURE.root());
 
   /** The rule must name each of the culprits. */
@@ -36,7 +36,7 @@ final class Bite {
   }
 
   private List<String> details(ArchRule rule) {
-    FailureReport report = rule.evaluate(fixture).getFailureReport();
+    FailureReport report = rule.evaluate(FIXTURE).getFailureReport();
     return report.getDetails();
   }
 
