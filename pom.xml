@@ -76,7 +76,8 @@
     <module>distribution/libraries/spring-boot</module>
     <module>distribution/libraries/junit</module>
     <module>distribution/tests/testkit</module>
-    <module>distribution/authoring/examples</module>
+    <module>distribution/authoring/examples/bridge</module>
+    <module>distribution/authoring/examples/unix-socket</module>
     <module>distribution/bench</module>
     <module>distribution/tests/integration</module>
   </modules>
@@ -84,6 +85,11 @@
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
+    <!-- The profiles "full" and "rest" run the static checks and the slow tests. -->
+    <checks.phase>none</checks.phase>
+    <dependency-rules.phase>none</dependency-rules.phase>
+    <tests.slow>${maven.multiModuleProjectDirectory}/distribution/build/slow-tests.txt</tests.slow>
+    <tests.excludesFile>${tests.slow}</tests.excludesFile>
     <tests.excluded>long</tests.excluded>
     <!-- Most tests end before the optimizing compiler would pay for its CPU time. -->
     <tests.jit>-XX:TieredStopAtLevel=1</tests.jit>
@@ -452,6 +458,11 @@
           <version>3.5.4</version>
           <configuration>
             <excludedGroups>${tests.excluded}</excludedGroups>
+            <excludesFile>${tests.excludesFile}</excludesFile>
+            <!-- Surefire drops this default when it has an excludesFile. -->
+            <excludes>
+              <exclude>**/*$*</exclude>
+            </excludes>
             <trimStackTrace>false</trimStackTrace>
             <redirectTestOutputToFile>true</redirectTestOutputToFile>
           </configuration>
@@ -611,7 +622,8 @@
         <artifactId>maven-enforcer-plugin</artifactId>
         <executions>
           <execution>
-            <id>enforce</id>
+            <id>prerequisites</id>
+            <inherited>false</inherited>
             <goals>
               <goal>enforce</goal>
             </goals>
@@ -623,6 +635,17 @@
                 <requireMavenVersion>
                   <version>[3.8,)</version>
                 </requireMavenVersion>
+              </rules>
+            </configuration>
+          </execution>
+          <execution>
+            <id>enforce</id>
+            <phase>${dependency-rules.phase}</phase>
+            <goals>
+              <goal>enforce</goal>
+            </goals>
+            <configuration>
+              <rules>
                 <dependencyConvergence/>
                 <banDuplicateClasses>
                   <findAllDuplicates>true</findAllDuplicates>
@@ -653,7 +676,7 @@
         <executions>
           <execution>
             <id>check-main</id>
-            <phase>verify</phase>
+            <phase>${checks.phase}</phase>
             <goals>
               <goal>testCompile</goal>
             </goals>
@@ -685,7 +708,7 @@
           </execution>
           <execution>
             <id>check-tests</id>
-            <phase>verify</phase>
+            <phase>${checks.phase}</phase>
             <goals>
               <goal>testCompile</goal>
             </goals>
@@ -717,7 +740,7 @@
         <executions>
           <execution>
             <id>checkstyle</id>
-            <phase>verify</phase>
+            <phase>${checks.phase}</phase>
             <goals>
               <goal>check</goal>
             </goals>
@@ -747,7 +770,7 @@
         <executions>
           <execution>
             <id>format</id>
-            <phase>verify</phase>
+            <phase>${checks.phase}</phase>
             <goals>
               <goal>check</goal>
             </goals>
@@ -912,11 +935,77 @@
       </build>
     </profile>
     <profile>
-      <id>long</id>
+      <id>full</id>
+      <modules>
+        <module>distribution/authoring/examples</module>
+      </modules>
       <properties>
+        <checks.phase>verify</checks.phase>
+        <dependency-rules.phase>validate</dependency-rules.phase>
+        <tests.excludesFile/>
+      </properties>
+    </profile>
+    <profile>
+      <!-- What "full" adds to a plain "mvn verify". -->
+      <id>rest</id>
+      <modules>
+        <module>distribution/authoring/examples</module>
+      </modules>
+      <properties>
+        <checks.phase>verify</checks.phase>
+        <dependency-rules.phase>validate</dependency-rules.phase>
+        <tests.excludesFile/>
+        <surefire.includesFile>${tests.slow}</surefire.includesFile>
+        <skipITs>true</skipITs>
+      </properties>
+    </profile>
+    <profile>
+      <id>long</id>
+      <modules>
+        <module>distribution/authoring/examples</module>
+      </modules>
+      <properties>
+        <tests.excludesFile/>
         <tests.excluded/>
         <tests.jit>-XX:TieredStopAtLevel=4</tests.jit>
       </properties>
+    </profile>
+    <!--
+      The examples do not inherit from this POM, so a plain "mvn verify" can skip their tests only by not building them.
+      A build that skips or chooses tests has them.
+    -->
+    <profile>
+      <id>examples-with-maven.test.skip</id>
+      <activation>
+        <property>
+          <name>maven.test.skip</name>
+        </property>
+      </activation>
+      <modules>
+        <module>distribution/authoring/examples</module>
+      </modules>
+    </profile>
+    <profile>
+      <id>examples-with-skipTests</id>
+      <activation>
+        <property>
+          <name>skipTests</name>
+        </property>
+      </activation>
+      <modules>
+        <module>distribution/authoring/examples</module>
+      </modules>
+    </profile>
+    <profile>
+      <id>examples-with-test</id>
+      <activation>
+        <property>
+          <name>test</name>
+        </property>
+      </activation>
+      <modules>
+        <module>distribution/authoring/examples</module>
+      </modules>
     </profile>
     <!--
       1.28.0 is the last formatter for 17, 1.30.0 the first for 25. Both format alike (compared over some 800 files
@@ -938,20 +1027,6 @@
       </activation>
       <properties>
         <error-prone.version>2.52.0</error-prone.version>
-      </properties>
-    </profile>
-    <profile>
-      <!-- A user's "mvn install" passes the phase "verify" too. Error Prone's executions obey this property themselves. -->
-      <id>no-checks</id>
-      <activation>
-        <property>
-          <name>maven.test.skip</name>
-          <value>true</value>
-        </property>
-      </activation>
-      <properties>
-        <checkstyle.skip>true</checkstyle.skip>
-        <spotless.check.skip>true</spotless.check.skip>
       </properties>
     </profile>
   </profiles>

@@ -23,4 +23,4 @@ fi
 
 list() { printf %s "$chosen" | sed "$1" | sort -u | paste -sd,; }
 exec mvn test -pl "$(list 's,^\./,,; s,/src/test/.*,,')" -am -Dtest="$(list 's,.*/src/test/java/,,')" \
-  -Dsurefire.failIfNoSpecifiedTests=false -Denforcer.skip "$@"
+  -Dsurefire.failIfNoSpecifiedTests=false "$@"

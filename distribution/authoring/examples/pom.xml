@@ -12,7 +12,8 @@
   <name>Natrium examples</name>
   <packaging>pom</packaging>
 
-  <!-- Each is a project of its own, without this one as its parent, so that it can be copied. -->
+  <!-- Each is a project of its own, without this one as its parent, so that it can be copied.
+       The root POM lists bridge and unix-socket, because the integration tests depend on them. -->
   <modules>
     <module>hello-plugin</module>
     <module>time-service</module>
@@ -20,8 +21,6 @@
     <module>door-auth</module>
     <module>file-auth</module>
     <module>extra-port</module>
-    <module>unix-socket</module>
-    <module>bridge</module>
     <module>own-build</module>
     <module>embedded</module>
     <module>spring-orders</module>

@@ -1,7 +1,7 @@
 #!/bin/bash
 # Lints every script that exempt-scripts.txt does not list, and type-checks the Python that is no test.
 # The tools are installed on first use, in $NATRIUM_LINT_TOOLS or ~/.cache/natrium-lint.
-# Java is checked by "mvn verify".
+# Java is checked by "mvn verify -Pfull".
 set -euo pipefail
 here=$(cd "$(dirname "$0")" && pwd)
 cd "$here/../../.."

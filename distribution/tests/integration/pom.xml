@@ -247,6 +247,8 @@
             <natrium.soak.seed>${natrium.soak.seed}</natrium.soak.seed>
           </systemPropertyVariables>
         </configuration>
+        <!-- They choose by excludes, because the profile "rest" would add its classes to any includes.
+             (A)?+.+ matches everything except A. -->
         <executions>
           <execution>
             <id>default-test</id>
@@ -270,10 +272,9 @@
             </goals>
             <configuration>
               <reuseForks>false</reuseForks>
-              <includes>
-                <include>**/contract/*Test.java</include>
-                <include>**/plugins/*Test.java</include>
-              </includes>
+              <excludes combine.children="append">
+                <exclude>%regex[(.*/(contract|plugins)/.*)?+.+]</exclude>
+              </excludes>
             </configuration>
           </execution>
           <execution>
@@ -287,9 +288,9 @@
             <configuration>
               <forkCount>1</forkCount>
               <argLine>-XX:TieredStopAtLevel=4 -Xbatch</argLine>
-              <includes>
-                <include>**/allocation/*Test.java</include>
-              </includes>
+              <excludes combine.children="append">
+                <exclude>%regex[(.*/allocation/.*)?+.+]</exclude>
+              </excludes>
             </configuration>
           </execution>
         </executions>

@@ -1,6 +1,6 @@
 #!/bin/sh
 # Runs a build while the threads of its tests are delayed at random, which shows their races.
-#   jitter.sh mvn verify -Dmaven.test.failure.ignore
+#   jitter.sh mvn verify -Pfull -Dmaven.test.failure.ignore
 # It needs Linux, glibc 2.36 or newer and a C compiler.
 set -eu
 work=$(mktemp -d)

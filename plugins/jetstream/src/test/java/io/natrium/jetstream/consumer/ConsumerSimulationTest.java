@@ -22,7 +22,7 @@ class ConsumerSimulationTest {
 
   @Test
   void doesWhatTheModelDoes() {
-    runSeeds(FIRST);
+    runSeeds(FIRST, SEEDS);
   }
 
   @Test
@@ -32,13 +32,13 @@ class ConsumerSimulationTest {
     long end =
         System.nanoTime() + TimeUnit.MINUTES.toNanos(Long.getLong("natrium.test.minutes", 5));
     while (System.nanoTime() - end < 0) {
-      runSeeds(ThreadLocalRandom.current().nextLong(1L << 48));
+      runSeeds(ThreadLocalRandom.current().nextLong(1L << 48), SEEDS);
     }
   }
 
-  private static void runSeeds(long first) {
+  static void runSeeds(long first, int count) {
     long deliveries = 0;
-    for (int i = 0; i < SEEDS; i++) {
+    for (int i = 0; i < count; i++) {
       long seed = first + i;
       try {
         deliveries += run(seed, null);
@@ -48,7 +48,7 @@ class ConsumerSimulationTest {
         throw new AssertionError("seed " + seed + "\n" + history, e);
       }
     }
-    assertTrue(deliveries > SEEDS * 10L, "too little happened: " + deliveries);
+    assertTrue(deliveries > count * 10L, "too little happened: " + deliveries);
   }
 
   private static long run(long seed, StringBuilder history) {

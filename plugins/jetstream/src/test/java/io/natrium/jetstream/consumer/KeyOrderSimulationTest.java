@@ -32,7 +32,7 @@ class KeyOrderSimulationTest {
     runSeeds(FIRST + SEEDS, 10_000);
   }
 
-  private static void runSeeds(long first, int count) {
+  static void runSeeds(long first, int count) {
     long overtakes = 0;
     for (long seed = first; seed < first + count; seed++) {
       KeyOrderSimulation simulation = new KeyOrderSimulation(seed);

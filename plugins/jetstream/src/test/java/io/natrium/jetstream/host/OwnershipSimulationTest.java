@@ -31,7 +31,7 @@ class OwnershipSimulationTest {
     runAll(1, 2000);
   }
 
-  private static void runAll(long first, int seeds) {
+  static void runAll(long first, int seeds) {
     Set<OwnershipSimulation.Step> steps = EnumSet.noneOf(OwnershipSimulation.Step.class);
     long deleted = 0;
     long unowned = 0;

@@ -52,7 +52,7 @@ class ReplicationSimulationTest {
     LongStream.rangeClosed(1, 100).forEach(ReplicationSimulationTest::maintain);
   }
 
-  private static void maintain(long seed) {
+  static void maintain(long seed) {
     SimulatedWorld world = new SimulatedWorld(seed);
     try (world) {
       new MaintenanceScenario(world).run();
@@ -80,7 +80,7 @@ class ReplicationSimulationTest {
     assertEquals(run(seed).history(), run(seed).history());
   }
 
-  private static void runAll(long first, int seeds) {
+  static void runAll(long first, int seeds) {
     Coverage coverage = new Coverage();
     LongStream.range(first, first + seeds).forEach(seed -> coverage.addAll(run(seed).coverage));
     LoggerFactory.getLogger(ReplicationSimulationTest.class)
