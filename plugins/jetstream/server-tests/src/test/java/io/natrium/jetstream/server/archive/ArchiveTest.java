@@ -33,14 +33,11 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.parallel.Execution;
-import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Streams with an archive on a single server. */
 @Timeout(120)
-@Execution(ExecutionMode.CONCURRENT)
 class ArchiveTest {
   private final MemoryArchive cold = new MemoryArchive();
   private ServerUnderTest server;

@@ -26,11 +26,8 @@ import java.util.function.BiFunction;
 import java.util.function.IntFunction;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.Execution;
-import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Servers that stop, return, lose their disk, and leave for good. */
-@Execution(ExecutionMode.CONCURRENT)
 class ServerChangeTest {
 
   private static String on(int server) {
