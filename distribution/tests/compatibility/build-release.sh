@@ -23,6 +23,7 @@ if [ ! -d "$release" ]; then
   git -C "$here/../../.." archive "$commit" | tar -xC "$work/source"
 
   examples=(hello-plugin time-service stamp-interceptor file-auth unix-socket)
+  [ ! -d "$work/source/distribution/authoring/examples/door-auth" ] || examples+=(door-auth)
   modules=distribution/full,:natrium-junit$(printf ',:%s' "${examples[@]}")
   [ "$1" = 0.1.0 ] || modules+=,:natrium-spring-boot-starter
   # A release's static checks may reject it on a later JDK.

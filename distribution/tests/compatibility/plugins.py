@@ -18,6 +18,7 @@ import zipfile
 from collections.abc import Callable
 from http.server import BaseHTTPRequestHandler, HTTPServer
 from pathlib import Path
+from urllib.request import Request, urlopen
 
 from contents import ACCOUNTS, add_bulk, messages
 from installation import TIMEOUT, Client, Json, Server, StepFailed, free_ports, until
@@ -83,6 +84,15 @@ def serves_unix_socket(server: Server) -> bool:
         return b"PONG\r\n" in local.makefile("rb")
 
 
+def publishes_over_http(server: Server) -> bool:
+    client = Client(server)
+    client.sub("posted", 2)
+    client.request("$JS.API.INFO")
+    url = re.findall(r"HTTP API clients on (\S+)", server.log())[0] + "/v1/publish/posted"
+    with urlopen(Request(url, b"hi", {"Authorization": "Basic " + base64.b64encode(b"shop:shop").decode()}), timeout=TIMEOUT):
+        return bool(client.message().data == b"hi")
+
+
 def exports_spans(server: Server) -> bool:
     Client(server).request("traced", headers={"traceparent": "00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01"})
     return SPANS_RECEIVED.wait(TIMEOUT)
@@ -110,6 +120,8 @@ CHECKS: dict[str, Callable[[Server], bool]] = {
     "time-service": lambda server: Client(server).request("clock").data.endswith(b"-03:00"),
     "stamp": stamps,
     "file-auth": checks_passwords,
+    "door-auth": lambda server: first_answer(server, {"user": "alice", "pass": "wonder"}) == "PONG" and first_answer(server, {}) != "PONG",
+    "http": publishes_over_http,
     "unix-socket": serves_unix_socket,
     "quotas": lambda server: "quota exceeded" in first_answer(server, {"user": "other", "pass": "other"}, "PUB a 0\r\n\r\n" * 100),
     "opentelemetry": exports_spans,
@@ -128,7 +140,8 @@ def all_work(executable: str, jars: list[Path], accounts: str, collector_port: i
     with tempfile.TemporaryDirectory(prefix="compat-") as folder:
         blocks = {plugin: block for plugin, block in configuration(Path(folder), collector_port).items() if plugin in ids}
         port, http = free_ports(2)
-        server = Server(Path(folder), "a", port, http, "", f"{accounts}plugins: {json.dumps(blocks)}")
+        listener = 'http_api { listen: "127.0.0.1:-1" }\n' if "http" in ids else ""
+        server = Server(Path(folder), "a", port, http, "", f"{accounts}{listener}plugins: {json.dumps(blocks)}")
         server.start(executable, jars)
         try:
             server.await_health()
