@@ -119,7 +119,13 @@ class FixtureStoresTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"natrium-1, ''", "natrium-1, key: new", "natrium-2, key: fixture"})
+  @CsvSource({
+    "natrium-1, ''",
+    "natrium-1, key: new",
+    "natrium-2, key: fixture",
+    "release-0.5.0, ''",
+    "release-0.5.0-encrypted, key: fixture"
+  })
   void opensTheStoreOfEachFormat(String fixture, String keys) throws IOException {
     unpack(fixture);
     server.start(keys);

@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.natrium.kernel.NatsServer;
 import io.natrium.kernel.plugin.PluginState;
 import io.natrium.spi.session.InternalClient;
+import io.natrium.testkit.RawClient;
+import io.natrium.testkit.TestServers;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,6 +19,27 @@ import org.junit.jupiter.api.io.TempDir;
 class FormerPluginTest {
 
   private static final String JAR = "hello-built-against-1.0.0.jar";
+
+  @Test
+  void thePf4jAuthenticatorOfRelease05StillGuardsAServer(@TempDir Path directory) throws Exception {
+    try (InputStream jar =
+        FormerPluginTest.class.getResourceAsStream("/plugins/door-auth-built-against-1.2.0.jar")) {
+      Files.copy(jar, directory.resolve("door.jar"));
+    }
+    try (NatsServer server =
+            TestServers.withPlugins(NatsServer.builder())
+                .configText(TestServers.LISTEN + "authorization { timeout: 20 }")
+                .pluginsDirectory(directory)
+                .build()
+                .start();
+        RawClient alice = RawClient.greeted(server);
+        RawClient stranger = RawClient.greeted(server)) {
+      alice.sendLines("CONNECT {\"verbose\":false,\"user\":\"alice\",\"pass\":\"wonder\"}", "PING");
+      assertEquals("PONG", alice.line());
+      stranger.sendLines("CONNECT {}", "PING");
+      assertEquals("-ERR 'Authorization Violation'", stranger.line());
+    }
+  }
 
   @Test
   void aPluginBuiltAgainstTheFirstVersionOfTheSpiStillWorks(@TempDir Path directory)
