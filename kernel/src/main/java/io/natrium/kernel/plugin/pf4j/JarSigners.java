@@ -10,6 +10,8 @@ import java.nio.file.Path;
 import java.security.CodeSigner;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
+import java.time.Instant;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Set;
@@ -24,7 +26,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Checks that a trusted certificate has signed all of a jar, as {@code jarsigner} does. A
- * certificate counts by itself; its issuer and its dates do not. Thread: any; reads files.
+ * certificate counts by itself; its issuer does not, and an expired one only causes a warning.
+ * Thread: any; reads files.
  */
 public final class JarSigners {
 
@@ -73,9 +76,27 @@ public final class JarSigners {
         throw new PluginRefused(
             "the jar was changed after it was signed: it lacks " + missing.iterator().next());
       }
+      warnIfExpired(file, trusted, signers);
     } catch (IOException | SecurityException e) {
       throw new PluginRefused("the jar was changed after it was signed: " + e.getMessage());
     }
+  }
+
+  private static void warnIfExpired(
+      JarFile file, Collection<? extends Certificate> trusted, String signers) {
+    Stream.ofNullable(file.getJarEntry(JarFile.MANIFEST_NAME))
+        .flatMap(manifest -> Stream.ofNullable(manifest.getCodeSigners()).flatMap(Stream::of))
+        .map(signer -> (X509Certificate) signer.getSignerCertPath().getCertificates().get(0))
+        .filter(
+            one -> trusted.contains(one) && one.getNotAfter().toInstant().isBefore(Instant.now()))
+        .forEach(
+            one ->
+                LOG.warn(
+                    "The signer {} of plugin {} expired at {}; it is trusted until you remove it from {}",
+                    Quoted.of(one.getSubjectX500Principal().getName()),
+                    JarInspection.idOf(Path.of(file.getName())),
+                    one.getNotAfter().toInstant(),
+                    signers));
   }
 
   private static boolean isSigned(

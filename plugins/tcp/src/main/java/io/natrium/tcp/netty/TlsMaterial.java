@@ -70,8 +70,7 @@ record TlsMaterial(
   /** Whether a listener asks for a certificate, and takes one that anybody can buy. */
   boolean admitsPublicCertificates() {
     return authorities == null
-        && spec.verify()
-        && !spec.verifyAndMap()
+        && (spec.verify() || spec.verifyAndMap())
         && !spec.checkKnownUrls()
         && spec.pinnedCerts().isEmpty();
   }

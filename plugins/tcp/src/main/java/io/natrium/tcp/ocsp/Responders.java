@@ -47,6 +47,7 @@ final class Responders {
     if (extension == null) {
       return List.of();
     }
+    String skipped = "";
     List<String> found = new ArrayList<>();
     try {
       Der accesses = new Der(new Der(extension).read(Der.OCTETS)).enter(Der.SEQUENCE);
@@ -56,12 +57,20 @@ final class Responders {
           String address = new String(access.read(URI_NAME), StandardCharsets.US_ASCII);
           if (!OTHER_PROTOCOL.matcher(address).lookingAt()) {
             found.add(address);
+          } else {
+            skipped = address;
           }
         }
       }
     } catch (Der.Malformed damaged) {
       LOG.debug("The responders of a certificate cannot be read", damaged);
       found.add("");
+    }
+    if (found.isEmpty() && !skipped.isEmpty()) {
+      LOG.warn(
+          "The certificate {} is not checked for revocation, because its OCSP responder {} does not use HTTP",
+          Quoted.of(certificate.getSubjectX500Principal().getName()),
+          Quoted.of(skipped));
     }
     return found;
   }

@@ -21,6 +21,7 @@ import io.natrium.spi.json.JsonOut;
 import io.natrium.system.operations.PluginDirectoryWatcher;
 import io.natrium.system.operations.PluginsDocument;
 import io.natrium.testkit.EmbeddedServer;
+import io.natrium.testkit.LogLines;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.math.BigInteger;
@@ -258,7 +259,10 @@ class InstallTest {
     assertRefused("has signed \"more\"", () -> changes.install(changed(signed, "more", "x")));
     assertRefused("was changed", () -> changes.install(changed(signed, "data", "x")));
     assertRefused("lacks data", () -> changes.install(changed(signed, "data", null)));
-    changes.install(signed.toString());
+    try (LogLines log = new LogLines(home)) {
+      changes.install(signed.toString());
+      log.await("[WRN] The signer \"CN=signer\" of plugin a expired");
+    }
     try (NatsServer server =
         NatsServer.builder().withoutListener().pluginsDirectory(plugins).build().start()) {
       assertEquals(PluginState.ACTIVE, server.pluginHost().plugin("a").orElseThrow().state());

@@ -12,6 +12,7 @@ import io.natrium.spi.session.InternalClient;
 import io.natrium.spi.session.Message;
 import io.natrium.testkit.Authority;
 import io.natrium.testkit.Await;
+import io.natrium.testkit.LogLines;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -110,7 +111,10 @@ class OcspPeerTest {
         List.of("http://a b/", "http://127.0.0.1:99999", "http:/x", "127.0.0.1")) {
       assertFalse(admits(authority.answeringAt(address).issue("client")), address);
     }
-    assertTrue(admits(authority.answeringAt("ldap:///CN=ca").issue("client")));
+    try (LogLines log = new LogLines(folder)) {
+      assertTrue(admits(authority.answeringAt("ldap:///CN=ca").issue("client")));
+      log.await("its OCSP responder \"ldap:///CN=ca\" does not use HTTP");
+    }
   }
 
   @Test
