@@ -117,7 +117,8 @@ groups:
       - alert: NatriumServerUnhealthy
         expr: |
           count by (job, instance) (
-            natrium_health_problem{part!~"archive|leafnodes|jetstream cluster"}
+            natrium_health_problem{part!~"archive|leafnodes|jetstream cluster|plugins"}
+            or (natrium_health_problem{part="plugins"} unless on (job, instance) natrium_authenticator_broken > 0)
             or (
               natrium_health_problem{part="jetstream cluster"}
               unless on (job) ALERTS{alertname=~"Natrium(QuorumLost|ServerDown|ClusterSplit|GatewayDown|ElectionBlocked)"}
@@ -274,6 +275,24 @@ groups:
         annotations:
           summary: '{{ or $labels.consumer_name "A consumer" }} of {{ $labels.account }} > {{ $labels.stream_name }} is later than natrium.max_delay allows'
           runbook_url: docs/operations/troubleshooting.md#natriumconsumerlate
+
+      - alert: NatriumAuthenticatorBroken
+        expr: |
+          max by (job, plugin) (natrium_authenticator_broken) > 0
+        for: 30s
+        labels: {severity: critical}
+        annotations:
+          summary: 'Plugin {{ $labels.plugin }} of {{ $labels.job }} lacks code that it needs to check logins'
+          runbook_url: docs/operations/troubleshooting.md#natriumauthenticatorbroken
+
+      - alert: NatriumPluginRefused
+        expr: |
+          max by (job, plugin) (natrium_plugin_refused) > 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: 'A file of plugin {{ $labels.plugin }} is refused, and can stop the next start of a server of {{ $labels.job }}'
+          runbook_url: docs/operations/troubleshooting.md#natriumpluginrefused
 
       - alert: NatriumMetricsIncomplete
         expr: |

@@ -313,6 +313,17 @@ public final class NatsServer implements AutoCloseable {
     }
 
     /**
+     * The same for a server that has its class path to itself. A jar in that directory whose
+     * authenticator would not run is refused, where an application's only causes a warning.
+     *
+     * @param libraries the directory with the jars of the class path
+     */
+    public Builder classPathPlugins(Path libraries) {
+      instances.search(new ManifestScan(NatsServer.class.getClassLoader(), Optional.of(libraries)));
+      return this;
+    }
+
+    /**
      * Adds the plugin jars of a directory, or a single jar, which is not watched. This alone needs
      * PF4J on the class path.
      *

@@ -1,11 +1,11 @@
 package io.natrium.kernel.auth;
 
+import io.natrium.kernel.auth.AuthenticatorSlot.Purpose;
 import io.natrium.spi.Registration;
 import io.natrium.spi.auth.AuthDecision;
 import io.natrium.spi.auth.AuthRequest;
 import io.natrium.spi.auth.Authenticator;
 import io.natrium.spi.auth.ConnectionType;
-import io.natrium.spi.auth.Grant;
 import io.natrium.spi.auth.LoginThrottle;
 import io.natrium.spi.auth.Refusal;
 import io.natrium.spi.nkey.PublicNkey;
@@ -14,11 +14,13 @@ import io.natrium.spi.transport.EndpointAccess;
 import io.natrium.spi.transport.IoLoop;
 import io.natrium.spi.transport.PeerInfo;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -32,16 +34,11 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Asks the authenticators in their order until one admits or denies a client. Fails closed: an
+ * Keeps the authenticators in their order, and has each {@link Login} ask them. Fails closed: an
  * authenticator that throws denies the client; while a required one is away clients wait, and once
  * it is out of service they are denied. Thread: any.
  */
 public final class AuthCoordinator implements AuthenticatorSlots {
-
-  private static final AuthDecision UNDECIDED = new AuthDecision.Deny("no authenticator decided");
-
-  private static final AuthDecision OPEN =
-      new AuthDecision.Admit(new Grant(Grant.GLOBAL_ACCOUNT, ""));
 
   /** No server has more changes than this while one client is authenticated. */
   private static final int MOST_ATTEMPTS = 16;
@@ -63,16 +60,24 @@ public final class AuthCoordinator implements AuthenticatorSlots {
   private volatile boolean hasDecided;
   private final AtomicBoolean hasNewcomer = new AtomicBoolean();
   private final IntSupplier failedLoginRateLimit;
+  private final BooleanSupplier hasNoAuthUser;
+  private final ShadowedUsers shadowedUsers = new ShadowedUsers();
   private final LoginThrottle throttle;
   private volatile Consumer<Predicate<AuthRequest>> reauthentication = which -> {};
 
   /** Makes one that lets any number of logins fail. */
   public AuthCoordinator() {
-    this(() -> 0);
+    this(() -> 0, () -> false);
   }
 
-  /** Makes one that lets so many logins from one address fail in a second, 0 for any number. */
-  public AuthCoordinator(IntSupplier failedLoginRateLimit) {
+  /**
+   * Makes one for a configuration.
+   *
+   * @param failedLoginRateLimit logins from one address that may fail in a second, 0 for any number
+   * @param hasNoAuthUser whether {@code no_auth_user} is set
+   */
+  public AuthCoordinator(IntSupplier failedLoginRateLimit, BooleanSupplier hasNoAuthUser) {
+    this.hasNoAuthUser = hasNoAuthUser;
     this.failedLoginRateLimit = failedLoginRateLimit;
     throttle = new LoginThrottle(failedLoginRateLimit, System::nanoTime);
   }
@@ -99,24 +104,38 @@ public final class AuthCoordinator implements AuthenticatorSlots {
     };
   }
 
-  /** The slot that the authenticator left before, or a new one in place of replaceable ones. */
+  /**
+   * The slot that the authenticator left before, or a new one in place of replaceable ones. One
+   * that is not required ends no wait, since its plugin may be about to register a required one.
+   */
   private AuthenticatorSlot slotOf(Authenticator authenticator) {
     synchronized (slots) {
+      boolean required = authenticator.required();
       for (AuthenticatorSlot slot : slots) {
-        if (slot.awaits(authenticator)) {
+        if (required && slot.awaits(authenticator) && !isOvertaken(slot)) {
           slot.take(authenticator);
+          giveUp(other -> other.stoodFor(authenticator));
           return slot;
         }
       }
       AuthenticatorSlot slot = new AuthenticatorSlot(authenticator, numbers++);
       insert(slot);
-      if (authenticator.required()) {
-        changed();
-        giveUp(AuthenticatorSlot::isReplaceable);
+      changed();
+      if (required) {
+        boolean closes = slot.isGuard() || !slot.admitsAnonymous();
+        giveUp(other -> (closes && other.isReplaceable()) || other.stoodFor(authenticator));
       }
-      giveUp(other -> other.stoodFor(authenticator));
       return slot;
     }
+  }
+
+  /**
+   * A plugin's authenticators of equal order are asked as it registers them, also after a reload.
+   */
+  private boolean isOvertaken(AuthenticatorSlot slot) {
+    return slotsOf(slot.owner())
+        .anyMatch(
+            other -> !other.isVacant() && other.order() == slot.order() && other.isAfter(slot));
   }
 
   private void insert(AuthenticatorSlot slot) {
@@ -175,10 +194,27 @@ public final class AuthCoordinator implements AuthenticatorSlots {
   @Override
   public void expect(String owner) {
     synchronized (slots) {
-      if (slotsOf(owner).findAny().isEmpty()) {
-        insert(new AuthenticatorSlot(owner, numbers++));
+      if (slotsOf(owner).allMatch(slot -> slot.is(Purpose.DEMANDED))) {
+        insert(new AuthenticatorSlot(owner, Purpose.EXPECTED, numbers++));
         changed();
       }
+    }
+  }
+
+  @Override
+  public void hold(String owner) {
+    synchronized (slots) {
+      if (slotsOf(owner).noneMatch(slot -> slot.is(Purpose.DEMANDED))) {
+        insert(new AuthenticatorSlot(owner, Purpose.DEMANDED, numbers++));
+        changed();
+      }
+    }
+  }
+
+  @Override
+  public void release(String owner) {
+    synchronized (slots) {
+      giveUp(slot -> slot.isOf(owner) && slot.is(Purpose.DEMANDED));
     }
   }
 
@@ -189,13 +225,18 @@ public final class AuthCoordinator implements AuthenticatorSlots {
 
   @Override
   public void replaceable(String owner) {
-    slotsOf(owner).forEach(AuthenticatorSlot::replaceable);
+    synchronized (slots) {
+      giveUp(slot -> slot.isOf(owner) && slot.is(Purpose.EXPECTED));
+      slotsOf(owner)
+          .filter(slot -> slot.is(Purpose.REGISTERED))
+          .forEach(AuthenticatorSlot::replaceable);
+    }
   }
 
   @Override
   public void free(String owner) {
     synchronized (slots) {
-      giveUp(slot -> slot.isVacant() && slot.isOf(owner));
+      giveUp(slot -> slot.isVacant() && slot.isOf(owner) && !slot.is(Purpose.DEMANDED));
     }
   }
 
@@ -240,7 +281,7 @@ public final class AuthCoordinator implements AuthenticatorSlots {
     return peer.endpoint().flatMap(Endpoint::access);
   }
 
-  private static Optional<EndpointAccess> overrides(PeerInfo peer) {
+  static Optional<EndpointAccess> overrides(PeerInfo peer) {
     return access(peer).filter(EndpointAccess::overrides);
   }
 
@@ -257,7 +298,31 @@ public final class AuthCoordinator implements AuthenticatorSlots {
   public boolean admitsAnonymous(PeerInfo peer) {
     return overrides(peer)
         .map(own -> !own.noAuthUser().isEmpty())
-        .orElseGet(() -> anySlot(AuthenticatorSlot::admitsAnonymous));
+        .orElseGet(() -> anySlot(this::takesAnonymous));
+  }
+
+  @Override
+  public boolean admitsAnonymous() {
+    return !required() || anySlot(this::takesAnonymous);
+  }
+
+  private boolean takesAnonymous(AuthenticatorSlot slot) {
+    return slot.admitsAnonymous()
+        && (!slot.is(Origin.CONFIGURED_USERS)
+            || !anySlot(AuthenticatorSlot::isGuard)
+            || hasNoAuthUser.getAsBoolean());
+  }
+
+  /** The authenticators in the order in which they are asked. */
+  public List<LoginChain.Entry> chain() {
+    List<LoginChain.Entry> entries = new ArrayList<>();
+    Set<String> away = new HashSet<>();
+    for (AuthenticatorSlot slot : slots) {
+      if (!slot.isVacant() || away.add(slot.owner())) {
+        entries.add(slot.describe());
+      }
+    }
+    return entries;
   }
 
   /** The longest CONNECT that an authenticator asks for, 0 if none does. */
@@ -323,24 +388,28 @@ public final class AuthCoordinator implements AuthenticatorSlots {
 
   /** Checks a connected client again. The stage completes on any thread and never fails. */
   public CompletionStage<AuthDecision> decide(AuthRequest request) {
-    return judge(request, () -> false);
+    return judge(request, false, () -> false);
   }
 
   private CompletionStage<AuthDecision> login(AuthRequest request) {
     long began = System.nanoTime();
     return judge(
         request,
+        true,
         () ->
             Duration.ofNanos(System.nanoTime() - began).minus(SLACK).compareTo(request.patience())
                 > 0);
   }
 
-  private CompletionStage<AuthDecision> judge(AuthRequest request, BooleanSupplier timedOut) {
-    boolean required = overrides(request.peer()).isPresent();
-    return ask(null, required, request, timedOut)
-        .thenCompose(verdict -> review(null, request, verdict, timedOut))
-        .thenApply(verdict -> verdict instanceof AuthDecision.Abstain ? UNDECIDED : verdict)
-        .thenApply(verdict -> namePostQuantumKey(request, verdict));
+  private CompletionStage<AuthDecision> judge(
+      AuthRequest request, boolean isNew, BooleanSupplier timedOut) {
+    return new Login(slots, request, isNew, timedOut)
+        .verdict()
+        .thenApply(
+            verdict -> {
+              shadowedUsers.check(slots, request, verdict);
+              return namePostQuantumKey(request, verdict.decision());
+            });
   }
 
   private static AuthDecision namePostQuantumKey(AuthRequest request, AuthDecision verdict) {
@@ -354,46 +423,13 @@ public final class AuthCoordinator implements AuthenticatorSlots {
         .orElse(deny);
   }
 
-  /** The slot to ask after another one, null for the first; null if all were asked. */
-  private AuthenticatorSlot next(AuthenticatorSlot last) {
-    return firstSlot(slot -> last == null || slot.isAfter(last));
-  }
-
-  private boolean anySlot(Predicate<AuthenticatorSlot> test) {
-    return firstSlot(test) != null;
-  }
-
   /** Runs ten times for each client, and a stream is slow until it is compiled. */
-  private AuthenticatorSlot firstSlot(Predicate<AuthenticatorSlot> test) {
+  private boolean anySlot(Predicate<AuthenticatorSlot> test) {
     for (AuthenticatorSlot slot : slots) {
       if (test.test(slot)) {
-        return slot;
+        return true;
       }
     }
-    return null;
-  }
-
-  private CompletionStage<AuthDecision> review(
-      AuthenticatorSlot last, AuthRequest request, AuthDecision verdict, BooleanSupplier timedOut) {
-    AuthenticatorSlot slot = next(last);
-    return slot == null || verdict == AuthenticatorSlot.ABANDONED
-        ? CompletableFuture.completedFuture(verdict)
-        : slot.review(request, verdict, timedOut)
-            .thenCompose(reviewed -> review(slot, request, reviewed, timedOut));
-  }
-
-  private CompletionStage<AuthDecision> ask(
-      AuthenticatorSlot last, boolean required, AuthRequest request, BooleanSupplier timedOut) {
-    AuthenticatorSlot slot = next(last);
-    if (slot == null) {
-      return CompletableFuture.completedFuture(
-          required ? new AuthDecision.Deny(request.credentials().described()) : OPEN);
-    }
-    return slot.decide(request, timedOut)
-        .thenCompose(
-            decision ->
-                decision instanceof AuthDecision.Abstain
-                    ? ask(slot, required || slot.required(), request, timedOut)
-                    : CompletableFuture.completedFuture(decision));
+    return false;
   }
 }

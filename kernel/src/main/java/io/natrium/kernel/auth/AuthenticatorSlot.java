@@ -7,6 +7,7 @@ import io.natrium.spi.auth.Refusal;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -39,10 +40,21 @@ final class AuthenticatorSlot implements Authenticator {
   static final AuthDecision ABANDONED =
       new AuthDecision.Deny("the authenticator was away for too long", Refusal.UNAVAILABLE);
 
+  /** Why a slot exists. */
+  enum Purpose {
+    /** An authenticator has registered. */
+    REGISTERED,
+    /** Clients wait for an authenticator that has yet to register. */
+    EXPECTED,
+    /** New clients wait for a plugin of {@code required_plugins}, which may be of any kind. */
+    DEMANDED
+  }
+
   private final String owner;
+  private final Origin origin;
   private final int order;
   private final long number;
-  private final boolean expected;
+  private final Purpose purpose;
 
   /** By their verdicts, which are cheap to hash. */
   private final Map<CompletableFuture<AuthDecision>, Question> open = new ConcurrentHashMap<>();
@@ -63,21 +75,24 @@ final class AuthenticatorSlot implements Authenticator {
       BooleanSupplier timedOut,
       CompletableFuture<AuthDecision> verdict) {}
 
-  /** Makes the slot of an authenticator. Numbers order those of the same {@code order()}. */
+  /** Makes the slot of an authenticator. Numbers order one owner's slots of equal order. */
   AuthenticatorSlot(Authenticator occupant, long number) {
     this.owner = ownerOf(occupant);
     this.order = occupant.order();
     this.number = number;
-    this.expected = false;
+    this.purpose = Purpose.REGISTERED;
+    this.origin =
+        occupant instanceof OwnedAuthenticator owned ? owned.origin() : Origin.THIRD_PARTY;
     this.occupant = occupant;
   }
 
-  /** Makes a slot for an authenticator that is expected, before all others. */
-  AuthenticatorSlot(String owner, long number) {
+  /** Makes a slot that only holds clients back, before all others. */
+  AuthenticatorSlot(String owner, Purpose purpose, long number) {
     this.owner = owner;
     this.order = Integer.MIN_VALUE;
     this.number = number;
-    this.expected = true;
+    this.purpose = purpose;
+    this.origin = Origin.THIRD_PARTY;
   }
 
   private static String ownerOf(Authenticator authenticator) {
@@ -89,14 +104,36 @@ final class AuthenticatorSlot implements Authenticator {
   /** True if the authenticator that now returns left this slot. */
   boolean awaits(Authenticator authenticator) {
     return isVacant()
-        && !expected
+        && purpose == Purpose.REGISTERED
         && owner.equals(ownerOf(authenticator))
         && order == authenticator.order();
   }
 
   /** True if this slot only kept clients waiting for the authenticator that now comes. */
   boolean stoodFor(Authenticator authenticator) {
-    return expected && owner.equals(ownerOf(authenticator));
+    return purpose == Purpose.EXPECTED && owner.equals(ownerOf(authenticator));
+  }
+
+  boolean is(Purpose which) {
+    return purpose == which;
+  }
+
+  boolean is(Origin whose) {
+    return origin == whose;
+  }
+
+  /** True while a plugin other than that of the configuration's users requires credentials. */
+  boolean isGuard() {
+    return origin != Origin.CONFIGURED_USERS && required();
+  }
+
+  LoginChain.Entry describe() {
+    return new LoginChain.Entry(
+        owner,
+        purpose == Purpose.REGISTERED ? OptionalInt.of(order) : OptionalInt.empty(),
+        origin == Origin.CONFIGURED_USERS,
+        isVacant() ? LoginChain.State.AWAY : LoginChain.State.of(required()),
+        occupant instanceof OwnedAuthenticator owned ? owned.fault() : "");
   }
 
   boolean isVacant() {
@@ -121,7 +158,13 @@ final class AuthenticatorSlot implements Authenticator {
   }
 
   boolean isAfter(AuthenticatorSlot other) {
-    return order != other.order ? order > other.order : number > other.number;
+    if (order != other.order) {
+      return order > other.order;
+    }
+    if (is(Origin.CONFIGURED_USERS) != other.is(Origin.CONFIGURED_USERS)) {
+      return is(Origin.CONFIGURED_USERS);
+    }
+    return isOf(other.owner) ? number > other.number : owner.compareTo(other.owner) > 0;
   }
 
   /** Takes an authenticator and asks it about all waiting clients. */
@@ -146,7 +189,10 @@ final class AuthenticatorSlot implements Authenticator {
   void shut() {
     if (isVacant() && !shut) {
       shut = true;
-      LOG.error("Nobody is let in until plugin {}, which checks peers, is back", owner);
+      LOG.error(
+          "Nobody is let in until plugin {}, which {}, is back",
+          owner,
+          purpose == Purpose.DEMANDED ? "is in required_plugins" : "checks peers");
       open.values().forEach(this::put);
     }
   }
@@ -272,7 +318,11 @@ final class AuthenticatorSlot implements Authenticator {
       } else if (shut) {
         question.verdict.complete(
             new AuthDecision.Deny(
-                "the authenticator of plugin " + owner + " is out of service",
+                (purpose == Purpose.DEMANDED
+                        ? "the required plugin "
+                        : "the authenticator of plugin ")
+                    + owner
+                    + " is out of service",
                 Refusal.UNAVAILABLE));
       }
       return; // otherwise asked when the slot is taken
@@ -301,6 +351,8 @@ final class AuthenticatorSlot implements Authenticator {
     Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
     return new AuthDecision.Deny(
         "the authenticator failed",
-        cause instanceof RejectedExecutionException ? Refusal.UNAVAILABLE : Refusal.CREDENTIALS);
+        cause instanceof RejectedExecutionException || Linkage.errorIn(failure).isPresent()
+            ? Refusal.UNAVAILABLE
+            : Refusal.CREDENTIALS);
   }
 }

@@ -26,9 +26,18 @@ public interface AuthenticatorSlots extends AuthRegistry {
   /** The owner will not return by itself: clients are denied until it does. */
   void shut(String owner);
 
-  /** Another authenticator that requires credentials may take the place of the owner's. */
+  /**
+   * The owner was unloaded. Another authenticator that requires credentials may take the place of
+   * one that it has registered; clients no longer wait for one that never came.
+   */
   void replaceable(String owner);
 
-  /** Removes the vacant slots of an owner. */
+  /** Removes the vacant slots of an owner, except that of {@link #hold}. */
   void free(String owner);
+
+  /** Has new clients wait for a plugin of {@code required_plugins}; {@link #shut} denies them. */
+  void hold(String owner);
+
+  /** Ends {@link #hold}. */
+  void release(String owner);
 }

@@ -7,4 +7,14 @@ public interface OwnedAuthenticator extends Authenticator {
 
   /** The plugin, with the same name before and after a reload. */
   String owner();
+
+  /** Whose code it is. */
+  default Origin origin() {
+    return Origin.THIRD_PARTY;
+  }
+
+  /** Why its build cannot check some logins; empty if nothing is known to be wrong. */
+  default String fault() {
+    return "";
+  }
 }

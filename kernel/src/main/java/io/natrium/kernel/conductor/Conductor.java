@@ -3,7 +3,6 @@ package io.natrium.kernel.conductor;
 import io.natrium.kernel.LifecycleListener;
 import io.natrium.kernel.Ports;
 import io.natrium.kernel.ReloadException;
-import io.natrium.kernel.ServerStartException;
 import io.natrium.kernel.ServerState;
 import io.natrium.kernel.ServerStatistics;
 import io.natrium.kernel.account.Accounts;
@@ -21,8 +20,6 @@ import io.natrium.kernel.link.ServerLinks;
 import io.natrium.kernel.options.ListenerOptions;
 import io.natrium.kernel.options.ServerOptions;
 import io.natrium.kernel.outbound.BlockPool;
-import io.natrium.kernel.plugin.PluginHandle;
-import io.natrium.kernel.plugin.PluginState;
 import io.natrium.kernel.plugin.classpath.BuiltinSource;
 import io.natrium.kernel.plugin.context.KernelServices;
 import io.natrium.kernel.plugin.context.ProtocolRegistry;
@@ -62,7 +59,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -71,7 +67,6 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -96,7 +91,8 @@ public final class Conductor {
   private final Configuration configuration;
   private final MemoryBudget memory;
   private final Accounts accounts;
-  private final AuthCoordinator auth = new AuthCoordinator(() -> this.current.loginLimit());
+  private final AuthCoordinator auth =
+      new AuthCoordinator(() -> this.current.loginLimit(), this::hasNoAuthUser);
   private final Connections connections;
   private final AtomicBoolean isAdvertised = new AtomicBoolean();
   private final PendingLogins pendingLogins = new PendingLogins();
@@ -110,6 +106,7 @@ public final class Conductor {
   private final LoopContexts loops;
   private final PluginHost plugins;
   private final KernelPort system;
+  private final LoginReport logins;
   private final Advertisements advertisements = new Advertisements(this::advertise);
   private final CurrentOptions current = new CurrentOptions(keys, advertisements::current);
   private final CountDownLatch closed = new CountDownLatch(1);
@@ -139,7 +136,7 @@ public final class Conductor {
             this::changed,
             current::boundPort,
             accountControl.section(),
-            this::faultOf);
+            this::plugins);
     // The direct memory of the JVM is as large as the heap by default.
     long heap = memory.total();
     this.blocks = new BlockPool(setup.outboundBudget() > 0 ? setup.outboundBudget() : heap / 2);
@@ -174,6 +171,8 @@ public final class Conductor {
             new HostControl(plugins, setup.directories(), setup.watchingPlugins()));
     protocols.register(protocol);
     monitoring.describe("memory_budget", memory::describe);
+    logins = new LoginReport(auth, configuration);
+    monitoring.describe("logins", logins::write);
     monitoring.health("plugins", plugins.health());
     monitoring.health("port", listener);
     plugins.offer(ConfiguredUsers.class, accountControl);
@@ -194,8 +193,8 @@ public final class Conductor {
     return system.events();
   }
 
-  private Optional<String> faultOf(String plugin) {
-    return plugins.faultOf(plugin);
+  private boolean hasNoAuthUser() {
+    return configuration.hasNoAuthUser();
   }
 
   // ---- start
@@ -221,39 +220,23 @@ public final class Conductor {
 
   /** Reads the configuration without starting anything. */
   public ConfigCheck test() {
-    return thread.run(() -> test(advice -> {}));
+    return thread.run(() -> dryRun().test(advice -> {}));
   }
 
   /** Also tests whether a server with this configuration could reload another. */
   public ConfigCheck testReload(ConfigOrigin next) throws ReloadException {
     List<String> reasons = new ArrayList<>();
     ConfigCheck found =
-        thread.run(() -> test(advice -> reasons.addAll(configuration.testReload(next, advice))));
+        thread.run(
+            () -> dryRun().test(advice -> reasons.addAll(configuration.testReload(next, advice))));
     if (!reasons.isEmpty()) {
       throw new ReloadException(reasons);
     }
     return found;
   }
 
-  private ConfigCheck test(Consumer<List<String>> more) {
-    plugins.discover();
-    plugins.declare();
-    try {
-      LoadedConfig tested = configuration.test(plugins::providers);
-      configuration.requireOptional(tested, plugins.refused());
-      setup.options().ifPresent(Configuration::refuseWrong);
-      refuseFailed(plugins.test());
-      refuseFailed(plugins.checkEnvironment(tested.reading()::configures));
-      if (setup.listening()) {
-        ClientListener.refuse(plugins.faultOf(ClientListener.SCHEME));
-      }
-      List<String> advice = new ArrayList<>();
-      tested.warnings().forEach(warning -> advice.add(warning.toString()));
-      more.accept(advice);
-      return new ConfigCheck(tested.digest(), advice);
-    } finally {
-      plugins.close();
-    }
+  private DryRun dryRun() {
+    return new DryRun(setup, configuration, plugins);
   }
 
   /** Reads the configuration before {@link #start}, to set up logging. */
@@ -285,7 +268,7 @@ public final class Conductor {
       JsonObject.read("{}"); // a missing parser ends the start, not the first client
       readConfiguration();
       logBeginning();
-      configuration.requireOptional(configuration.current(), plugins.refused());
+      configuration.requirePlugins(configuration.current(), plugins);
       current.listensAt(current.options().listener().port());
       startPlugins();
       isAdvertised.set(false); // the first INFO has it
@@ -295,6 +278,7 @@ public final class Conductor {
         listener.open(current.options(), plugins.faultOf(ClientListener.SCHEME));
         openness().report(current.options().listener());
       }
+      plugins.onSettled(logins::logIfChanged);
       current.listensAt(listener.port());
       system.observer().opening();
       protocol.open(true);
@@ -339,19 +323,10 @@ public final class Conductor {
             monitoring.forThirdParties(),
             new LeavingSessions(connections),
             memory);
-    refuseFailed(plugins.startAll(services));
+    DryRun.refuseFailed(plugins.startAll(services));
     if (!system.isObserved()) {
       LOG.warn(
           "The jar natrium-system is missing: no $SYS services, monitoring or plugin requests");
-    }
-  }
-
-  private static void refuseFailed(List<PluginHandle> all) {
-    for (PluginHandle plugin : all) {
-      if (plugin.state() == PluginState.FAILED) {
-        throw new ServerStartException(
-            "plugin " + plugin.id() + " does not start: " + plugin.reason());
-      }
     }
   }
 

@@ -14,6 +14,7 @@ import io.natrium.kernel.options.ListenerOptions;
 import io.natrium.kernel.options.ServerOptions;
 import io.natrium.kernel.options.ServerOptionsSection;
 import io.natrium.kernel.plugin.context.ConfigSections;
+import io.natrium.kernel.plugin.lifecycle.PluginHost;
 import io.natrium.kernel.plugin.source.PluginSource;
 import io.natrium.shared.config.ConfigParser;
 import io.natrium.shared.config.ConfigSource;
@@ -22,6 +23,7 @@ import io.natrium.shared.config.account.AccountsSection;
 import io.natrium.shared.config.section.OptionalPlugins;
 import io.natrium.shared.config.section.PluginRestarts;
 import io.natrium.shared.config.section.Reading;
+import io.natrium.shared.config.section.RequiredPlugins;
 import io.natrium.shared.config.section.SectionRegistry;
 import io.natrium.spi.account.OperatorMode;
 import io.natrium.spi.config.ConfigMap;
@@ -43,6 +45,7 @@ import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -59,6 +62,7 @@ final class Configuration implements ConfigSections {
   private final ServerOptionsSection kernelSection;
   private final AccountsSection accountsSection;
   private final OptionalPlugins optionalSection = new OptionalPlugins();
+  private final RequiredPlugins requiredSection;
   private final PluginRestarts restartsSection = new PluginRestarts();
   private final AlgorithmsSection algorithmsSection = new AlgorithmsSection();
   private final Map<String, List<Handle<?>>> claims = new HashMap<>();
@@ -78,8 +82,9 @@ final class Configuration implements ConfigSections {
       Consumer<ServerOptions> onChange,
       IntSupplier boundPort,
       AccountsSection accounts,
-      Function<String, Optional<String>> faults) {
-    this.registry = new SectionRegistry(faults);
+      Supplier<PluginHost> plugins) {
+    this.registry = new SectionRegistry(id -> plugins.get().faultOf(id));
+    this.requiredSection = new RequiredPlugins(id -> plugins.get().absenceOf(id, section -> true));
     this.accountsSection = accounts;
     this.origin = origin;
     this.kernelSection = new ServerOptionsSection(listening, onChange, boundPort);
@@ -87,6 +92,7 @@ final class Configuration implements ConfigSections {
     registry.add(KERNEL, kernelSection);
     registry.add(KERNEL, accountsSection);
     registry.add(KERNEL, optionalSection);
+    registry.add(KERNEL, requiredSection);
     registry.add(KERNEL, restartsSection);
     registry.add(KERNEL, algorithmsSection);
   }
@@ -100,6 +106,15 @@ final class Configuration implements ConfigSections {
 
   List<String> allowedAlgorithms() {
     return current().value(algorithmsSection).names();
+  }
+
+  @Override
+  public List<String> requiredPlugins() {
+    return coordinator == null ? List.of() : current().value(requiredSection);
+  }
+
+  boolean hasNoAuthUser() {
+    return !LoginReport.noAuthUser(current().reading().root()).isEmpty();
   }
 
   int pluginRestarts() {
@@ -130,10 +145,19 @@ final class Configuration implements ConfigSections {
     }
   }
 
-  /** Ends a start or a test for a refused plugin jar, which may be the server's only guard. */
-  void requireOptional(LoadedConfig config, List<PluginSource.Refusal> refused) {
+  /**
+   * Ends a start or a test for a required plugin that is missing, and for a refused jar, which may
+   * be the server's only guard.
+   */
+  void requirePlugins(LoadedConfig config, PluginHost plugins) {
+    for (String id : config.value(requiredSection)) {
+      Optional<String> why = plugins.absenceOf(id, config.reading()::configures);
+      if (why.isPresent()) {
+        throw new ServerStartException(RequiredPlugins.complaint(id, why.get()));
+      }
+    }
     Set<String> optional = config.value(optionalSection);
-    for (PluginSource.Refusal jar : refused) {
+    for (PluginSource.Refusal jar : plugins.refused()) {
       String file = String.valueOf(Path.of(jar.source()).getFileName());
       if (Stream.of(OptionalPlugins.ANY, jar.id(), file).noneMatch(optional::contains)) {
         throw new ServerStartException(

@@ -14,6 +14,7 @@ import io.natrium.spi.plugin.DrainReason;
 import io.natrium.spi.plugin.PluginContext;
 import io.natrium.spi.plugin.ServerPlugin;
 import io.natrium.spi.plugin.ServerProfile;
+import io.natrium.spi.plugin.ServerReady;
 import io.natrium.tcp.api.NettyHost;
 import java.io.IOException;
 import java.time.Duration;
@@ -45,6 +46,7 @@ public final class MonitoringPlugin implements ServerPlugin {
   public void declare(Declaration declaration) {
     options = declaration.section(new MonitoringSection(() -> listener != null));
     declaration.uses(ServerProfile.class, true);
+    declaration.uses(ServerReady.class, false);
   }
 
   @Override
@@ -107,9 +109,24 @@ public final class MonitoringPlugin implements ServerPlugin {
     describe(context.monitoring(), wanted, host, listener.port(), documents);
     ScheduledExecutorService timer = context.executors().pool("history", 1);
     serveDashboard(context, timer, documents, logins);
+    watchOpenness(context, timer, new OpenDashboard(options::get, server, context.auth()));
     timer.schedule(counted::listen, 1, TimeUnit.SECONDS); // at once, it would slow the start down
 
     LOG.info("Starting {} monitor on {}", listener.scheme(), listener.address());
+  }
+
+  /** Authenticators may start after this plugin, and any reload may remove the users. */
+  private static void watchOpenness(
+      PluginContext context, ScheduledExecutorService timer, OpenDashboard dashboard) {
+    long seconds = History.INTERVAL.toSeconds();
+    context.whenAvailable(
+        ServerReady.class,
+        ready -> {
+          if (ready.isPresent()) {
+            dashboard.check();
+            timer.scheduleWithFixedDelay(dashboard::check, seconds / 2, seconds, TimeUnit.SECONDS);
+          }
+        });
   }
 
   private static void serveDashboard(

@@ -13,6 +13,11 @@ public interface AuthRegistry {
   /** Adds an authenticator. Connections that are waiting for a verdict are asked of it too. */
   Registration register(Authenticator authenticator);
 
+  /** Whether a client of the client port may get in without credentials at present. */
+  default boolean admitsAnonymous() {
+    return false;
+  }
+
   /** {@code failed_login_rate_limit}: per second and address, 0 for no limit. */
   default int failedLoginRateLimit() {
     return 0;

@@ -11,12 +11,20 @@ import java.util.concurrent.CompletionStage;
  * #order} until one does not abstain; if all abstain the peer is refused where any of them is
  * {@link #required}, and let in otherwise.
  *
- * <p>Fails closed: an exception, a failed stage or a verdict after the deadline refuses the peer.
+ * <p>While one is required, a peer gets in only if an authenticator admits it or the configuration
+ * names its user. Neither {@code no_auth_user} nor an auth callout admits a peer that it has
+ * denied.
+ *
+ * <p>Fails closed: an exception, a failed stage or a verdict after the deadline refuses the peer. A
+ * {@link LinkageError} counts as {@link Refusal#UNAVAILABLE}.
  */
 @Stable
 public interface Authenticator {
 
-  /** Lower comes first; the configuration's users are at 100. */
+  /**
+   * Lower comes first. At equal order, plugins are sorted by their IDs, and come before the
+   * configuration's users, which are at 100.
+   */
   default int order() {
     return 100;
   }

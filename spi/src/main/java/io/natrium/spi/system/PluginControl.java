@@ -24,6 +24,12 @@ public interface PluginControl extends PluginDirectories {
   /** What was not taken in and is still there. */
   List<Refused> refused();
 
+  /**
+   * Looks through the folders and archives that are not loaded as plugins, and refuses those that
+   * hold an authenticator. Reads files.
+   */
+  default void reviewIgnoredFiles() {}
+
   /** How many unloaded plugins left something behind that holds their classes. */
   long uncollected();
 

@@ -43,6 +43,13 @@ public record PeerInfo(
   public static final String STANDARD_CLIENT = "standard_client";
 
   /**
+   * Attribute of a peer that may get in only by a password, a token or a JWT, for example because
+   * it lacks a certificate that other listeners demand. It is refused if it would be the same user
+   * without that secret.
+   */
+  public static final String NEEDS_SECRET = "natrium.needs_secret";
+
+  /**
    * Attribute: the challenge to give in place of a new one, so that a transport can present a
    * signed login again. The transport must have chosen it at random, and never the peer.
    */

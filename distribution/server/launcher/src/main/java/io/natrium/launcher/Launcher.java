@@ -149,6 +149,7 @@ final class Launcher {
           servers.describe(configFile, commandLine.overlay(), plugins(commandLine));
       ConfigCheck found = next == null ? tested.test() : tested.testReload(Path.of(next));
       found.advice().forEach(one -> err.println(program + ": " + one));
+      found.logins().forEach(this::warn);
       err.println(
           program + ": configuration file " + configFile + " is valid (" + found.digest() + ")");
       if (next != null) {

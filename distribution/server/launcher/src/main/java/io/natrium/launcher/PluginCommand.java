@@ -1,6 +1,8 @@
 package io.natrium.launcher;
 
+import io.natrium.kernel.plugin.classpath.Libraries;
 import io.natrium.kernel.plugin.pf4j.JarPluginSource;
+import io.natrium.kernel.plugin.source.Strays;
 import io.natrium.launcher.plugins.BuiltInPlugins;
 import io.natrium.launcher.plugins.MonitoredServer;
 import io.natrium.launcher.plugins.PluginCatalog;
@@ -28,7 +30,7 @@ final class PluginCommand {
              natrium plugin reload ID [--monitor URL]
              natrium plugin remove ID [--monitor URL]
       list shows what the manifests of the jars say. verify also reads every byte, loads each
-      plugin and lets it declare its configuration keys and services, as -t does.
+      plugin as -t does, and lists its extensions, configuration keys and services.
       install, reload and remove change the plugins directory, which a running server follows.
       With --monitor, the URL of its monitoring port, they wait for the result.
       """;
@@ -106,10 +108,26 @@ final class PluginCommand {
     all.addAll(named);
     try (PluginCatalog catalog = new PluginCatalog(Path.of(""), builtIn)) {
       List<PluginCatalog.Entry> entries = catalog.read(all, verify);
-      return names.isEmpty()
-          ? entries
-          : entries.subList(entries.size() - named.size(), entries.size());
+      List<PluginCatalog.Entry> shown =
+          new ArrayList<>(
+              names.isEmpty()
+                  ? entries
+                  : entries.subList(entries.size() - named.size(), entries.size()));
+      shown.addAll(PluginCatalog.strays(ignored(names), entries));
+      return shown;
     }
+  }
+
+  private List<Strays.Place> ignored(List<String> names) {
+    List<Strays.Place> places = new ArrayList<>();
+    Path directory = names.isEmpty() ? standard : Path.of(names.get(0));
+    if (directory != null && Files.isDirectory(directory)) {
+      places.addAll(JarPluginSource.ignoredIn(directory));
+    }
+    if (names.isEmpty()) {
+      BuiltInPlugins.libraryDirectory().map(Libraries::foreignIn).ifPresent(places::addAll);
+    }
+    return places;
   }
 
   private List<Path> jars(List<String> names, boolean verify) throws IOException {
@@ -149,6 +167,7 @@ final class PluginCommand {
                 line("provides", String.join(", ", declared.provides()));
                 line("uses", String.join(", ", declared.uses()));
               });
+      entry.extensions().forEach(extension -> line("extension", extension));
       line("sha256", entry.checksum());
       entry.warnings().forEach(warning -> line("warning", warning));
       entry.problems().forEach(problem -> line("PROBLEM", problem));

@@ -1,6 +1,7 @@
 package io.natrium.launcher;
 
 import io.natrium.kernel.NatsServer;
+import io.natrium.launcher.plugins.BuiltInPlugins;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -40,6 +41,7 @@ class Servers {
 
   /** Plugins that do not come from a folder: those whose jars are among the libraries. */
   void addPlugins(NatsServer.Builder builder) {
-    builder.classPathPlugins();
+    BuiltInPlugins.libraryDirectory()
+        .ifPresentOrElse(builder::classPathPlugins, builder::classPathPlugins);
   }
 }

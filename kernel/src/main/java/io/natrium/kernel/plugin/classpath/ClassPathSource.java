@@ -1,8 +1,10 @@
 package io.natrium.kernel.plugin.classpath;
 
+import io.natrium.kernel.plugin.source.Authenticators;
 import io.natrium.kernel.plugin.source.PluginManifest;
 import io.natrium.kernel.plugin.source.PluginSource;
 import io.natrium.kernel.plugin.source.PluginUnit;
+import io.natrium.kernel.plugin.source.Strays;
 import io.natrium.spi.plugin.BuiltinPlugin;
 import io.natrium.spi.plugin.ServerPlugin;
 import java.net.URI;
@@ -12,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 
 /**
@@ -22,6 +25,7 @@ public final class ClassPathSource implements PluginSource {
 
   private final List<PluginUnit> units = new ArrayList<>();
   private ManifestScan search;
+  private volatile List<Strays.Place> libraries = List.of();
 
   /** Adds a plugin that always starts. */
   public ClassPathSource add(String id, ServerPlugin plugin) {
@@ -47,7 +51,7 @@ public final class ClassPathSource implements PluginSource {
     if (has(manifest.id())) {
       throw new IllegalArgumentException("plugin id " + manifest.id() + " is used twice");
     }
-    units.add(new InstanceUnit(manifest, plugin));
+    units.add(new InstanceUnit(manifest, plugin, new AtomicReference<>()));
     return this;
   }
 
@@ -74,8 +78,15 @@ public final class ClassPathSource implements PluginSource {
   public Found discover() {
     if (search != null) {
       search.addTo(this);
+      libraries = search.foreignLibraries();
+      search.warnOfSkipped(units);
     }
     return new Found(units, List.of());
+  }
+
+  @Override
+  public List<Strays.Place> ignored() {
+    return libraries;
   }
 
   @Override
@@ -83,7 +94,9 @@ public final class ClassPathSource implements PluginSource {
     units.clear();
   }
 
-  private record InstanceUnit(PluginManifest manifest, ServerPlugin plugin) implements PluginUnit {
+  private record InstanceUnit(
+      PluginManifest manifest, ServerPlugin plugin, AtomicReference<Authenticators> searched)
+      implements PluginUnit {
 
     @Override
     public Optional<Path> file() {
@@ -91,6 +104,20 @@ public final class ClassPathSource implements PluginSource {
           .map(CodeSource::getLocation)
           .filter(location -> location.getProtocol().equals("file"))
           .map(location -> Path.of(URI.create(location.toString())));
+    }
+
+    @Override
+    public boolean isOfNatrium() {
+      return plugin.getClass().getName().startsWith("io.natrium.");
+    }
+
+    @Override
+    public Authenticators authenticators() {
+      return searched.updateAndGet(
+          known ->
+              known != null
+                  ? known
+                  : file().map(Authenticators::ifReadable).orElse(Authenticators.NONE));
     }
 
     @Override

@@ -3,12 +3,19 @@ package io.natrium.kernel.plugin.classpath;
 import io.natrium.kernel.ServerStartException;
 import io.natrium.kernel.plugin.source.JdkModules;
 import io.natrium.kernel.plugin.source.PluginManifest;
+import io.natrium.kernel.plugin.source.PluginSource;
+import io.natrium.kernel.plugin.source.PluginUnit;
 import io.natrium.kernel.plugin.source.PreparedJars;
+import io.natrium.kernel.plugin.source.Strays;
 import io.natrium.spi.plugin.ServerPlugin;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URL;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Enumeration;
+import java.util.List;
+import java.util.Optional;
 import java.util.jar.Attributes;
 import java.util.jar.Manifest;
 import org.slf4j.LoggerFactory;
@@ -24,8 +31,35 @@ public final class ManifestScan {
 
   private final ClassLoader loader;
 
+  private final Optional<Path> libraries;
+
+  /** The manifests that name a plugin of a third party. */
+  private final List<URL> foreign = new ArrayList<>();
+
+  /** Searches the class path of an application. */
   public ManifestScan(ClassLoader loader) {
+    this(loader, Optional.empty());
+  }
+
+  /** Searches a class path that may be the jars in a directory of the server's own. */
+  public ManifestScan(ClassLoader loader, Optional<Path> libraries) {
     this.loader = loader;
+    this.libraries = libraries;
+  }
+
+  List<Strays.Place> foreignLibraries() {
+    return libraries.isEmpty() ? List.of() : Libraries.foreignIn(libraries.get());
+  }
+
+  /** An application may register such an authenticator by itself, so nothing is refused. */
+  void warnOfSkipped(List<PluginUnit> plugins) {
+    if (libraries.isEmpty()) {
+      for (PluginSource.Refusal skipped :
+          new Strays().among(Libraries.pluginsOf(loader, foreign), plugins)) {
+        LoggerFactory.getLogger(ManifestScan.class)
+            .warn("Plugin {} in {}: {}", skipped.id(), skipped.source(), skipped.reason());
+      }
+    }
   }
 
   /**
@@ -62,12 +96,16 @@ public final class ManifestScan {
   private void add(ClassPathSource source, URL url, Attributes attributes) {
     String id = attributes.getValue("Plugin-Id");
     String entry = attributes.getValue("Plugin-Class");
-    if (id != null && entry == null) {
-      LoggerFactory.getLogger(ManifestScan.class)
-          .warn(
-              "Plugin {} in {} does not run: without a Plugin-Class it must be in a plugins directory",
-              id,
-              url);
+    if (id != null && (entry == null || !entry.startsWith("io.natrium."))) {
+      foreign.add(url);
+      if (entry == null || isPf4jOnly(entry.strip())) {
+        LoggerFactory.getLogger(ManifestScan.class)
+            .warn(
+                "Plugin {} in {} does not run: without a Plugin-Class that is a ServerPlugin it must be in a plugins directory",
+                id,
+                url);
+        return;
+      }
     }
     if (id == null || entry == null || source.has(id.strip())) {
       return;
@@ -79,6 +117,16 @@ public final class ManifestScan {
             PluginManifest.dependencies(attributes.getValue("Plugin-Dependencies")),
             text(attributes, "Natrium-Start").equals("configured"));
     source.add(manifest, create(entry.strip(), url));
+  }
+
+  private boolean isPf4jOnly(String entry) {
+    try {
+      Class<?> type = loader.loadClass(entry);
+      return !ServerPlugin.class.isAssignableFrom(type)
+          && loader.loadClass("org.pf4j.Plugin").isAssignableFrom(type);
+    } catch (ClassNotFoundException | LinkageError unusable) {
+      return false; // create reports it
+    }
   }
 
   private static String text(Attributes attributes, String name) {

@@ -1,5 +1,7 @@
 package io.natrium.kernel.plugin.context;
 
+import io.natrium.kernel.auth.Linkage;
+import io.natrium.kernel.auth.Origin;
 import io.natrium.kernel.auth.OwnedAuthenticator;
 import io.natrium.kernel.plugin.context.RegistrationLedger.Kind;
 import io.natrium.spi.Registration;
@@ -16,12 +18,17 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
-/** The registry of authenticators as one plugin sees it. Thread: any. */
-record AuthView(AuthRegistry registry, StartScope scope) implements AuthRegistry {
+/**
+ * The registry of authenticators as one plugin sees it. Thread: any.
+ *
+ * @param checksUsers whether it is the plugin of the configuration's users
+ */
+record AuthView(AuthRegistry registry, StartScope scope, boolean checksUsers)
+    implements AuthRegistry {
 
   @Override
   public Registration register(Authenticator authenticator) {
-    Guarded guarded = new Guarded(scope, authenticator);
+    Guarded guarded = new Guarded(scope, authenticator, originOf(authenticator));
     return guarded.enter(
         Kind.AUTHENTICATOR,
         "of order " + authenticator.order(),
@@ -32,6 +39,20 @@ record AuthView(AuthRegistry registry, StartScope scope) implements AuthRegistry
             scope.threads().hurry();
           };
         });
+  }
+
+  /** An embedding application chooses the IDs of its plugins, so they do not tell. */
+  private Origin originOf(Authenticator authenticator) {
+    String code = authenticator.getClass().getPackageName();
+    if (code.equals("io.natrium.auth.basic")) { // UserCheck lends its class to other plugins
+      return checksUsers ? Origin.CONFIGURED_USERS : Origin.THIRD_PARTY;
+    }
+    return code.startsWith("io.natrium.auth.") ? Origin.NATRIUM : Origin.THIRD_PARTY;
+  }
+
+  @Override
+  public boolean admitsAnonymous() {
+    return registry.admitsAnonymous();
   }
 
   @Override
@@ -49,11 +70,23 @@ record AuthView(AuthRegistry registry, StartScope scope) implements AuthRegistry
       implements OwnedAuthenticator {
 
     private final int order;
+    private final Origin origin;
     private volatile boolean required = true;
 
-    Guarded(StartScope scope, Authenticator target) {
+    Guarded(StartScope scope, Authenticator target, Origin origin) {
       super(scope, scope.inline("its authenticator"), target);
       this.order = target.order();
+      this.origin = origin;
+    }
+
+    @Override
+    public Origin origin() {
+      return origin;
+    }
+
+    @Override
+    public String fault() {
+      return scope.meter().logins().fault();
     }
 
     @Override
@@ -102,16 +135,18 @@ record AuthView(AuthRegistry registry, StartScope scope) implements AuthRegistry
 
     @Override
     public CompletionStage<AuthDecision> decide(AuthRequest request) {
-      return judge(asked -> asked.decide(request), request.patience());
+      return judge(asked -> asked.decide(request), null, request.patience());
     }
 
     @Override
     public CompletionStage<AuthDecision> review(AuthRequest request, AuthDecision verdict) {
-      return judge(asked -> asked.review(request, verdict), request.patience());
+      return judge(asked -> asked.review(request, verdict), verdict, request.patience());
     }
 
     private CompletionStage<AuthDecision> judge(
-        Function<Authenticator, CompletionStage<AuthDecision>> question, Duration patience) {
+        Function<Authenticator, CompletionStage<AuthDecision>> question,
+        AuthDecision reviewed,
+        Duration patience) {
       Authenticator asked = target();
       if (asked == null) {
         return CompletableFuture.completedStage(
@@ -121,12 +156,25 @@ record AuthView(AuthRegistry registry, StartScope scope) implements AuthRegistry
       try {
         CompletionStage<AuthDecision> stage = question.apply(asked);
         count(stage, patience);
-        return stage;
+        return stage == null
+            ? null
+            : stage.whenComplete(
+                (given, failure) -> note(given == reviewed ? null : given, failure));
       } catch (RuntimeException | Error e) {
+        note(null, e);
         scope.meter().failed();
         throw e;
       } finally {
         leave(entered);
+      }
+    }
+
+    /** Passing on the verdict of another shows nothing of this build, so that counts as null. */
+    private void note(AuthDecision own, Throwable failure) {
+      if (own != null) {
+        scope.meter().logins().decided();
+      } else if (failure != null && target() != null) { // a closed loader finds no classes either
+        Linkage.errorIn(failure).ifPresent(scope.meter().logins()::failed);
       }
     }
 

@@ -10,6 +10,11 @@ import java.util.List;
  */
 public interface ConfigSections {
 
+  /** The IDs in {@code required_plugins}, as it is in force. */
+  default List<String> requiredPlugins() {
+    return List.of();
+  }
+
   /** Where the options of a plugin come from. */
   enum Source {
     /** The configuration file as it is now, for a plugin that is loaded or reloaded. */

@@ -5,6 +5,7 @@ import io.natrium.kernel.plugin.execution.ControlThread;
 import io.natrium.spi.Registration;
 import io.natrium.spi.account.AccountSpec;
 import io.natrium.spi.account.Accounts;
+import io.natrium.spi.account.UserCheck;
 import io.natrium.spi.auth.AuthRegistry;
 import io.natrium.spi.intercept.Interceptors;
 import io.natrium.spi.link.Links;
@@ -66,7 +67,7 @@ public record HostedContext(
         sessions,
         new LinksView(kernel.links(), ledger),
         new AccountsView(kernel.accounts(), sessions, ledger),
-        new AuthView(kernel.auth(), scope),
+        new AuthView(kernel.auth(), scope, declaration.provided().contains(UserCheck.class)),
         new InterceptorsView(kernel.interceptors(), scope),
         new MonitoringView(kernel.monitoringFor(plugin), scope),
         declaration,

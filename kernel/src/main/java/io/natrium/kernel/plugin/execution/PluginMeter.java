@@ -13,6 +13,11 @@ public final class PluginMeter {
   private final LongAdder loopHolds = new LongAdder();
   private final LongAccumulator longest = new LongAccumulator(Math::max, 0);
   private final CallTimes times = new CallTimes();
+  private final LoginRecord logins = new LoginRecord();
+
+  public LoginRecord logins() {
+    return logins;
+  }
 
   /** Notes a call that began at a reading of {@link System#nanoTime} and is over. */
   public long called(long began) {

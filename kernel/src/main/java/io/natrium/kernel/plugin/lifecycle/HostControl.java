@@ -39,6 +39,11 @@ public record HostControl(PluginHost host, List<Path> directories, boolean watch
   }
 
   @Override
+  public void reviewIgnoredFiles() {
+    host.reviewIgnoredFiles();
+  }
+
+  @Override
   public long uncollected() {
     return host.uncollected();
   }

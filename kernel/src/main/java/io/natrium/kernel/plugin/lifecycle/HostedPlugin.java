@@ -14,6 +14,7 @@ import io.natrium.kernel.plugin.context.StartScope;
 import io.natrium.kernel.plugin.execution.ControlThread;
 import io.natrium.kernel.plugin.execution.Failures;
 import io.natrium.kernel.plugin.execution.LeftThreads;
+import io.natrium.kernel.plugin.execution.LoginRecord;
 import io.natrium.kernel.plugin.execution.PluginCallFailed;
 import io.natrium.kernel.plugin.execution.PluginMeter;
 import io.natrium.kernel.plugin.execution.PluginThreads;
@@ -30,8 +31,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executors;
 import java.util.function.Consumer;
@@ -125,6 +124,18 @@ final class HostedPlugin {
     return !unit.manifest().startWhenConfigured() || declaration.configured();
   }
 
+  /** The same where sections are configured in this way. */
+  boolean wouldStart(Predicate<ConfigSection<?>> configured) {
+    return !unit.manifest().startWhenConfigured()
+        || declaration == null
+        || declaration.configuredBy(configured);
+  }
+
+  /** Thread: any. */
+  LoginRecord logins() {
+    return meter.logins();
+  }
+
   /** Whether it is its keys in the configuration that ask for it, and one is written. */
   boolean isAskedForByKeys() {
     return goesByKeys() && isConfigured();
@@ -169,7 +180,7 @@ final class HostedPlugin {
         unit.manifest().version(),
         unit.source(),
         state,
-        reason,
+        reason.isEmpty() ? logins().fault() : reason,
         meter.calls(),
         meter.errors(),
         meter.timeSpent(),
@@ -287,8 +298,7 @@ final class HostedPlugin {
 
   /** Fails it if it would start with such a configuration and says that it cannot run here. */
   void checkEnvironment(Predicate<ConfigSection<?>> configured) {
-    if (!is(PluginState.DECLARED)
-        || (unit.manifest().startWhenConfigured() && !declaration.configuredBy(configured))) {
+    if (!is(PluginState.DECLARED) || !wouldStart(configured)) {
       return;
     }
     try {
@@ -376,7 +386,7 @@ final class HostedPlugin {
   }
 
   /** Waits for a callback that may take long, without keeping up other operations. */
-  private <T> T await(ControlThread.Pending<T> callback, Duration limit) throws PluginCallFailed {
+  <T> T await(ControlThread.Pending<T> callback, Duration limit) throws PluginCallFailed {
     control.engage(true);
     Duration waited = environment.turn().await(callback.over(), limit, control.thread());
     control.engage(false);
@@ -408,6 +418,8 @@ final class HostedPlugin {
       state = PluginState.DRAINING;
     }
     return new Drain(
+        this,
+        environment,
         grace,
         control.begin(
             "drain",
@@ -432,49 +444,6 @@ final class HostedPlugin {
     ledger.close(ENTRANCES, leave);
     if (!schemes.isEmpty() || !protocols.isEmpty()) {
       remainders.add(departures.leave(schemes, protocols, grace));
-    }
-  }
-
-  /** A drain under way. */
-  final class Drain {
-
-    private final Duration grace;
-    private final ControlThread.Pending<CompletionStage<Void>> call;
-    private final long began = System.nanoTime();
-
-    private Drain(Duration grace, ControlThread.Pending<CompletionStage<Void>> call) {
-      this.grace = grace;
-      this.call = call;
-    }
-
-    void await() {
-      Duration limit = grace.plus(environment.deadlines().drainSlack());
-      try {
-        CompletionStage<Void> stage = HostedPlugin.this.await(call, limit);
-        if (stage != null && !over(stage) && !grace.isZero()) {
-          LOG.info("Plugin {} did not finish draining in {} ms", id, grace.toMillis());
-        }
-      } catch (PluginCallFailed e) {
-        fail((is(PluginState.FAILED) ? reason + "; " : "") + "cannot drain: " + e.getMessage());
-      }
-    }
-
-    private boolean over(CompletionStage<Void> stage) {
-      CompletableFuture<Void> done = new CompletableFuture<>();
-      stage.whenComplete(
-          (nothing, failure) -> {
-            if (failure != null) {
-              // After the grace it must fail, because the plugin loses its threads and clients.
-              if (!done.isDone()) {
-                LOG.warn("Plugin {}: drain failed: {}", id, Failures.describe(failure));
-              }
-              LOG.debug("Plugin {}: drain threw", id, failure);
-            }
-            done.complete(null);
-          });
-      long left = grace.toNanos() - (System.nanoTime() - began);
-      environment.turn().await(done, Duration.ofNanos(Math.max(0, left)), null);
-      return !done.complete(null);
     }
   }
 
@@ -553,6 +522,16 @@ final class HostedPlugin {
   void close() {
     if (!isOpen()) {
       return;
+    }
+    try {
+      if (unit.hasJdbcDrivers()) {
+        control.call(
+            "deregistering its JDBC drivers",
+            environment.deadlines().stop(),
+            Executors.callable(unit::deregisterJdbcDrivers));
+      }
+    } catch (PluginCallFailed e) {
+      LOG.warn("Plugin {}: {}", id, e.getMessage());
     }
     environment.sections().release(id);
     entry = null;

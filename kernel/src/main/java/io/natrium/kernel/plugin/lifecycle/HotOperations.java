@@ -5,6 +5,7 @@ import io.natrium.kernel.intercept.InterceptorSlots;
 import io.natrium.kernel.plugin.PluginResult;
 import io.natrium.kernel.plugin.PluginState;
 import io.natrium.kernel.plugin.context.ConfigSections.Source;
+import io.natrium.kernel.plugin.context.RegistrationLedger.Kind;
 import io.natrium.kernel.plugin.source.PluginRefused;
 import io.natrium.kernel.plugin.source.PluginSource;
 import io.natrium.kernel.plugin.source.PluginUnit;
@@ -14,9 +15,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -45,13 +48,21 @@ final class HotOperations {
   private final PluginPhases phases;
   private final HostEnvironment environment;
   private final List<PluginSource> sources;
+  private final DemandedPlugins demanded;
   private final Set<String> missed = new HashSet<>();
+
+  /**
+   * By ID, the builds that return if the authenticator of their successor cannot give a verdict.
+   */
+  private final Map<String, PluginUnit> fallbacks = new HashMap<>();
 
   HotOperations(
       PluginTable table,
       PluginPhases phases,
       HostEnvironment environment,
+      DemandedPlugins demanded,
       List<PluginSource> sources) {
+    this.demanded = demanded;
     this.table = table;
     this.phases = phases;
     this.environment = environment;
@@ -87,7 +98,13 @@ final class HotOperations {
     missed.remove(id);
     Set<HostedPlugin> candidates = new LinkedHashSet<>(List.of(plugin));
     candidates.addAll(waiting());
-    phases.bringUp(candidates, one -> one == plugin);
+    phases.prepare(candidates, one -> one == plugin);
+    // A server would not start if this failed, so a running one does not stay open either.
+    if (plugin.willAuthenticate(section -> plugin.isConfigured())
+        && !unit.authenticators().areOptional()) {
+      phases.authenticators().expect(id);
+    }
+    phases.start(candidates, one -> one == plugin);
     return report("load", plugin, List.of());
   }
 
@@ -127,7 +144,8 @@ final class HotOperations {
       return refused(id, BUILTIN);
     }
     plugin.dismiss();
-    if (plugin.isAskedForByKeys()) {
+    discardFallback(id);
+    if (plugin.isAskedForByKeys() || demanded.contains(id)) {
       missed.add(id);
     }
     Set<HostedPlugin> affected = table.affectedBy(plugin);
@@ -163,7 +181,9 @@ final class HotOperations {
       }
     }
     boolean worked = !failed(old);
+
     boolean authenticated = old.authenticates();
+    boolean isSameBuild = unit != null && unit.checksum().equals(old.unit().checksum());
     Set<HostedPlugin> affected = table.affectedBy(old);
     List<String> stopped = takeDown(old, affected, DrainReason.RELOAD, grace);
     HostedPlugin plugin = unit == null ? old : exchange(old, unit);
@@ -187,16 +207,35 @@ final class HotOperations {
       return report("reload", plugin, stopped);
     }
     if (worked && failed(plugin) && !plugin.isCancelled()) {
-      return rollBack(plugin, plugin.reason(), old.unit(), stopped);
+      return rollBack(plugin, plugin.reason(), old.unit(), Source.FORMER, stopped);
     }
     if (authenticated
         && plugin.is(PluginState.ACTIVE)
         && !plugin.authenticates()
+        && plugin.registered(Kind.AUTHENTICATOR).isEmpty()
         && phases.authenticators().absent().contains(id)) {
-      return rollBack(plugin, LOST_AUTHENTICATOR, old.unit(), stopped);
+      return rollBack(plugin, LOST_AUTHENTICATOR, old.unit(), Source.FORMER, stopped);
     }
-    old.discard();
+    discardFallback(id);
+    if (worked
+        && !isSameBuild
+        && !old.logins().isBroken()
+        && !plugin.registered(Kind.AUTHENTICATOR).isEmpty()) {
+      fallbacks.put(id, old.unit());
+      plugin.logins().whenBroken(() -> environment.faulted().accept(id));
+    } else {
+      old.discard();
+    }
     return report("reload", plugin, stopped);
+  }
+
+  private void discardFallback(String id) {
+    Optional.ofNullable(fallbacks.remove(id)).ifPresent(PluginUnit::discard);
+  }
+
+  /** Lets go of the builds that were kept for a rollback. */
+  void close() {
+    List.copyOf(fallbacks.keySet()).forEach(this::discardFallback);
   }
 
   private static boolean failed(HostedPlugin plugin) {
@@ -229,14 +268,21 @@ final class HotOperations {
 
   /** Puts the build back that ran before a reload. */
   private PluginResult rollBack(
-      HostedPlugin broken, String reason, PluginUnit former, List<String> stopped) {
+      HostedPlugin broken, String reason, PluginUnit former, Source options, List<String> stopped) {
     String id = broken.id();
+    discardFallback(id);
     String why = "build " + version(broken.unit()) + " failed: " + reason;
     LOG.error("Plugin {}: {}; build {} comes back", id, why, version(former));
     Set<HostedPlugin> affected = table.affectedBy(broken);
     takeDown(broken, affected, DrainReason.RELOAD, Duration.ZERO);
     HostedPlugin back = exchange(broken, former);
-    back.readOptionsFrom(Source.FORMER);
+    back.readOptionsFrom(options);
+    if (!broken
+        .unit()
+        .checksum()
+        .equals(former.checksum())) { // the next start would take that file
+      table.refusals().add(new PluginSource.Refusal(id, broken.unit().source(), why));
+    }
     broken.discard();
     affected.remove(broken);
     affected.addAll(waiting());
@@ -267,6 +313,7 @@ final class HotOperations {
       return refused(id, BUILTIN);
     }
     Set<HostedPlugin> affected = table.affectedBy(plugin);
+    demanded.hold(affected);
     plugin.fail(why);
     phases.drain(one -> one != plugin && affected.contains(one), DrainReason.UNLOAD, Duration.ZERO);
     if (plugin.isRunning()) { // many plugins close their ports only there
@@ -279,8 +326,17 @@ final class HotOperations {
     return PluginResult.failed(id, why, stopped);
   }
 
-  /** Stops a plugin whose run has reported a fault, unless that run is over by now. */
+  /**
+   * Stops a plugin whose run has reported a fault, unless that run is over by now, and rolls back
+   * an update whose authenticator is broken. After a verdict the update stays, or a client that can
+   * provoke the error could bring back the users that the update has revoked.
+   */
   void failIfFaulted(String id) {
+    HostedPlugin updated = table.find(id).orElse(null);
+    if (updated != null && updated.logins().isBroken() && fallbacks.containsKey(id)) {
+      // The configuration may have been reloaded since the update, so the former options are stale.
+      rollBack(updated, updated.logins().fault(), fallbacks.remove(id), Source.IN_FORCE, List.of());
+    }
     table
         .find(id)
         .filter(HostedPlugin::isRunning)
@@ -296,6 +352,7 @@ final class HotOperations {
       return;
     }
     Set<HostedPlugin> affected = table.affectedBy(plugin);
+    demanded.hold(affected);
     phases.drain(affected::contains, DrainReason.RELOAD, Duration.ZERO);
     phases.stop(affected::contains);
     affected.addAll(waiting());
@@ -329,6 +386,7 @@ final class HotOperations {
     }
     settleInterceptors();
     settleAuthenticators(reloaded);
+    demanded.settle();
   }
 
   /**
@@ -348,7 +406,7 @@ final class HotOperations {
         }
       } else if (!missed.contains(id)) {
         slots.replaceable(id);
-      } else if (reloaded) {
+      } else if (reloaded && !demanded.contains(id)) {
         missed.remove(id);
         slots.free(id);
       }
@@ -377,6 +435,7 @@ final class HotOperations {
 
   private List<String> takeDown(
       HostedPlugin plugin, Set<HostedPlugin> affected, DrainReason why, Duration grace) {
+    demanded.hold(affected);
     phases.drain(affected::contains, why, grace);
     List<String> stopped = new ArrayList<>(phases.stop(affected::contains));
     stopped.remove(plugin.id());

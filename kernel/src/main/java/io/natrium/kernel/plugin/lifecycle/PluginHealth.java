@@ -75,6 +75,8 @@ final class PluginHealth implements HealthCheck {
       Optional<String> failure = plugin.failure();
       if (failure.isPresent()) {
         causes.add(plugin.id() + " failed: " + failure.get());
+      } else if (plugin.logins().isBroken()) {
+        causes.add(plugin.id() + " is broken: " + plugin.logins().fault());
       } else if (expected.containsKey(plugin.id()) && !plugin.is(PluginState.ACTIVE)) {
         String reason = plugin.reason();
         effects.add(plugin.id() + " is not running" + (reason.isEmpty() ? "" : ": " + reason));

@@ -1,5 +1,6 @@
 package io.natrium.kernel.plugin.lifecycle;
 
+import io.natrium.kernel.auth.LoginChain;
 import io.natrium.kernel.plugin.PluginHandle;
 import io.natrium.kernel.plugin.PluginResult;
 import io.natrium.kernel.plugin.PluginState;
@@ -10,7 +11,6 @@ import io.natrium.kernel.plugin.execution.CallDeadlines;
 import io.natrium.kernel.plugin.execution.LoopWatch;
 import io.natrium.kernel.plugin.execution.ThreadSpawner;
 import io.natrium.kernel.plugin.source.PluginSource;
-import io.natrium.kernel.plugin.source.PluginUnit;
 import io.natrium.spi.config.ConfigSection;
 import io.natrium.spi.monitor.HealthCheck;
 import io.natrium.spi.plugin.DrainReason;
@@ -71,12 +71,15 @@ public final class PluginHost implements AutoCloseable {
   private final PluginTable table;
   private final PluginPhases phases;
   private final HotOperations hot;
+  private final DemandedPlugins demanded;
+  private final Discovery discovery;
   private final ThreadPoolExecutor operations;
   private final ScheduledExecutorService timer =
       spawner.timer("natrium-plugin-restarts", Thread.NORM_PRIORITY);
   private final PluginHealth health;
   private final TransportLoss transportLoss;
   private Supervisor supervisor; // with the turn only; null unless the server is in service
+  private Runnable onSettled = () -> {}; // with the turn only
   private long number;
   private volatile boolean closed;
 
@@ -97,7 +100,9 @@ public final class PluginHost implements AutoCloseable {
             sections, services, spawner, deadlines, loaders, loops, turn, this::faulted);
     this.table = new PluginTable(services);
     this.phases = new PluginPhases(table, environment);
-    this.hot = new HotOperations(table, phases, environment, this.sources);
+    this.demanded = new DemandedPlugins(table, phases, environment);
+    this.discovery = new Discovery(table, environment, this.sources);
+    this.hot = new HotOperations(table, phases, environment, demanded, this.sources);
     this.health = new PluginHealth(table, turn);
     this.transportLoss = new TransportLoss(table, this::schedule);
     this.operations =
@@ -135,6 +140,15 @@ public final class PluginHost implements AutoCloseable {
     transportLoss.listen(listener);
   }
 
+  /** Sets what runs now, and after each operation and each reload of the configuration. */
+  public void onSettled(Runnable listener) {
+    phase(
+        () -> {
+          onSettled = listener;
+          listener.run();
+        });
+  }
+
   /** Fails while a plugin that should run does not. */
   public HealthCheck health() {
     return health;
@@ -150,31 +164,13 @@ public final class PluginHost implements AutoCloseable {
   public List<PluginHandle> discover() {
     return phase(
         () -> {
-          sources.forEach(this::take);
+          discovery.takeAll();
           phases.resolve(table.all(), plugin -> true);
         });
   }
 
-  private void take(PluginSource source) {
-    PluginSource.Found found = source.discover();
-    found.refused().forEach(this::refuse);
-    for (PluginUnit unit : found.units()) {
-      String id = unit.manifest().id();
-      Optional<HostedPlugin> known = table.find(id);
-      if (known.isEmpty()) {
-        table.add(new HostedPlugin(unit, environment));
-      } else {
-        String reason = "its id is taken by the plugin from " + known.get().unit().source();
-        refuse(new PluginSource.Refusal(id, unit.source(), reason));
-        unit.discard();
-      }
-    }
-  }
-
-  private void refuse(PluginSource.Refusal refusal) {
-    table.refusals().add(refusal);
-    LOG.error(
-        "Plugin {} from {} is not taken: {}", refusal.id(), refusal.source(), refusal.reason());
+  void reviewIgnoredFiles() {
+    discovery.refuseStrays();
   }
 
   /** What was not taken in and is still there. */
@@ -190,6 +186,21 @@ public final class PluginHost implements AutoCloseable {
     return table.faultOf(id);
   }
 
+  /** The same for a plugin that such a configuration requires, which must also be installed. */
+  public Optional<String> absenceOf(String id, Predicate<ConfigSection<?>> configured) {
+    return demanded.absenceOf(id, configured);
+  }
+
+  /**
+   * The authenticators that such a configuration would start, after {@link #declare}.
+   *
+   * @param hasUsers whether it has users or a token
+   */
+  public List<LoginChain.Entry> expectedChain(
+      Predicate<ConfigSection<?>> configured, boolean hasUsers) {
+    return ExpectedChain.of(table.all(), configured, hasUsers);
+  }
+
   /** The ids of the plugins that have declared a service. */
   public Set<String> providers(Class<?> service) {
     return table.providers(service);
@@ -197,7 +208,11 @@ public final class PluginHost implements AutoCloseable {
 
   /** Lets each plugin declare its sections and services. Starts nothing. */
   public List<PluginHandle> declare() {
-    return phase(() -> phases.declare(table.all()));
+    return phase(
+        () -> {
+          phases.declare(table.all());
+          discovery.refuseUnusableAuthenticators();
+        });
   }
 
   /**
@@ -428,6 +443,7 @@ public final class PluginHost implements AutoCloseable {
   private void review(boolean reloaded) {
     health.review(reloaded);
     if (supervisor != null && !turn.isEnding()) {
+      onSettled.run();
       supervisor.review();
       transportLoss.review(
           phases.authenticators().requiredOwners(), id -> supervisor.isDue(id) || turn.isTaken(id));
@@ -506,6 +522,7 @@ public final class PluginHost implements AutoCloseable {
             table.remove(plugin);
             plugin.discard();
           }
+          hot.close();
         });
     sources.forEach(PluginSource::close);
     timer.shutdownNow();

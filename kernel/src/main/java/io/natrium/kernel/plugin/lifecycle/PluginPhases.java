@@ -142,12 +142,17 @@ final class PluginPhases {
 
   /** Brings up plugins of a running server as far as each can come. */
   void bringUp(Collection<HostedPlugin> candidates, Predicate<HostedPlugin> failing) {
+    prepare(candidates, failing);
+    start(candidates, failing);
+  }
+
+  /** The part of {@link #bringUp} before the start. */
+  void prepare(Collection<HostedPlugin> candidates, Predicate<HostedPlugin> failing) {
     candidates.forEach(plugin -> environment.turn().reserve(plugin.id()));
     candidates.stream().filter(HostedPlugin::isUnresolved).forEach(HostedPlugin::retry);
     resolve(candidates, failing);
     declare(candidates);
     readOptions(candidates);
-    start(candidates, failing);
   }
 
   /**
@@ -160,9 +165,9 @@ final class PluginPhases {
     long end = System.nanoTime() + grace.toNanos();
     for (List<HostedPlugin> level : levels(running)) {
       Duration left = Duration.ofNanos(Math.max(0, end - System.nanoTime()));
-      List<HostedPlugin.Drain> drains = new ArrayList<>();
+      List<Drain> drains = new ArrayList<>();
       level.forEach(plugin -> drains.add(plugin.beginDrain(why, left)));
-      drains.forEach(HostedPlugin.Drain::await);
+      drains.forEach(Drain::await);
     }
   }
 

@@ -26,6 +26,10 @@ final class Refusals {
     refusals.removeIf(refusal -> refusal.source().equals(source));
   }
 
+  synchronized void remove(Refusal refusal) {
+    refusals.remove(refusal);
+  }
+
   /** All whose file is still there. */
   synchronized List<Refusal> all() {
     refusals.removeIf(refusal -> !Files.exists(Path.of(refusal.source())));

@@ -91,10 +91,11 @@ final class ExtensionPlugin implements ServerPlugin {
     each(made, MessageInterceptor.class, interceptor -> intercept(context, interceptor));
     each(made, MonitorEndpoint.class, context.monitoring()::register);
     each(made, TransportProvider.class, context.transports()::register);
-    LOG.info(
-        "Plugin {} has the extensions {}",
-        wrapper.getPluginId(),
-        extensions.stream().map(one -> one.type().getName()).toList());
+    LOG.info("Plugin {} has the extensions {}", wrapper.getPluginId(), extensions());
+  }
+
+  List<String> extensions() {
+    return extensions.stream().map(one -> one.type().getName()).toList();
   }
 
   private static <T> void each(List<Object> made, Class<T> point, Consumer<T> register) {

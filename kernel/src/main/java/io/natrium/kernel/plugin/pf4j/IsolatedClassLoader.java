@@ -1,5 +1,6 @@
 package io.natrium.kernel.plugin.pf4j;
 
+import io.natrium.kernel.plugin.source.OwnCode;
 import io.natrium.kernel.plugin.source.PluginManifest;
 import io.natrium.spi.plugin.ServerPlugin;
 import java.io.IOException;
@@ -24,7 +25,7 @@ import org.pf4j.PluginClassLoader;
  * on export, then in the filtered parent; shared classes come from the parent even if the jar has
  * them. A plugin that uses PF4J shares that too.
  */
-final class IsolatedClassLoader extends PluginClassLoader {
+final class IsolatedClassLoader extends PluginClassLoader implements OwnCode {
 
   private static final String KERNEL = "io.natrium.kernel.";
   private static final ClassLoader PARENT = new FilteringClassLoader();
@@ -73,6 +74,9 @@ final class IsolatedClassLoader extends PluginClassLoader {
 
   /** Makes the entry object. Runs code of the plugin, so on its control thread only. */
   ServerPlugin create(Path file) throws Exception {
+    if (!prepared) {
+      JdbcDrivers.register(descriptor.manifest().id(), jars, this);
+    }
     String name = "Plugin-Class " + descriptor.entryClass();
     try {
       Class<?> type =
@@ -93,6 +97,21 @@ final class IsolatedClassLoader extends PluginClassLoader {
           ? cause
           : new IllegalStateException(e.getCause());
     }
+  }
+
+  boolean hasJdbcDrivers() {
+    return findLoadedClass(JdbcDrivers.DRIVER) != null;
+  }
+
+  void deregisterJdbcDrivers() {
+    JdbcDrivers.deregister(
+        descriptor.manifest().id(), bytes -> defineClass(null, bytes, 0, bytes.length));
+  }
+
+  @Override
+  public boolean isOwn(String className) {
+    return Stream.concat(Stream.of(descriptor.entryClass()), classes.candidates().stream())
+        .anyMatch(entry -> OwnCode.isNear(entry, className));
   }
 
   private ServerPlugin withExtensions(Class<?> entry, Path file)

@@ -266,7 +266,11 @@ final class JarInspection {
     }
     boolean fits;
     try {
-      fits = versions.allowsAny(range, ReleasedVersions.SPI);
+      // PF4J takes a bare version as a minimum, here but not in dependencies.
+      fits =
+          versions.allowsAny(
+              range.strip().matches("\\d+\\.\\d+\\.\\d+") ? ">=" + range.strip() : range,
+              ReleasedVersions.SPI);
     } catch (IllegalArgumentException e) {
       throw new PluginRefused("Plugin-Requires '" + range + "' is no range of versions");
     }

@@ -1,10 +1,12 @@
 package io.natrium.kernel.plugin.pf4j;
 
+import io.natrium.kernel.plugin.source.Authenticators;
 import io.natrium.kernel.plugin.source.PluginManifest;
 import io.natrium.kernel.plugin.source.PluginRefused;
 import io.natrium.kernel.plugin.source.PluginSource;
 import io.natrium.kernel.plugin.source.PluginUnit;
 import io.natrium.kernel.plugin.source.PreparedJars;
+import io.natrium.kernel.plugin.source.Strays;
 import io.natrium.spi.plugin.ServerPlugin;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -61,13 +63,40 @@ public final class JarPluginSource implements PluginSource {
       for (Path file : files) {
         if (isPluginFile(file)) {
           jars.add(file);
-        } else if (isZip(file) || Files.exists(file.resolve("plugin.properties"))) {
+        } else if (mayHoldCode(file)) {
           ignored.add(file);
         }
       }
     }
     Collections.sort(jars);
     return jars;
+  }
+
+  /** Hidden files belong to tools, such as the folders of a Kubernetes volume. */
+  private static boolean mayHoldCode(Path file) {
+    String name = String.valueOf(file.getFileName()).toLowerCase(Locale.ROOT);
+    return !name.startsWith(".")
+        && (name.endsWith(".jar")
+            || name.endsWith(".class")
+            || isZip(file)
+            || Files.isDirectory(file));
+  }
+
+  /** The files and folders of a plugins directory that are not loaded, and may hold code. */
+  public static List<Strays.Place> ignoredIn(Path directory) {
+    List<Path> ignored = new ArrayList<>();
+    try {
+      jars(directory, ignored);
+    } catch (IOException e) {
+      LOG.debug(
+          "{} cannot be read: {}", directory, e.toString()); // who loads its jars reports that
+    }
+    return ignored.stream().sorted().map(file -> new Strays.Place(file, false)).toList();
+  }
+
+  @Override
+  public List<Strays.Place> ignored() {
+    return isOneJar ? List.of() : ignoredIn(directory);
   }
 
   private static boolean isZip(Path file) {
@@ -130,11 +159,7 @@ public final class JarPluginSource implements PluginSource {
           refused.add(Refusal.of(jar, e));
         }
       }
-      for (Path file : ignored) {
-        LOG.warn(
-            "{} is ignored: a plugin is a jar or zip with plugin.properties or a Plugin-Id in its manifest",
-            file);
-      }
+      warnOfIgnored(ignored);
     } catch (IOException e) {
       refused.add(
           Refusal.of(directory, new PluginRefused("the plugins directory cannot be read: " + e)));
@@ -142,6 +167,23 @@ public final class JarPluginSource implements PluginSource {
       refused.add(Refusal.of(directory, e));
     }
     return new Found(units, refused);
+  }
+
+  private void warnOfIgnored(List<Path> ignored) {
+    for (Path file : ignored) {
+      if (!Files.isDirectory(file) || Files.exists(file.resolve("plugin.properties"))) {
+        LOG.warn(
+            "{} is ignored: a plugin is a .jar or .zip file with plugin.properties or a Plugin-Id in its manifest",
+            file);
+      }
+    }
+    for (String list : List.of("disabled.txt", "enabled.txt")) {
+      if (Files.exists(directory.resolve(list))) {
+        LOG.warn(
+            "{} has no effect: every plugin in its directory runs until its jar is removed",
+            directory.resolve(list));
+      }
+    }
   }
 
   private static void checkNotWritableByAll(Path path) throws PluginRefused {
@@ -182,7 +224,7 @@ public final class JarPluginSource implements PluginSource {
             descriptor.isOfNatrium()
                 ? PluginClasses.plain(prepared.get())
                 : classesOf(prepared.get(), descriptor);
-        return new JarUnit(jar, prepared.get(), descriptor, classes, true);
+        return new JarUnit(jar, prepared.get(), descriptor, classes, true).checked();
       }
       copy = copies.copyOrSame(jar);
       JarDescriptor descriptor = inspection.inspect(copy, jar.toString(), deep);
@@ -192,7 +234,7 @@ public final class JarPluginSource implements PluginSource {
       PluginClasses classes = classesOf(copy, descriptor);
       unpacked = classes.jars();
       JarInspection.checkClasses(descriptor, classes);
-      return new JarUnit(jar, copy, descriptor, classes, false);
+      return new JarUnit(jar, copy, descriptor, classes, false).checked();
     } catch (PluginRefused e) {
       unpacked.forEach(copies::remove);
       copies.remove(copy);
@@ -236,6 +278,8 @@ public final class JarPluginSource implements PluginSource {
 
     private final Object build;
     private volatile String checksum;
+    private volatile Authenticators authenticators;
+    private volatile List<String> extensions = List.of();
     private final List<HeldJar> held = new ArrayList<>();
     private IsolatedClassLoader loader;
 
@@ -247,6 +291,47 @@ public final class JarPluginSource implements PluginSource {
       this.classes = classes;
       this.prepared = prepared;
       this.build = HeldJar.stamp(copy);
+    }
+
+    JarUnit checked() throws PluginRefused {
+      try {
+        if (!isOfNatrium()) {
+          authenticators = Authenticators.in(copy);
+          Unregistered.check(jar, manifest().id(), classes, authenticators);
+        }
+        return this;
+      } catch (IOException e) {
+        throw new PluginRefused(
+            "the jar is damaged or not complete, copy it again: " + e.getMessage());
+      }
+    }
+
+    @Override
+    public boolean isOfNatrium() {
+      return descriptor.isOfNatrium() && !classes.usesPf4j();
+    }
+
+    @Override
+    public Authenticators authenticators() {
+      if (authenticators == null) {
+        authenticators = Authenticators.ifReadable(copy);
+      }
+      return authenticators;
+    }
+
+    @Override
+    public List<String> extensions() {
+      return extensions;
+    }
+
+    @Override
+    public boolean hasJdbcDrivers() {
+      return loader.hasJdbcDrivers();
+    }
+
+    @Override
+    public void deregisterJdbcDrivers() {
+      loader.deregisterJdbcDrivers();
     }
 
     @Override
@@ -319,7 +404,9 @@ public final class JarPluginSource implements PluginSource {
 
     @Override
     public ServerPlugin create() throws Exception {
-      return loader.create(jar);
+      ServerPlugin entry = loader.create(jar);
+      extensions = entry instanceof ExtensionPlugin pf4j ? pf4j.extensions() : List.of();
+      return entry;
     }
 
     @Override

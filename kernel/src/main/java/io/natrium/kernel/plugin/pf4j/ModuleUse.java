@@ -1,5 +1,6 @@
 package io.natrium.kernel.plugin.pf4j;
 
+import io.natrium.kernel.plugin.source.ClassFile;
 import io.natrium.kernel.plugin.source.JdkModules;
 import io.natrium.kernel.plugin.source.PluginManifest;
 import java.io.IOException;

@@ -1,5 +1,6 @@
 package io.natrium.kernel.plugin.pf4j;
 
+import io.natrium.kernel.plugin.source.ClassFile;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.file.Path;

@@ -28,6 +28,11 @@ public interface PluginSource extends AutoCloseable {
     return Optional.empty();
   }
 
+  /** The files and folders that it passes over, although they may hold code. Thread: any. */
+  default List<Strays.Place> ignored() {
+    return List.of();
+  }
+
   /** The directory that jars come from; empty for other sources. */
   default Optional<Path> directory() {
     return Optional.empty();

@@ -2,6 +2,7 @@ package io.natrium.kernel.plugin.source;
 
 import io.natrium.spi.plugin.ServerPlugin;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 
@@ -31,6 +32,17 @@ public interface PluginUnit {
    */
   Optional<String> checksum();
 
+  /** Whether it comes with Natrium, and so has no extensions and declares if it authenticates. */
+  boolean isOfNatrium();
+
+  /** The authenticators among its classes. May read its file. Thread: any. */
+  Authenticators authenticators();
+
+  /** The classes that the server registers as its extensions; known after {@link #create}. */
+  default List<String> extensions() {
+    return List.of();
+  }
+
   /** Whether a version of another plugin is one that the dependency allows. */
   boolean accepts(PluginManifest.Dependency dependency, String version);
 
@@ -54,6 +66,14 @@ public interface PluginUnit {
 
   /** Makes the entry object. Runs code of the plugin, so on its control thread only. */
   ServerPlugin create() throws Exception;
+
+  /** Whether the JDK may hold its classes through a JDBC driver. */
+  default boolean hasJdbcDrivers() {
+    return false;
+  }
+
+  /** Ends that, before {@link #close}. Runs code of the plugin, so on its control thread only. */
+  default void deregisterJdbcDrivers() {}
 
   /** Lets go of the classes; {@link #open} may come again. Idempotent. */
   void close();

@@ -56,6 +56,16 @@ final class FakeAuthenticators implements AuthenticatorSlots {
   }
 
   @Override
+  public void hold(String owner) {
+    slots.add("held for " + owner);
+  }
+
+  @Override
+  public void release(String owner) {
+    slots.add("released of " + owner);
+  }
+
+  @Override
   public void shut(String owner) {
     slots.add("shut without " + owner);
   }

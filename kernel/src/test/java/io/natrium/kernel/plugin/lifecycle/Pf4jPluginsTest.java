@@ -65,14 +65,14 @@ class Pf4jPluginsTest {
     System.clearProperty(EVENTS);
   }
 
-  private static SourceJar door(String members) {
+  static SourceJar door(String members) {
     return SourceJar.of("door")
         .manifest("Plugin-Class", "org.pf4j.demo.Door")
         .source("org.pf4j.demo.Door", SOURCE.formatted(members));
   }
 
   /** The files of a zip, with the authenticator's base class in a library. */
-  private static Map<String, byte[]> layout(String members) throws IOException {
+  static Map<String, byte[]> layout(String members) throws IOException {
     Map<String, byte[]> files = new TreeMap<>();
     try (ZipInputStream in = new ZipInputStream(new ByteArrayInputStream(door(members).bytes()))) {
       for (ZipEntry entry = in.getNextEntry(); entry != null; entry = in.getNextEntry()) {
@@ -88,7 +88,7 @@ class Pf4jPluginsTest {
     return files;
   }
 
-  private static byte[] zip(Map<String, byte[]> files) throws IOException {
+  static byte[] zip(Map<String, byte[]> files) throws IOException {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     try (ZipOutputStream out = new ZipOutputStream(bytes)) {
       for (Map.Entry<String, byte[]> file : files.entrySet()) {
@@ -172,7 +172,9 @@ class Pf4jPluginsTest {
   @Test
   void outlivesAnUpdateThatHasLostItsAuthenticator() throws IOException {
     start(door(LOCK).bytes());
-    assertOutlives(door(LOCK.replace("@Extension", "")).bytes(), "no authenticator any more");
+    assertOutlives(
+        door(LOCK.replace("@Extension", "")).bytes(), "nothing registers its authenticator");
+    assertOutlives(door("").bytes(), "no authenticator any more");
   }
 
   @Test
@@ -205,11 +207,21 @@ class Pf4jPluginsTest {
     String check =
         "if (org.pf4j.Plugin.class.getClassLoader() != Entry.class.getClassLoader()) throw new Exception();";
     start(
-        withPf4j(door(LOCK))
+        withPf4j(door("@Extension public static class Own {}"))
             .manifest("Plugin-Class", "test.door.Entry")
             .entry("", check, "")
             .bytes());
     assertEquals(List.of(), kit.kernel.authenticators);
+    withPf4j(door(LOCK))
+        .manifest("Plugin-Class", "test.door.Entry")
+        .entry("", check, "")
+        .write(directory, "door.zip");
+    assertTrue(
+        kit.host
+            .reload("door", HostKit.GRACE)
+            .join()
+            .reason()
+            .contains("leave PF4J out of the jar"));
   }
 
   @Test

@@ -194,6 +194,7 @@ public final class PluginDirectoryWatcher implements AutoCloseable {
       retryRefused();
     }
     publish();
+    host.reviewIgnoredFiles();
   }
 
   private void followMissingJars() throws InterruptedException {

@@ -20,6 +20,8 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Decides by the users of the configuration in force. Thread: the peer's loop, and the plugin's
@@ -27,6 +29,7 @@ import java.util.function.Supplier;
  */
 final class BasicAuthenticator implements Authenticator {
 
+  private static final Logger LOG = LoggerFactory.getLogger(BasicAuthenticator.class);
   private static final int MOST_WAITING = 4096;
 
   private final Supplier<AuthorizationOptions> options;
@@ -73,7 +76,9 @@ final class BasicAuthenticator implements Authenticator {
       boolean open = !optionsNow.declared() && accountsNow.onlySystemConfigured();
       known = new UserTable(optionsNow, usersNow, open);
       table = known;
-      LoginReport.log(optionsNow, usersNow, open);
+      if (known.hasPlainPassword()) {
+        LOG.warn("Plaintext passwords detected, use nkeys or bcrypt");
+      }
     }
     return known;
   }

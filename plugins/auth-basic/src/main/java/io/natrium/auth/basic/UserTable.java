@@ -68,6 +68,11 @@ final class UserTable {
     return options.required() || !inAccounts.isEmpty();
   }
 
+  boolean hasPlainPassword() {
+    return (!options.password().isEmpty() && !password.isHashed())
+        || byName.values().stream().anyMatch(entry -> !entry.secret().isHashed());
+  }
+
   /** Whether anybody signs a challenge. */
   boolean hasKeys() {
     return !byKey.isEmpty();
@@ -85,7 +90,11 @@ final class UserTable {
     String noAuthUser = own == null ? options.noAuthUser() : own.noAuthUser();
     boolean nothingShown =
         shown.user().isEmpty() && shown.password().isEmpty() && shown.token().isEmpty();
-    if (open && nothingShown && shown.nkey().isEmpty()) {
+    if (open
+        && own == null
+        && nothingShown
+        && shown.nkey().isEmpty()
+        && !isByCertificate(request, certificateWays)) {
       return new Claim.Proven(new Grant(Grant.GLOBAL_ACCOUNT, ""));
     }
     boolean anonymous = nothingShown && shown.nkey().isEmpty() && !noAuthUser.isEmpty();

@@ -124,7 +124,7 @@ final class OidcAuthenticator implements Authenticator {
   @Override
   public CompletionStage<AuthDecision> review(AuthRequest request, AuthDecision verdict) {
     if (required() && verdict instanceof AuthDecision.Admit admit && isNobody(admit.grant())) {
-      // A server whose only users are those of the system account is otherwise open.
+      // Another plugin may admit clients without a name.
       return completedStage(new AuthDecision.Deny("no credentials"));
     }
     String token = token(request);

@@ -18,19 +18,33 @@ import java.util.Optional;
  * @param authorization the header, empty for none
  * @param byCertificate whether the certificate names the user
  * @param inboxPrefix empty to choose one by the permissions
+ * @param needsSecret whether it lacks a certificate that NATS clients need
  */
 public record Identity(
     String host,
     String authorization,
     Optional<TlsInfo> tls,
     boolean byCertificate,
-    String inboxPrefix) {
+    String inboxPrefix,
+    boolean needsSecret) {
 
-  boolean hasCertificate() {
-    return tls.filter(info -> !info.peerCertificates().isEmpty()).isPresent();
+  /** One that needs no secret in place of a certificate. */
+  public Identity(
+      String host,
+      String authorization,
+      Optional<TlsInfo> tls,
+      boolean byCertificate,
+      String inboxPrefix) {
+    this(host, authorization, tls, byCertificate, inboxPrefix, false);
   }
 
-  /** Whether it shows more than a user's name. */
+  /** The same on a server whose NATS clients need a certificate. */
+  Identity needingCertificate() {
+    boolean hasCertificate = tls.filter(info -> !info.peerCertificates().isEmpty()).isPresent();
+    return new Identity(host, authorization, tls, byCertificate, inboxPrefix, !hasCertificate);
+  }
+
+  /** Whether it shows more than a user's name. Only the kernel knows whether that is verified. */
   boolean hasSecret() {
     Credentials shown = credentials();
     return !shown.password().isEmpty()

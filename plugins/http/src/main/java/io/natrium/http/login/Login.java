@@ -70,7 +70,12 @@ final class Login implements StreamChannel, SessionListener {
   Login(Identity identity, IoLoop loop, int port) {
     this.identity = identity;
     this.loop = loop;
-    peer = new PeerInfo("http", identity.host(), port, Map.of());
+    peer =
+        new PeerInfo(
+            "http",
+            identity.host(),
+            port,
+            identity.needsSecret() ? Map.of(PeerInfo.NEEDS_SECRET, "true") : Map.of());
     tick = new Deadline(loop, this::tick);
   }
 

@@ -48,13 +48,18 @@ public final class Logins {
 
   /** Runs a route with the rights of an identity. */
   public CompletableFuture<Void> runAs(
-      Identity identity, Exchange exchange, Function<Caller, CompletableFuture<Void>> route) {
+      Identity shown, Exchange exchange, Function<Caller, CompletableFuture<Void>> route) {
+    Identity identity = clientsNeedCertificates.getAsBoolean() ? shown.needingCertificate() : shown;
+    if (identity.needsSecret() && !identity.hasSecret()) {
+      throw new Problem(
+          401, "the server demands a client certificate, or else a password or token");
+    }
     Caller caller = join(identity, exchange);
     CompletableFuture<Void> verdict = caller.login().admitted();
     return (verdict.isDone()
             ? verdict
             : verdict.whenCompleteAsync((in, failure) -> {}, exchange.loop()))
-        .thenCompose(in -> run(identity, caller, route))
+        .thenCompose(in -> run(caller, route))
         .whenComplete(
             (done, failure) -> {
               caller.close();
@@ -65,14 +70,9 @@ public final class Logins {
   }
 
   private CompletableFuture<Void> run(
-      Identity identity, Caller caller, Function<Caller, CompletableFuture<Void>> route) {
+      Caller caller, Function<Caller, CompletableFuture<Void>> route) {
     caller.exchange().checkNotAborted();
-    if (clientsNeedCertificates.getAsBoolean()
-        && !identity.hasCertificate()
-        && (caller.login().user().isEmpty() || !identity.hasSecret())) {
-      throw new Problem(
-          401, "the server demands a client certificate, or else a password or token");
-    }
+
     User user = new User(caller.account(), caller.login().user());
     CompletableFuture<Void> served =
         requests.merge(user, 1, Integer::sum) > maxRequestsPerUser.getAsInt()

@@ -146,6 +146,7 @@ public final class MetricsPage {
     }
     OwnMetrics natrium = new OwnMetrics(own, varz.text("server_id"));
     natrium.plugins(read("PLUGINZ", Map.of()));
+    natrium.authenticators(varz.object("logins"));
     ofPlugins.get().forEach(natrium::add);
     natrium.loops(loops.get());
     natrium.journal(varz.object("journal"));

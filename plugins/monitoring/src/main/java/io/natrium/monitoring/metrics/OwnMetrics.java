@@ -28,6 +28,18 @@ record OwnMetrics(Gauges gauges, String server) {
       gauges.add("plugin_longest_seconds", labels, plugin.number("longest") * NANO);
       gauges.add("plugin_loop_holds", labels, plugin.number("loop_holds"));
     }
+    for (JsonObject refused : pluginz.objects("refused")) {
+      gauges.add("plugin_refused", Labels.of("server_id", server, "plugin", refused.text("id")), 1);
+    }
+  }
+
+  void authenticators(JsonObject logins) {
+    for (JsonObject authenticator : logins.objects("authenticators")) {
+      gauges.add(
+          "authenticator_broken",
+          Labels.of("server_id", server, "plugin", authenticator.text("plugin")),
+          authenticator.has("fault"));
+    }
   }
 
   void add(Metric metric) {

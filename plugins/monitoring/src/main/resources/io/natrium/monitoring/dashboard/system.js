@@ -15,6 +15,7 @@ export function System() {
     h(Health, { health }),
     h(Resources, { varz }),
     h(Plugins, { plugins, error }),
+    varz.logins?.authenticators && h(Logins, { logins: varz.logins }),
     h(Card, { title: 'About', class: 'half' }, h(Facts, { facts: about(varz) })),
     h(Card, { title: 'Documents', class: 'half' },
       h('p', { class: 'hint' }, 'What this page shows comes from these, which programs read too.'),
@@ -68,6 +69,18 @@ const TONES = { active: 'good', started: 'good', running: 'good', failed: 'bad',
 
 /** To the server, "configured" is the step of the life cycle before the start. */
 const stateOf = plugin => (plugin.state === 'configured' ? 'not started' : plugin.state);
+
+function Logins({ logins }) {
+  const rows = logins.authenticators.map((one, at) => ({ ...one, key: at, place: at + 1 }));
+  const detail = one => one.fault ?? (one.configured_users && 'the users of the configuration');
+  return h(Card, { title: 'Logins' },
+    h(Table, { rows, sort: ['place', false], empty: 'No authenticator is loaded.', columns: [
+      { name: 'place', title: 'Asked' },
+      { name: 'plugin', title: 'Authenticator', show: one => h('span', {}, h('b', {}, one.plugin), detail(one) && h('small', {}, detail(one))) },
+      { name: 'state', title: 'State', show: one => h(Pill, { tone: one.state === 'away' || one.fault ? 'bad' : '' }, one.state) },
+      { name: 'order', title: 'Order', numeric: true }] }),
+    h('p', { class: 'hint' }, logins.anonymous + '.'));
+}
 
 function Plugins({ plugins, error }) {
   const rows = [...(plugins?.plugins ?? []), ...(plugins?.refused ?? []).map(one => ({ ...one, state: 'refused' }))].map(one => ({ ...one, state: stateOf(one), key: one.id + one.source }));

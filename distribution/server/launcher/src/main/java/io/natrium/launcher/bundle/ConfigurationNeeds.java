@@ -4,6 +4,7 @@ import io.natrium.kernel.plugin.pf4j.Declared;
 import io.natrium.shared.config.ConfigParser;
 import io.natrium.shared.config.ConfigSource;
 import io.natrium.shared.config.ConfigSyntaxException;
+import io.natrium.shared.config.section.RequiredPlugins;
 import io.natrium.spi.config.ConfigList;
 import io.natrium.spi.config.ConfigMap;
 import io.natrium.spi.config.ConfigText;
@@ -47,7 +48,8 @@ record ConfigurationNeeds(ConfigMap root) {
 
   /** Whether a server with this configuration would behave differently without a plugin. */
   boolean includes(PluginJar plugin, Declared declared) {
-    if (declared.keys().stream().anyMatch(key -> find(key).isPresent())) {
+    if (RequiredPlugins.in(root).contains(plugin.id())
+        || declared.keys().stream().anyMatch(key -> find(key).isPresent())) {
       return true;
     }
     if (!plugin.isShipped()) {

@@ -1,7 +1,9 @@
 package io.natrium.launcher.bundle;
 
 import io.natrium.kernel.plugin.pf4j.JarPluginSource;
+import io.natrium.kernel.plugin.source.Strays;
 import io.natrium.launcher.bundle.PluginJar.Place;
+import io.natrium.launcher.plugins.PluginCatalog;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,8 +27,25 @@ final class Installation {
     for (Path directory : pluginDirectories) {
       read(directory, Place.INSTALLED);
     }
+    refuseStrays(pluginDirectories);
     read(home.resolve("optional"), Place.CLASS_PATH);
     read(home.resolve("optional-plugins"), Place.OPTIONAL);
+  }
+
+  /** A bundle would leave a misplaced authenticator behind, and start open. */
+  private void refuseStrays(List<Path> directories) throws IOException {
+    List<Strays.Place> places =
+        directories.stream().flatMap(folder -> JarPluginSource.ignoredIn(folder).stream()).toList();
+    if (places.isEmpty()) {
+      return;
+    }
+    try (PluginCatalog catalog = new PluginCatalog(home)) {
+      List<Path> jars = plugins().stream().map(PluginJar::path).toList();
+      List<PluginCatalog.Entry> strays = PluginCatalog.strays(places, catalog.read(jars, false));
+      if (!strays.isEmpty()) {
+        throw new IOException(strays.get(0).jar() + ": " + strays.get(0).problems().get(0));
+      }
+    }
   }
 
   /** The first jar with an id wins, as in a server. */

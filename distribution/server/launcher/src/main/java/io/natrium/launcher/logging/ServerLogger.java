@@ -8,7 +8,7 @@ import org.slf4j.helpers.LegacyAbstractLogger;
 
 /**
  * A named logger. Loggers of the server write all levels; those of libraries write warnings and
- * errors, and their notices as debug lines.
+ * errors, and their notices as debug lines. The notices of a plugin's own code stay notices.
  */
 final class ServerLogger extends LegacyAbstractLogger {
   private static final long serialVersionUID = 1L;
@@ -17,6 +17,7 @@ final class ServerLogger extends LegacyAbstractLogger {
 
   private final transient ServerLog log;
   private final boolean ours;
+  private volatile LogAuthor author = LogAuthor.UNKNOWN;
 
   /** MicroRaft warns of every election and every late answer, so its warnings are debug lines. */
   private final boolean isChatty;
@@ -50,7 +51,14 @@ final class ServerLogger extends LegacyAbstractLogger {
 
   @Override
   public boolean isInfoEnabled() {
-    return ours || log.debugEnabled();
+    return writesNotices() || log.debugEnabled();
+  }
+
+  private boolean writesNotices() {
+    if (author == LogAuthor.UNKNOWN) {
+      author = ours ? LogAuthor.OWN : isChatty ? LogAuthor.LIBRARY : LogAuthor.ofCaller();
+    }
+    return author == LogAuthor.OWN;
   }
 
   @Override
@@ -104,7 +112,7 @@ final class ServerLogger extends LegacyAbstractLogger {
               ? LogLevel.FATAL
               : LogLevel.ERROR;
       case WARN -> isChatty ? LogLevel.DEBUG : LogLevel.WARN;
-      case INFO -> ours ? LogLevel.INFO : LogLevel.DEBUG;
+      case INFO -> writesNotices() ? LogLevel.INFO : LogLevel.DEBUG;
       case DEBUG -> LogLevel.DEBUG;
       case TRACE -> LogLevel.TRACE;
     };

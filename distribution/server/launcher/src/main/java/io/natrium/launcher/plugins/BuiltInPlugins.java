@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The plugins that a server has besides those of the directory that a command works on. Immutable.
@@ -34,12 +35,22 @@ public record BuiltInPlugins(List<PluginUnit> libraries, List<Path> jars, List<P
             && (directory == null || !Files.exists(directory) || !Files.isSameFile(own, directory));
     try (ClassPathSource source = new ClassPathSource()) {
       return new BuiltInPlugins(
-          source.search(new ManifestScan(BuiltInPlugins.class.getClassLoader())).discover().units(),
+          source
+              .search(new ManifestScan(BuiltInPlugins.class.getClassLoader(), libraryDirectory()))
+              .discover()
+              .units(),
           additional ? JarPluginSource.jars(own) : List.of(),
           List.of(Path.of(home, "optional-plugins")));
     } catch (ServerStartException unusable) {
       throw new IOException(unusable.getMessage(), unusable);
     }
+  }
+
+  /** The running installation's {@code lib}; empty outside an installation. */
+  public static Optional<Path> libraryDirectory() {
+    return Optional.ofNullable(System.getProperty("natrium.home"))
+        .map(home -> Path.of(home, "lib"))
+        .filter(Files::isDirectory);
   }
 
   public boolean isEmpty() {

@@ -7,7 +7,9 @@ import io.natrium.kernel.plugin.pf4j.Descriptors;
 import io.natrium.kernel.plugin.pf4j.JarPluginSource;
 import io.natrium.kernel.plugin.source.PluginManifest;
 import io.natrium.kernel.plugin.source.PluginRefused;
+import io.natrium.kernel.plugin.source.PluginSource;
 import io.natrium.kernel.plugin.source.PluginUnit;
+import io.natrium.kernel.plugin.source.Strays;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -16,6 +18,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.jar.Attributes;
 import java.util.jar.JarEntry;
@@ -84,6 +87,19 @@ public final class PluginCatalog implements AutoCloseable {
     return entries;
   }
 
+  /** The places whose authenticators would not run beside these plugins, each with that problem. */
+  public static List<Entry> strays(List<Strays.Place> places, List<Entry> plugins) {
+    List<PluginUnit> units =
+        plugins.stream().map(entry -> entry.unit).filter(Objects::nonNull).toList();
+    List<Entry> entries = new ArrayList<>();
+    for (PluginSource.Refusal refusal : new Strays().among(places, units)) {
+      Entry entry = new Entry(Path.of(refusal.source()));
+      entry.problems.add(refusal.reason());
+      entries.add(entry);
+    }
+    return entries;
+  }
+
   /** Loads each after what it builds on, as far as that can be. */
   private static void declare(Map<String, Entry> byId) {
     Map<String, ClassLoader> loaders = new HashMap<>();
@@ -148,6 +164,19 @@ public final class PluginCatalog implements AutoCloseable {
     /** What it declares; empty unless asked for. */
     public Optional<Declared> declared() {
       return Optional.ofNullable(declared);
+    }
+
+    /** The classes that the server registers for it; empty unless it was verified. */
+    public List<String> extensions() {
+      return unit == null
+          ? List.of()
+          : unit.extensions().stream()
+              .map(
+                  name ->
+                      unit.authenticators().names().contains(name)
+                          ? name + " (authenticator)"
+                          : name)
+              .toList();
     }
 
     /** What this server would take and an operator should know. */

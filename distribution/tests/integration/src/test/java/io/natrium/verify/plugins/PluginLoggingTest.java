@@ -33,6 +33,8 @@ class PluginLoggingTest {
       });
       own.log(new java.util.logging.Level("LOUD", 1100) { }, "by a level of its own");
       own.info("a notice");
+      org.slf4j.LoggerFactory.getLogger("chatty").info("it listens");
+      new org.library.Pool();
       """;
 
   @TempDir Path directory;
@@ -50,7 +52,11 @@ class PluginLoggingTest {
 
   @Test
   void shouldEndUpInTheLogOfTheServerAndKeepNoClasses() throws Exception {
-    SourceJar.of("chatty", LOGS).write(directory, "chatty.jar");
+    SourceJar.of("chatty", LOGS)
+        .source(
+            "org.library.Pool",
+            "package org.library; public class Pool {{ org.slf4j.LoggerFactory.getLogger(Pool.class).info(\"pool opened\"); }}")
+        .write(directory, "chatty.jar");
     try (LogLines log = new LogLines(folder);
         NatsServer server =
             NatsServer.builder().withoutListener().pluginsDirectory(directory).build()) {
@@ -59,7 +65,9 @@ class PluginLoggingTest {
       assertTrue(log.contain("[ERR] failed: "), log.lines().toString());
       assertTrue(log.contain("[ERR] by util logging"), log.lines().toString());
       assertTrue(log.contain("[ERR] by a level of its own"), log.lines().toString());
-      assertTrue(log.lines().stream().noneMatch(line -> line.contains("a notice")));
+      assertTrue(log.contain("[INF] a notice"), log.lines().toString());
+      assertTrue(log.contain("[INF] it listens"), log.lines().toString());
+      assertTrue(log.lines().stream().noneMatch(line -> line.contains("pool opened")));
       WeakReference<ClassLoader> loader = Loaders.of("chatty");
       assertEquals(
           Outcome.DONE, server.unloadPlugin("chatty", Duration.ofSeconds(1)).join().outcome());

@@ -1,0 +1,404 @@
+package io.natrium.verify.logins;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.natrium.auth.callout.AuthCalloutPlugin;
+import io.natrium.http.HttpPlugin;
+import io.natrium.kernel.NatsServer;
+import io.natrium.kernel.ReloadException;
+import io.natrium.kernel.ServerStartException;
+import io.natrium.kernel.plugin.PluginResult;
+import io.natrium.kernel.plugin.classpath.ClassPathSource;
+import io.natrium.kernel.plugin.classpath.ManifestScan;
+import io.natrium.kernel.plugin.lifecycle.SourceJar;
+import io.natrium.monitoring.MonitoringPlugin;
+import io.natrium.testkit.CalloutService;
+import io.natrium.testkit.Certificates;
+import io.natrium.testkit.LogLines;
+import io.natrium.testkit.RawClient;
+import io.natrium.testkit.TestServers;
+import io.nats.client.NKey;
+import io.nats.client.Options;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** An authenticator's life in a server: its place in the chain, its absence and its bad updates. */
+@Timeout(120)
+class GuardedServerTest {
+
+  private static final Duration GRACE = Duration.ofSeconds(1);
+  private static final String BOB =
+      "authorization { timeout: 15, users: [{ user: bob, password: builder }] }\n";
+  private static final String SYSTEM_USER =
+      "accounts { SYS { users: [{ user: admin, password: x }] } }, system_account: SYS\n";
+
+  @TempDir Path folder;
+  @TempDir Path plugins;
+  private NatsServer server;
+  private LogLines log;
+
+  @BeforeEach
+  void listen() {
+    log = new LogLines(folder);
+  }
+
+  @AfterEach
+  void stop() throws IOException {
+    if (server != null) {
+      server.close();
+    }
+    log.close();
+  }
+
+  private Path configure(String keys) throws IOException {
+    return Files.writeString(
+        folder.resolve("server.conf"),
+        TestServers.LISTEN
+            + "http: '127.0.0.1:-1', http_api { listen: '127.0.0.1:-1' }\nplugin_restarts: 0\n"
+            + keys);
+  }
+
+  private NatsServer.Builder builder(String keys) throws IOException {
+    return TestServers.withPlugins(NatsServer.builder())
+        .configFile(configure(keys))
+        .plugin("monitoring", new MonitoringPlugin())
+        .plugin("http", new HttpPlugin())
+        .pluginWhenConfigured("auth-callout", new AuthCalloutPlugin())
+        .pluginsDirectory(plugins);
+  }
+
+  private void start(String keys) throws IOException {
+    server = builder(keys).build().start();
+  }
+
+  private Path put(SourceJar door) throws IOException {
+    return door.write(plugins, "door.jar");
+  }
+
+  private void update(SourceJar door) throws IOException {
+    put(door);
+    assertEquals("", server.reloadPlugin("door", GRACE).join().reason());
+  }
+
+  private Answer login(Shown shown) throws Exception {
+    return Listener.TCP.login(server, shown);
+  }
+
+  private String get(String path) throws IOException {
+    try (Socket socket =
+        new Socket(InetAddress.getLoopbackAddress(), Listener.port(server, "monitoring"))) {
+      socket
+          .getOutputStream()
+          .write(
+              ("GET " + path + " HTTP/1.1\r\nHost: 127.0.0.1\r\nConnection: close\r\n\r\n")
+                  .getBytes(UTF_8));
+      return new String(socket.getInputStream().readAllBytes(), UTF_8);
+    }
+  }
+
+  private boolean raises(String metric) throws IOException {
+    return get("/metrics")
+        .lines()
+        .anyMatch(line -> line.startsWith(metric + "{plugin=\"door\"") && line.endsWith(" 1.0"));
+  }
+
+  private static void assertContains(String part, String text) {
+    assertTrue(text.contains(part), text);
+  }
+
+  @Test
+  void ordersByIdAndTellsTheSameChainBeforeAndAfterTheStart() throws Exception {
+    Doors.that("return admit(user);").manifest("Plugin-Id", "zoo").write(plugins, "a.jar");
+    Doors.that(Doors.DENY).write(plugins, "b.jar");
+    Doors.of(Doors.source(Doors.ABSTAIN, "public int order() { return -300; }"))
+        .manifest("Plugin-Id", "yard")
+        .write(plugins, "c.jar");
+    List<String> foretold = builder(BOB).test().logins();
+    assertEquals(
+        List.of(
+            "Authenticators: yard (order -300, required), then door (order 100, required), then zoo (order 100, required), then auth-basic (order 100, the configuration's users)",
+            "Clients that show no credentials are refused, unless yard or door or zoo admits them"),
+        foretold);
+    start(BOB);
+    foretold.forEach(log::await);
+    assertContains(foretold.get(1), get("/varz"));
+    assertEquals(Answer.REFUSED, login(Shown.BOB));
+    log.await("[WRN] Plugin door denies the configured user \"bob\"");
+  }
+
+  @Test
+  void endsTheImplicitRuleWhenThePluginArrives() throws Exception {
+    start(SYSTEM_USER);
+    log.await("Clients that show no credentials are let into account $G");
+    log.await("[WRN] The dashboard can publish and subscribe without a login");
+    server.loadPlugin(put(Doors.that(Doors.ABSTAIN))).join();
+    log.await("Clients that show no credentials are refused, unless door admits them");
+    try (RawClient hasty = RawClient.greeted(server)) {
+      assertContains("\"auth_required\":true", hasty.info());
+      hasty.sendLines("PING");
+      assertEquals("-ERR 'Authorization Violation'", hasty.line());
+    }
+  }
+
+  @Test
+  void keepsTheImplicitRuleBesideAPluginThatIsNotRequired() throws Exception {
+    put(Doors.of(Doors.source(Doors.ABSTAIN, "").replace("return true", "return false")));
+    start(SYSTEM_USER + "monitoring { clients: false }");
+    assertEquals(Answer.ADMITTED, login(Shown.NOTHING));
+    assertFalse(log.lines().toString().contains("The dashboard can"));
+  }
+
+  @Test
+  void admitsNobodyThroughAPluginThatComesAfterTheUsers() throws Exception {
+    put(Doors.of(Doors.source(Doors.ABSTAIN, "public int order() { return 500; }")));
+    start(SYSTEM_USER);
+    assertEquals(Answer.REFUSED, login(Shown.NOTHING));
+  }
+
+  @Test
+  void closesWhileANewAuthenticatorHasFailedToStart() throws Exception {
+    start("");
+    server.loadPlugin(put(Doors.failingToStart())).join();
+    assertEquals(Answer.UNCHECKED, login(Shown.NOTHING));
+    server.unloadPlugin("door", GRACE).join();
+    assertEquals(Answer.ADMITTED, login(Shown.NOTHING));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "absent, is not installed",
+    "door, nothing registers its authenticator",
+    "auth-callout, none of its keys"
+  })
+  void doesNotStartWithoutARequiredPlugin(String id, String reason) throws Exception {
+    put(Doors.withoutAnnotation());
+    String keys = "optional_plugins: '*', required_plugins: [" + id + ']';
+    assertContains(
+        reason, assertThrows(ServerStartException.class, () -> start(keys)).getMessage());
+    assertContains(
+        reason, assertThrows(ServerStartException.class, builder(keys)::test).getMessage());
+  }
+
+  @Test
+  void admitsNoNewClientWhileARequiredPluginOfAnyKindIsAway() throws Exception {
+    Path jar = SourceJar.of("audit", "").write(plugins, "audit.jar");
+    start(BOB + "required_plugins: [audit]");
+    try (RawClient inside = RawClient.login(server, "bob", "builder")) {
+      inside.flush();
+      server.unloadPlugin("audit", GRACE).join();
+      server.loadPlugin(put(Doors.that(Doors.ABSTAIN))).join();
+      server.reload();
+      assertEquals(Answer.UNCHECKED, login(Shown.BOB));
+      assertEquals(Answer.UNCHECKED, login(Shown.ALICE));
+      assertContains("audit", get("/healthz"));
+      inside.subscribe("a", "1");
+      inside.publish("a", "still here");
+      assertEquals("still here", inside.payloadOn("a"));
+    }
+    server.loadPlugin(jar).join();
+    assertEquals(Answer.ADMITTED, login(Shown.BOB));
+    server.pluginHost().fail("audit", "planted").join();
+    assertEquals(Answer.UNCHECKED, login(Shown.BOB));
+    configure(BOB);
+    server.reload();
+    assertEquals(Answer.ADMITTED, login(Shown.BOB));
+  }
+
+  @Test
+  void hasClientsWaitThroughTheReloadsOfARequiredPlugin() throws Exception {
+    put(Doors.that(Doors.ABSTAIN));
+    start(SYSTEM_USER + "required_plugins: [door], failed_login_rate_limit: 0");
+    for (int round = 0; round < 20; round++) {
+      CompletableFuture<PluginResult> reload = server.reloadPlugin("door", GRACE);
+      do {
+        assertEquals(Answer.REFUSED, login(Shown.NOTHING));
+        assertEquals(Answer.ADMITTED, login(Shown.ALICE));
+      } while (!reload.isDone());
+    }
+  }
+
+  @Test
+  void rejectsAReloadThatRequiresAnUnknownPlugin() throws Exception {
+    start(BOB);
+    configure(BOB + "required_plugins: [dor]");
+    assertContains(
+        "\"dor\", which is not installed",
+        assertThrows(ReloadException.class, server::reload).getMessage());
+    assertEquals(Answer.ADMITTED, login(Shown.BOB));
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        Doors.UNLINKED,
+        "return CompletableFuture.supplyAsync(() -> { " + Doors.UNLINKED + " }, Runnable::run);"
+      })
+  void rollsBackAnUpdateThatCannotGiveItsFirstVerdict(String failure) throws Exception {
+    put(Doors.that(Doors.ABSTAIN));
+    start(BOB);
+    update(Doors.that(failure));
+    assertNotEquals(Answer.REFUSED, login(Shown.BOB));
+    log.await("the former build 1.0.0 is back");
+    assertEquals(Answer.ADMITTED, login(Shown.BOB));
+    assertTrue(raises("natrium_plugin_refused"));
+    assertFalse(raises("natrium_authenticator_broken"));
+
+    server.close();
+    start(BOB);
+    assertEquals(Answer.UNCHECKED, login(Shown.BOB));
+    assertContains("org/example/Directory", get("/healthz"));
+    update(Doors.that(Doors.ABSTAIN));
+    assertContains("200 OK", get("/healthz"));
+    assertFalse(raises("natrium_authenticator_broken"));
+  }
+
+  @Test
+  void keepsAnUpdateThatHasGivenAVerdict() throws Exception {
+    put(Doors.that("return admit(user);"));
+    start("");
+    update(Doors.that(Doors.UNLINKED));
+    assertEquals(Answer.ADMITTED, login(Shown.ALICE));
+    assertEquals(Answer.UNCHECKED, login(Shown.BOB));
+    server.reload(); // begins after any rollback that the login has asked for
+    assertEquals(Answer.UNCHECKED, login(Shown.BOB));
+    assertTrue(raises("natrium_authenticator_broken"));
+    assertContains("200 OK", get("/healthz"));
+  }
+
+  @Test
+  void takesNoGuestOfAPluginForAVerifiedClient() throws Exception {
+    put(Doors.that("return admit(\"guest\");"));
+    start(LoginRuleTest.demandingCertificates());
+    assertOnlyAliceReplacesACertificate();
+  }
+
+  @Test
+  void takesNoGuestOfACalloutForAVerifiedClient() throws Exception {
+    NKey issuer = CalloutService.newIssuer();
+    start(
+        LoginRuleTest.demandingCertificates()
+            + "\naccounts { STAFF {}, GUESTS {} }\n"
+            + LoginRuleTest.calloutConfig(issuer));
+    Options.Builder options =
+        Options.builder()
+            .server(server.ports().nats().get(0))
+            .sslContext(Certificates.withClientCertificate());
+    CalloutService service =
+        CalloutService.open(
+            options,
+            issuer,
+            question ->
+                question.admit(
+                    question.password().equals("wonder") ? "STAFF" : "GUESTS",
+                    CalloutService.UserPart.PLAIN));
+    try {
+      assertOnlyAliceReplacesACertificate();
+    } finally {
+      service.close();
+    }
+  }
+
+  private void assertOnlyAliceReplacesACertificate() throws Exception {
+    assertEquals(Answer.ADMITTED, login(Shown.NOTHING));
+    assertEquals(Answer.ADMITTED, Listener.HTTP.login(server, Shown.ALICE));
+    for (Shown madeUp :
+        List.of(new Issuers().user(), Shown.token("any"), Shown.user("guest", "any"))) {
+      assertEquals(Answer.REFUSED, Listener.HTTP.login(server, madeUp), madeUp.toString());
+    }
+  }
+
+  @Test
+  void demandsAKnownCertificateOnAServerWithOnlySystemUsers() throws Exception {
+    start(SYSTEM_USER + LoginRuleTest.demandingCertificates().replace("verify", "verify_and_map"));
+    assertEquals(Answer.REFUSED, login(Shown.NOTHING));
+  }
+
+  @Test
+  void warnsOfMappedCertificatesFromAnyAuthority() throws Exception {
+    start(
+        BOB
+            + LoginRuleTest.demandingCertificates()
+                .replaceFirst("ca_file: '.*', verify", "verify_and_map"));
+    log.await("has no ca_file");
+  }
+
+  @Test
+  void warnsOfPf4jsLists() throws Exception {
+    put(Doors.that(Doors.ABSTAIN).manifest("Plugin-Requires", "1.0.1"));
+    Files.writeString(plugins.resolve("disabled.txt"), "door\n");
+    Files.writeString(plugins.resolve("enabled.txt"), "other\n");
+    start("");
+    log.await("disabled.txt has no effect");
+    log.await("enabled.txt has no effect");
+    assertEquals(Answer.REFUSED, login(Shown.NOTHING));
+  }
+
+  @Test
+  void onlyWarnsOfAnAuthenticatorOnAnApplicationsClassPath() throws Exception {
+    URL[] jars = {put(Doors.that(Doors.ABSTAIN)).toUri().toURL()};
+    try (URLClassLoader application = new URLClassLoader(jars, getClass().getClassLoader());
+        ClassPathSource source = new ClassPathSource().search(new ManifestScan(application))) {
+      assertEquals(List.of(), source.discover().refused());
+      assertEquals(List.of(), source.ignored());
+    }
+    log.await("its authenticator Door would not run");
+  }
+
+  @Test
+  void registersAndDeregistersTheJdbcDriverOfEachBuild() throws Exception {
+    String driver =
+        """
+        public static class Tiny implements java.sql.Driver {
+          static {
+            try {
+              java.sql.DriverManager.registerDriver(
+                  new Tiny(), () -> org.slf4j.LoggerFactory.getLogger("tiny").warn("driver gone"));
+            } catch (java.sql.SQLException e) { throw new IllegalStateException(e); }
+          }
+          public boolean acceptsURL(String url) { return url.equals("jdbc:tiny"); }
+          public java.sql.Connection connect(String url, java.util.Properties p) { return null; }
+          public java.sql.DriverPropertyInfo[] getPropertyInfo(String url, java.util.Properties p) { return null; }
+          public int getMajorVersion() { return 1; }
+          public int getMinorVersion() { return 0; }
+          public boolean jdbcCompliant() { return false; }
+          public java.util.logging.Logger getParentLogger() { return null; }
+        }
+        """;
+    SourceJar door =
+        Doors.of(
+                Doors.source(
+                    "if (java.sql.DriverManager.drivers().anyMatch(one -> one instanceof Tiny)) return admit(user);"
+                        + Doors.DENY,
+                    driver))
+            .file(
+                "META-INF/services/java.sql.Driver",
+                "# drivers\r\nGone\r\nDoor$Tiny\r\n".getBytes(UTF_8));
+    put(door);
+    start("");
+    assertEquals(Answer.ADMITTED, login(Shown.BOB));
+    update(door);
+    log.await("driver gone");
+    assertEquals(Answer.ADMITTED, login(Shown.BOB));
+  }
+}

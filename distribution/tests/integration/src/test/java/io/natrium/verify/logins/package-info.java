@@ -1,0 +1,2 @@
+/** Who gets in, across configurations, plugins and listeners. */
+package io.natrium.verify.logins;

@@ -1,0 +1,33 @@
+package io.natrium.kernel.plugin.pf4j;
+
+import java.util.Collections;
+import java.util.Enumeration;
+import java.util.concurrent.Callable;
+
+/**
+ * Deregisters the JDBC drivers of the class loader that has defined this class. {@code
+ * DriverManager} hides a driver from callers that cannot see its class, so each plugin's loader
+ * defines a copy. It uses reflection because a runtime may lack {@code java.sql}. Thread: the
+ * plugin's control thread.
+ */
+public final class JdbcRelease implements Callable<Integer> {
+
+  /** Returns how many it has deregistered. */
+  @Override
+  public Integer call() throws ReflectiveOperationException {
+    Class<?> registry = Class.forName("java.sql.DriverManager");
+    // Listing initializes this loader's namesakes of other loaders' drivers, which then register.
+    registry.getMethod("getDrivers").invoke(null);
+    int count = 0;
+    for (Object driver :
+        Collections.list((Enumeration<?>) registry.getMethod("getDrivers").invoke(null))) {
+      if (driver.getClass().getClassLoader() == JdbcRelease.class.getClassLoader()) {
+        registry
+            .getMethod("deregisterDriver", Class.forName("java.sql.Driver"))
+            .invoke(null, driver);
+        count++;
+      }
+    }
+    return count;
+  }
+}
