@@ -45,6 +45,9 @@ type credential struct {
 
 const proberCount = 6
 
+// uncheckedLogins is an outage in which new clients may be closed without an error, while connected ones stay.
+const uncheckedLogins = "logins"
+
 func playLogins(d *deployment, p plan) (passed bool) {
 	begin := now()
 	r := &loginRound{round: newRound(d, p, 1), choices: rand.New(rand.NewPCG(p.seed, 0))}
@@ -166,7 +169,7 @@ func (r *loginRound) try(s *server, c *credential) {
 	case r.hasFailed():
 	case isVoid && err == nil:
 		r.fault("%s admits %s, which is void since %v", s.tag, c.name, withdrawal.end)
-	case isValid && errors.Is(err, nats.ErrAuthorization), isValid && err != nil && !r.hadOutage(s.tag, attempt):
+	case isValid && errors.Is(err, nats.ErrAuthorization), isValid && err != nil && !r.hadOutage(s.tag, attempt) && !r.hadOutage(uncheckedLogins, attempt):
 		r.fault("%s does not admit %s: %v", s.tag, c.name, err)
 	case err == nil:
 		r.count("logins", 1)

@@ -15,7 +15,7 @@ import (
 //go:embed Door.java
 var doorSource []byte
 
-// A door is a PF4J plugin in a zip. It is the only authenticator, so a gap would admit everybody.
+// A door is a PF4J plugin in a zip. The configuration has only a system user, so a gap would admit anonymous clients.
 type door struct {
 	*loginRound
 	class      []byte
@@ -30,11 +30,15 @@ func newDoor(r *loginRound) authority {
 		d.class = must(os.ReadFile(d.path("Door.class")))
 		d.put(d.admitting(""))
 	}
-	r.credentials = append(r.credentials, &credential{"a stranger", nats.UserInfo("stranger", "x"), period{now(), now()}})
+	r.credentials = append(r.credentials, &credential{"a stranger", nats.UserInfo("stranger", "x"), period{now(), now()}},
+		&credential{"an anonymous client", nats.UserInfo("", ""), period{now(), now()}})
 	return d
 }
 
-func (d *door) config(*server) string  { return "" }
+func (d *door) config(*server) string {
+	return "required_plugins: [door]\naccounts { SYS { users: [{user: admin, password: x}] } }\nsystem_account: SYS\n"
+}
+
 func (d *door) bystander() nats.Option { return nats.UserInfo("bystander", "x") }
 func (d *door) close()                 {}
 
@@ -42,6 +46,11 @@ func (d *door) operations() []loginOperation {
 	return []loginOperation{
 		{"update", d.update},
 		{"rollback", func() { d.survive(d.pack(nil), "the former build 1.0.0 is back") }},
+		{"unlink", func() {
+			defer d.beginOutage(uncheckedLogins)()
+			d.survive(d.pack(map[string][]byte{"users": []byte("bystander"), "unlinked": nil}), "the former build 1.0.0 is back")
+		}},
+		{"remove", d.remove},
 		{"truncate", func() { d.survive(d.admitting("stranger")[:500], "copy it again") }},
 	}
 }
@@ -60,12 +69,25 @@ func (d *door) survive(bad []byte, logged string) {
 
 func (d *door) restore() { d.replace(d.admitting(""), "Plugin door reloaded") }
 
+func (d *door) remove() {
+	defer d.beginOutage(uncheckedLogins)()
+	d.change(func() { d.require("remove the door", os.Remove(d.path("natrium/plugins/door.zip"))) }, "Plugin door unloaded")
+	d.replace(d.admitting(""), "Plugin door loaded")
+	inParallel(d.servers, func(s *server) {
+		d.expect(s.tag+" admits clients again", func() error { return logInBriefly(s, d.bystander()) })
+	})
+}
+
 func (d *door) replace(content []byte, logged string) {
+	d.change(func() { d.put(content) }, logged)
+}
+
+func (d *door) change(action func(), logged string) {
 	before := map[*server]int{}
 	for _, s := range d.servers {
 		before[s] = len(must(s.log()))
 	}
-	d.put(content)
+	action()
 	inParallel(d.servers, func(s *server) { d.require(s.tag+" follows the zip", s.awaitLog(before[s], logged, *patience)) })
 }
 

@@ -22,7 +22,7 @@ case $campaign in
       "-servers 1 -alone -ops sliced-delete,sliced-plugin,sliced-crash -streams FILE -turns 1 -operators 1"
       "-servers 1 -queues -sample 3 -turns 6"
       "-logins oidc -servers 1 -ops -crash,-reload -turns 5"
-      "-logins pf4j -servers 1 -ops -crash,-reload -turns 3"
+      "-logins pf4j -servers 1 -ops -crash,-reload -turns 5"
       "-logins operator -servers 3 -ops -crash -turns 5" # "missed" restarts a server too
       "-fleet 60 -servers 3 -ops -restart,-stepdown -turns 3"
       "-workload http -ops -crash"

@@ -70,7 +70,11 @@ func (s *server) config() []byte {
 	text := fmt.Appendf(nil, serverConfig, s.name, s.tag, s.client, s.monitor,
 		d.path(s.name+".store"), *fileShards, domain(), s.mqtt, homeSize(), archiveName, archive, archiveAlias, archive)
 	if d.authority != nil {
-		text = fmt.Appendf(nil, "server_name: %s, listen: %s, authorization { timeout: 50 }\n%s", s.name, s.client, d.authority.config(s))
+		text = fmt.Appendf(nil, "server_name: %s, listen: %s\n%s", s.name, s.client, d.authority.config(s))
+		// The door sets its own timeout, because this block would close the server without it too.
+		if _, isDoor := d.authority.(*door); !isDoor {
+			text = append(text, "\nauthorization { timeout: 50 }\n"...)
+		}
 	}
 	if *fleetSize > 0 {
 		text = fmt.Appendf(nil, fleetConfig, s.name, s.client, s.monitor, d.path(s.name+".store"), *fileShards, s.mqtt, fleetLimits())
