@@ -106,13 +106,15 @@ public final class AuthCoordinator implements AuthenticatorSlots {
 
   /**
    * The slot that the authenticator left before, or a new one in place of replaceable ones. One
-   * that is not required ends no wait, since its plugin may be about to register a required one.
+   * that is not required ends no wait, since a starting plugin may be about to register a required
+   * one.
    */
   private AuthenticatorSlot slotOf(Authenticator authenticator) {
     synchronized (slots) {
       boolean required = authenticator.required();
       for (AuthenticatorSlot slot : slots) {
-        if (required && slot.awaits(authenticator) && !isOvertaken(slot)) {
+        if (slot.awaits(authenticator)
+            && (slot.isExchangedFor(authenticator) || (required && !isOvertaken(slot)))) {
           slot.take(authenticator);
           giveUp(other -> other.stoodFor(authenticator));
           return slot;

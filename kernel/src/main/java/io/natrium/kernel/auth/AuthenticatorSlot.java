@@ -62,6 +62,7 @@ final class AuthenticatorSlot implements Authenticator {
   private volatile Authenticator occupant;
   private volatile Optional<Duration> lastTimeout = Optional.empty();
   private volatile boolean lastChallenges;
+  private volatile Object lastRun;
   private volatile int lastMaxConnectLine;
   private volatile long vacantSince = System.nanoTime();
   private volatile boolean shut;
@@ -107,6 +108,15 @@ final class AuthenticatorSlot implements Authenticator {
         && purpose == Purpose.REGISTERED
         && owner.equals(ownerOf(authenticator))
         && order == authenticator.order();
+  }
+
+  /** True if a running plugin puts this authenticator in the place of the one that has left. */
+  boolean isExchangedFor(Authenticator authenticator) {
+    return runOf(authenticator).equals(lastRun);
+  }
+
+  private static Object runOf(Authenticator authenticator) {
+    return authenticator instanceof OwnedAuthenticator owned ? owned.run() : ownerOf(authenticator);
   }
 
   /** True if this slot only kept clients waiting for the authenticator that now comes. */
@@ -211,6 +221,7 @@ final class AuthenticatorSlot implements Authenticator {
     boolean kept = authenticator.required();
     lastTimeout = authenticator.timeout();
     lastChallenges = authenticator.challenges();
+    lastRun = runOf(authenticator);
     lastMaxConnectLine = authenticator.maxConnectLine();
     vacantSince = System.nanoTime();
     occupant = null;

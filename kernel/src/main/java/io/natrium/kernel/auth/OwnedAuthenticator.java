@@ -8,6 +8,13 @@ public interface OwnedAuthenticator extends Authenticator {
   /** The plugin, with the same name before and after a reload. */
   String owner();
 
+  /**
+   * The same object for all that one start of the plugin registers. It holds none of its classes.
+   */
+  default Object run() {
+    return owner();
+  }
+
   /** Whose code it is. */
   default Origin origin() {
     return Origin.THIRD_PARTY;

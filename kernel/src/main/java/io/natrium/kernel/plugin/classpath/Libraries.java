@@ -34,15 +34,17 @@ public final class Libraries {
 
   private Libraries() {}
 
-  /** The jars and zips in an installation's {@code lib} that do not come with Natrium. */
+  /** The jars, zips and folders in an installation's {@code lib} that do not come with Natrium. */
   public static List<Place> foreignIn(Path lib) {
     List<Place> places = new ArrayList<>();
     try (DirectoryStream<Path> files = Files.newDirectoryStream(lib)) {
       for (Path file : files) {
         String name = String.valueOf(file.getFileName()).toLowerCase(Locale.ROOT);
-        if ((name.endsWith(".jar") || name.endsWith(".zip"))
-            && !name.startsWith(".")
-            && !isShipped(name, file)) {
+        boolean mayHoldCode =
+            name.endsWith(".jar")
+                || name.endsWith(".zip")
+                || (!name.equals("start") && Files.isDirectory(file));
+        if (mayHoldCode && !name.startsWith(".") && !isShipped(name, file)) {
           places.add(new Place(file, true));
         }
       }

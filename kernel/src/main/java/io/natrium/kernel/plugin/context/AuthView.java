@@ -22,13 +22,14 @@ import java.util.function.Predicate;
  * The registry of authenticators as one plugin sees it. Thread: any.
  *
  * @param checksUsers whether it is the plugin of the configuration's users
+ * @param run stands for this start of the plugin
  */
-record AuthView(AuthRegistry registry, StartScope scope, boolean checksUsers)
+record AuthView(AuthRegistry registry, StartScope scope, boolean checksUsers, Object run)
     implements AuthRegistry {
 
   @Override
   public Registration register(Authenticator authenticator) {
-    Guarded guarded = new Guarded(scope, authenticator, originOf(authenticator));
+    Guarded guarded = new Guarded(scope, authenticator, originOf(authenticator), run);
     return guarded.enter(
         Kind.AUTHENTICATOR,
         "of order " + authenticator.order(),
@@ -71,12 +72,19 @@ record AuthView(AuthRegistry registry, StartScope scope, boolean checksUsers)
 
     private final int order;
     private final Origin origin;
+    private final Object run;
     private volatile boolean required = true;
 
-    Guarded(StartScope scope, Authenticator target, Origin origin) {
+    Guarded(StartScope scope, Authenticator target, Origin origin, Object run) {
       super(scope, scope.inline("its authenticator"), target);
       this.order = target.order();
       this.origin = origin;
+      this.run = run;
+    }
+
+    @Override
+    public Object run() {
+      return run;
     }
 
     @Override

@@ -67,7 +67,8 @@ public record HostedContext(
         sessions,
         new LinksView(kernel.links(), ledger),
         new AccountsView(kernel.accounts(), sessions, ledger),
-        new AuthView(kernel.auth(), scope, declaration.provided().contains(UserCheck.class)),
+        new AuthView(
+            kernel.auth(), scope, declaration.provided().contains(UserCheck.class), new Object()),
         new InterceptorsView(kernel.interceptors(), scope),
         new MonitoringView(kernel.monitoringFor(plugin), scope),
         declaration,

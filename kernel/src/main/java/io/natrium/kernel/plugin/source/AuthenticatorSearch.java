@@ -47,6 +47,8 @@ final class AuthenticatorSearch {
       "decide(Lio/natrium/spi/auth/AuthRequest;)Ljava/util/concurrent/CompletionStage;";
   private static final Set<String> METHODS = Set.of(ORDER, REQUIRED, DECIDE);
 
+  private static final Pattern CODE =
+      Pattern.compile("(?i)(\\.class|\\.jar|plugin\\.properties|MANIFEST\\.MF)$");
   private static final Pattern LIBRARY = Pattern.compile("(?is)(.*/)?lib/.+\\.jar");
   private static final Pattern ID =
       Pattern.compile("(?m)^\\uFEFF? *(?:plugin\\.id|Plugin-Id) *[=:] *([\\w-]{1,64})\\s*$");
@@ -91,7 +93,10 @@ final class AuthenticatorSearch {
     return result();
   }
 
-  /** The file itself or those below a folder, each with a number that changes when it does. */
+  /**
+   * The file itself, or the code below a folder, each with a number that changes when it does.
+   * Other files must not be opened: the folder may be a store, and closing a file drops its locks.
+   */
   static Map<Path, Long> filesIn(Path place) throws IOException {
     Map<Path, Long> files = new TreeMap<>();
     Files.walkFileTree(
@@ -99,12 +104,15 @@ final class AuthenticatorSearch {
         Set.of(FileVisitOption.FOLLOW_LINKS),
         MAX_DEPTH,
         new SimpleFileVisitor<>() {
+          private int visited;
+
           @Override
           public FileVisitResult visitFile(Path file, BasicFileAttributes facts) {
-            if (facts.isRegularFile()) {
+            if (facts.isRegularFile()
+                && (file.equals(place) || CODE.matcher(file.toString()).find())) {
               files.put(file, 31 * facts.lastModifiedTime().toMillis() + facts.size());
             }
-            return files.size() < MAX_FILES ? FileVisitResult.CONTINUE : FileVisitResult.TERMINATE;
+            return ++visited < MAX_FILES ? FileVisitResult.CONTINUE : FileVisitResult.TERMINATE;
           }
 
           @Override

@@ -89,6 +89,7 @@ class SkippedAuthenticatorTest {
     "plugins/bare.zip, bare.zip, no plugin.properties",
     "plugins/folder/lib/door.jar, folder, not packed",
     "lib/door.jar, door.jar, plugins directory",
+    "lib/unpacked, unpacked, plugins directory",
     "lib/natrium-door.jar, natrium-door.jar, plugins directory"
   })
   void refusesAMisplacedAuthenticatorUnlessItIsACopy(String path, String file, String reason)

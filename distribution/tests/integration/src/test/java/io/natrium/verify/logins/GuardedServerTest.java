@@ -17,6 +17,11 @@ import io.natrium.kernel.plugin.classpath.ClassPathSource;
 import io.natrium.kernel.plugin.classpath.ManifestScan;
 import io.natrium.kernel.plugin.lifecycle.SourceJar;
 import io.natrium.monitoring.MonitoringPlugin;
+import io.natrium.spi.auth.AuthDecision;
+import io.natrium.spi.auth.AuthRequest;
+import io.natrium.spi.auth.Authenticator;
+import io.natrium.spi.plugin.PluginContext;
+import io.natrium.spi.plugin.ServerPlugin;
 import io.natrium.testkit.CalloutService;
 import io.natrium.testkit.Certificates;
 import io.natrium.testkit.LogLines;
@@ -34,6 +39,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -174,6 +180,38 @@ class GuardedServerTest {
     put(Doors.of(Doors.source(Doors.ABSTAIN, "public int order() { return 500; }")));
     start(SYSTEM_USER);
     assertEquals(Answer.REFUSED, login(Shown.NOTHING));
+  }
+
+  @Test
+  void staysClosedBetweenTwoRegistrationsOfAStartingPlugin() throws Exception {
+    CompletableFuture<Answer> between = new CompletableFuture<>();
+    ServerPlugin plugin =
+        context -> {
+          context.auth().register(new Abstaining(false));
+          if (server != null) {
+            between.complete(login(Shown.NOTHING));
+          }
+          context.auth().register(new Abstaining(true));
+        };
+    server = builder("").plugin("pair", plugin).build().start();
+    server.reloadPlugin("pair", GRACE).join();
+    assertEquals(Answer.UNCHECKED, between.get());
+  }
+
+  @Test
+  void letsARunningPluginExchangeItsAuthenticator() throws Exception {
+    CompletableFuture<PluginContext> started = new CompletableFuture<>();
+    server = builder("").plugin("own", started::complete).build().start();
+    started.get().auth().register(new Abstaining(true)).close();
+    started.get().auth().register(new Abstaining(false));
+    assertEquals(Answer.ADMITTED, login(Shown.NOTHING));
+  }
+
+  private record Abstaining(boolean required) implements Authenticator {
+    @Override
+    public CompletionStage<AuthDecision> decide(AuthRequest request) {
+      return CompletableFuture.completedStage(new AuthDecision.Abstain());
+    }
   }
 
   @Test
