@@ -201,6 +201,9 @@ var (
 	// MQTT cannot take sessions while JetStream waits for its restart.
 	jetStreamFailure = regexp.MustCompile(`(?s)Plugin jetstream failed: by churn.*?Plugin jetstream restarted`)
 	mqttRefusal      = regexp.MustCompile(`unable to keep the MQTT session in JetStream.*`)
+
+	// The operation "unlink" plants this error in the door.
+	plantedLinkageError = regexp.MustCompile(`java\.lang\.NoClassDefFoundError: org/example/Directory(\n\s+at .*)*`)
 )
 
 func (s *server) checkLog() error {
@@ -210,6 +213,7 @@ func (s *server) checkLog() error {
 		return errors.New(found)
 	}
 	text = lostStore.ReplaceAllString(text, "")
+	text = plantedLinkageError.ReplaceAllString(text, "")
 	text = jetStreamFailure.ReplaceAllStringFunc(text, func(lines string) string { return mqttRefusal.ReplaceAllString(lines, "") })
 	if *fleetSize > 0 { // its devices connect during elections
 		text = mqttRefusal.ReplaceAllString(text, "")

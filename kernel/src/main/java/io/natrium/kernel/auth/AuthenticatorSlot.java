@@ -36,6 +36,9 @@ final class AuthenticatorSlot implements Authenticator {
   private static final AuthDecision UNANSWERED =
       new AuthDecision.Deny("the authenticator did not answer", Refusal.UNAVAILABLE);
 
+  /** The verdict on a client for which the authenticator has thrown. */
+  static final AuthDecision.Deny FAILED = new AuthDecision.Deny("the authenticator failed");
+
   /** The final verdict on a client that timed out while the authenticator was away. */
   static final AuthDecision ABANDONED =
       new AuthDecision.Deny("the authenticator was away for too long", Refusal.UNAVAILABLE);
@@ -360,10 +363,8 @@ final class AuthenticatorSlot implements Authenticator {
     LOG.error("The authenticator of plugin {} gave no verdict", owner, failure);
     // Any other exception may be how a plugin refuses a wrong password, so it counts as one.
     Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
-    return new AuthDecision.Deny(
-        "the authenticator failed",
-        cause instanceof RejectedExecutionException || Linkage.errorIn(failure).isPresent()
-            ? Refusal.UNAVAILABLE
-            : Refusal.CREDENTIALS);
+    return cause instanceof RejectedExecutionException || Linkage.errorIn(failure).isPresent()
+        ? new AuthDecision.Deny(FAILED.reason(), Refusal.UNAVAILABLE)
+        : FAILED;
   }
 }

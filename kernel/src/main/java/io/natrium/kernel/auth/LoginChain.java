@@ -86,6 +86,7 @@ public record LoginChain(List<Entry> entries, Defaults defaults) {
   private String anonymous() {
     List<String> plugins = new ArrayList<>();
     boolean isGuarded = false;
+    boolean isUncertain = false;
     for (Entry entry : entries) {
       if (entry.state == State.AWAY) {
         return "No client is let in while plugin " + entry.plugin + " is away";
@@ -94,6 +95,7 @@ public record LoginChain(List<Entry> entries, Defaults defaults) {
         plugins.add(entry.plugin);
       }
       isGuarded |= !entry.hasUsers && entry.state == State.REQUIRED;
+      isUncertain |= entry.state == State.UNKNOWN;
     }
     boolean isRefused = defaults.user.isEmpty() && (isGuarded || !defaults.isOpen);
     StringBuilder text = new StringBuilder("Clients that show no credentials are ");
@@ -101,7 +103,12 @@ public record LoginChain(List<Entry> entries, Defaults defaults) {
         isRefused ? "refused" : defaults.user.isEmpty() ? "let into account $G" : defaults.user);
     if (!plugins.isEmpty()) {
       text.append(", unless ").append(String.join(" or ", plugins));
-      text.append(isRefused ? " admits them" : " decides otherwise");
+      text.append(
+          isRefused
+              ? " admits them"
+              : isUncertain && defaults.user.isEmpty()
+                  ? " turns out to be required"
+                  : " decides otherwise");
     }
     for (String exception : defaults.exceptions) {
       text.append("; ").append(exception);

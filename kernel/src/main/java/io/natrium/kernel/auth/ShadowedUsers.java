@@ -26,6 +26,7 @@ final class ShadowedUsers {
     if (plugin == null
         || !plugin.is(Origin.THIRD_PARTY)
         || !(verdict.decision() instanceof AuthDecision.Deny)
+        || verdict.decision() == AuthenticatorSlot.FAILED
         || Login.isUnchecked(verdict.decision())) {
       return;
     }

@@ -28,6 +28,13 @@ record DryRun(ServerSetup setup, Configuration configuration, PluginHost plugins
       }
       List<String> advice = new ArrayList<>();
       tested.warnings().forEach(warning -> advice.add(warning.toString()));
+      setup.sources().forEach(source -> advice.addAll(source.warnings()));
+      plugins
+          .refused()
+          .forEach(
+              jar ->
+                  advice.add(
+                      "the optional plugin in " + jar.source() + " is refused: " + jar.reason()));
       more.accept(advice);
       return new ConfigCheck(
           tested.digest(), advice, LoginReport.expected(tested.reading(), plugins));

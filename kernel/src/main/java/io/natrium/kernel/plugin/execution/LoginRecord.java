@@ -46,6 +46,11 @@ public final class LoginRecord {
     return state.get() == State.BROKEN;
   }
 
+  /** Whether it has given a verdict. */
+  public boolean isProven() {
+    return state.get() == State.PROVEN;
+  }
+
   /** Runs an action, which must not block, if the build turns out to be broken. */
   public void whenBroken(Runnable action) {
     broken.thenRun(action);

@@ -1,6 +1,5 @@
 package io.natrium.kernel.plugin.lifecycle;
 
-import io.natrium.kernel.plugin.PluginState;
 import io.natrium.kernel.plugin.source.PluginSource;
 import io.natrium.kernel.plugin.source.PluginSource.Refusal;
 import io.natrium.kernel.plugin.source.PluginUnit;
@@ -14,7 +13,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Enters what the sources hold into the table, as a plugin or as a refusal. Owner: the thread that
- * starts the server; {@link #refuseStrays} may be called from any.
+ * runs the host's operations; {@link #refuseStrays} may be called from any.
  */
 @NullMarked
 final class Discovery {
@@ -41,6 +40,9 @@ final class Discovery {
   private void take(PluginSource source) {
     PluginSource.Found found = source.discover();
     found.refused().forEach(this::refuse);
+    for (String warning : source.warnings()) {
+      LOG.warn("{}", warning);
+    }
     for (PluginUnit unit : found.units()) {
       String id = unit.manifest().id();
       Optional<HostedPlugin> known = table.find(id);
@@ -70,20 +72,15 @@ final class Discovery {
     refusedStrays = now;
   }
 
-  /** A jar whose authenticator cannot even be loaded counts as damaged, so it can be optional. */
-  void refuseUnusableAuthenticators() {
-    for (HostedPlugin plugin : table.all()) {
-      PluginUnit unit = plugin.unit();
-      if (plugin.is(PluginState.FAILED)
-          && !plugin.isUnresolved()
-          && unit.jar().isPresent()
-          && !unit.isOfNatrium()
-          && !unit.authenticators().isEmpty()) {
-        table.refusals().add(new Refusal(plugin.id(), unit.source(), plugin.reason()));
-        table.remove(plugin);
-        plugin.discard();
-      }
+  /** Refuses a plugin that has failed to declare and has extensions, as if its jar were damaged. */
+  boolean refuseIfUnusable(HostedPlugin plugin) {
+    if (!plugin.hasFailedToDeclare() || plugin.unit().extensions().isEmpty()) {
+      return false;
     }
+    table.refusals().add(new Refusal(plugin.id(), plugin.unit().source(), plugin.reason()));
+    table.remove(plugin);
+    plugin.discard();
+    return true;
   }
 
   private void refuse(Refusal refusal) {

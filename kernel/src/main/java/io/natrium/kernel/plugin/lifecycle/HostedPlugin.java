@@ -215,6 +215,10 @@ final class HostedPlugin {
     return state == PluginState.FAILED && !unresolved && starts > 0;
   }
 
+  boolean hasFailedToDeclare() {
+    return state == PluginState.FAILED && isOpen() && declaration == null;
+  }
+
   /** Whether a callback that overran its deadline is still running. */
   boolean hasStrayCallback() {
     return control != null && control.hasStrays();

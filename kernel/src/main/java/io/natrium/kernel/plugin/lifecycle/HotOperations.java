@@ -15,11 +15,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -50,19 +48,18 @@ final class HotOperations {
   private final List<PluginSource> sources;
   private final DemandedPlugins demanded;
   private final Set<String> missed = new HashSet<>();
-
-  /**
-   * By ID, the builds that return if the authenticator of their successor cannot give a verdict.
-   */
-  private final Map<String, PluginUnit> fallbacks = new HashMap<>();
+  private final Discovery discovery;
+  private final Fallbacks fallbacks = new Fallbacks();
 
   HotOperations(
       PluginTable table,
       PluginPhases phases,
       HostEnvironment environment,
       DemandedPlugins demanded,
+      Discovery discovery,
       List<PluginSource> sources) {
     this.demanded = demanded;
+    this.discovery = discovery;
     this.table = table;
     this.phases = phases;
     this.environment = environment;
@@ -95,17 +92,20 @@ final class HotOperations {
     HostedPlugin plugin = new HostedPlugin(unit, environment);
     plugin.readOptionsFrom(Source.FILE);
     table.add(plugin);
-    missed.remove(id);
     Set<HostedPlugin> candidates = new LinkedHashSet<>(List.of(plugin));
     candidates.addAll(waiting());
     phases.prepare(candidates, one -> one == plugin);
+    boolean isRefused = discovery.refuseIfUnusable(plugin);
+    if (!isRefused) {
+      missed.remove(id);
+    }
     // A server would not start if this failed, so a running one does not stay open either.
     if (plugin.willAuthenticate(section -> plugin.isConfigured())
         && !unit.authenticators().areOptional()) {
       phases.authenticators().expect(id);
     }
     phases.start(candidates, one -> one == plugin);
-    return report("load", plugin, List.of());
+    return isRefused ? refused(id, plugin.reason()) : report("load", plugin, List.of());
   }
 
   private PluginUnit inspect(Path jar) throws PluginRefused {
@@ -144,7 +144,7 @@ final class HotOperations {
       return refused(id, BUILTIN);
     }
     plugin.dismiss();
-    discardFallback(id);
+    fallbacks.discard(id);
     if (plugin.isAskedForByKeys() || demanded.contains(id)) {
       missed.add(id);
     }
@@ -183,9 +183,14 @@ final class HotOperations {
     boolean worked = !failed(old);
 
     boolean authenticated = old.authenticates();
+    // A rollback to a build without an authenticator would open the server.
+    boolean hadAuthenticator = !old.registered(Kind.AUTHENTICATOR).isEmpty();
     boolean isSameBuild = unit != null && unit.checksum().equals(old.unit().checksum());
     Set<HostedPlugin> affected = table.affectedBy(old);
     List<String> stopped = takeDown(old, affected, DrainReason.RELOAD, grace);
+    if (old.logins().isProven()) {
+      fallbacks.discard(id);
+    }
     HostedPlugin plugin = unit == null ? old : exchange(old, unit);
     environment.sections().forgetFormer(id); // the new build may fail before it reads the file
     plugin.readOptionsFrom(Source.FILE);
@@ -216,26 +221,21 @@ final class HotOperations {
         && phases.authenticators().absent().contains(id)) {
       return rollBack(plugin, LOST_AUTHENTICATOR, old.unit(), Source.FORMER, stopped);
     }
-    discardFallback(id);
     if (worked
         && !isSameBuild
+        && hadAuthenticator
         && !old.logins().isBroken()
         && !plugin.registered(Kind.AUTHENTICATOR).isEmpty()) {
-      fallbacks.put(id, old.unit());
-      plugin.logins().whenBroken(() -> environment.faulted().accept(id));
+      fallbacks.keep(old.unit());
     } else {
       old.discard();
     }
     return report("reload", plugin, stopped);
   }
 
-  private void discardFallback(String id) {
-    Optional.ofNullable(fallbacks.remove(id)).ifPresent(PluginUnit::discard);
-  }
-
   /** Lets go of the builds that were kept for a rollback. */
   void close() {
-    List.copyOf(fallbacks.keySet()).forEach(this::discardFallback);
+    fallbacks.discardAll();
   }
 
   private static boolean failed(HostedPlugin plugin) {
@@ -262,6 +262,7 @@ final class HotOperations {
   private HostedPlugin exchange(HostedPlugin former, PluginUnit unit) {
     table.remove(former);
     HostedPlugin plugin = new HostedPlugin(unit, environment);
+    plugin.logins().whenBroken(() -> environment.faulted().accept(plugin.id()));
     table.add(plugin);
     return plugin;
   }
@@ -270,7 +271,6 @@ final class HotOperations {
   private PluginResult rollBack(
       HostedPlugin broken, String reason, PluginUnit former, Source options, List<String> stopped) {
     String id = broken.id();
-    discardFallback(id);
     String why = "build " + version(broken.unit()) + " failed: " + reason;
     LOG.error("Plugin {}: {}; build {} comes back", id, why, version(former));
     Set<HostedPlugin> affected = table.affectedBy(broken);
@@ -333,9 +333,13 @@ final class HotOperations {
    */
   void failIfFaulted(String id) {
     HostedPlugin updated = table.find(id).orElse(null);
-    if (updated != null && updated.logins().isBroken() && fallbacks.containsKey(id)) {
+    if (updated != null && updated.logins().isBroken()) {
       // The configuration may have been reloaded since the update, so the former options are stale.
-      rollBack(updated, updated.logins().fault(), fallbacks.remove(id), Source.IN_FORCE, List.of());
+      fallbacks
+          .takeLatest(id)
+          .ifPresent(
+              former ->
+                  rollBack(updated, updated.logins().fault(), former, Source.IN_FORCE, List.of()));
     }
     table
         .find(id)

@@ -102,7 +102,7 @@ public final class PluginHost implements AutoCloseable {
     this.phases = new PluginPhases(table, environment);
     this.demanded = new DemandedPlugins(table, phases, environment);
     this.discovery = new Discovery(table, environment, this.sources);
-    this.hot = new HotOperations(table, phases, environment, demanded, this.sources);
+    this.hot = new HotOperations(table, phases, environment, demanded, discovery, this.sources);
     this.health = new PluginHealth(table, turn);
     this.transportLoss = new TransportLoss(table, this::schedule);
     this.operations =
@@ -211,7 +211,7 @@ public final class PluginHost implements AutoCloseable {
     return phase(
         () -> {
           phases.declare(table.all());
-          discovery.refuseUnusableAuthenticators();
+          table.all().forEach(discovery::refuseIfUnusable);
         });
   }
 

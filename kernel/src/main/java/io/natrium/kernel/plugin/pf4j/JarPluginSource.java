@@ -22,6 +22,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import java.util.zip.ZipFile;
 import org.pf4j.DefaultVersionManager;
 import org.slf4j.Logger;
@@ -151,15 +152,14 @@ public final class JarPluginSource implements PluginSource {
     }
     try {
       checkNotWritableByAll(isOneJar ? directory.getParent() : directory);
-      List<Path> ignored = new ArrayList<>();
-      for (Path jar : isOneJar ? List.of(directory) : jars(directory, ignored)) {
+      for (Path jar : isOneJar ? List.of(directory) : jars(directory)) {
         try {
           units.add(read(jar, false));
         } catch (PluginRefused e) {
           refused.add(Refusal.of(jar, e));
         }
       }
-      warnOfIgnored(ignored);
+
     } catch (IOException e) {
       refused.add(
           Refusal.of(directory, new PluginRefused("the plugins directory cannot be read: " + e)));
@@ -169,21 +169,28 @@ public final class JarPluginSource implements PluginSource {
     return new Found(units, refused);
   }
 
-  private void warnOfIgnored(List<Path> ignored) {
-    for (Path file : ignored) {
-      if (!Files.isDirectory(file) || Files.exists(file.resolve("plugin.properties"))) {
-        LOG.warn(
-            "{} is ignored: a plugin is a .jar or .zip file with plugin.properties or a Plugin-Id in its manifest",
-            file);
+  @Override
+  public List<String> warnings() {
+    List<String> warnings = new ArrayList<>();
+    for (Strays.Place place : ignored()) {
+      String[] inside = place.path().toFile().list();
+      if (inside == null
+          || Stream.of(inside)
+              .anyMatch(name -> name.endsWith(".jar") || name.equals("plugin.properties"))) {
+        warnings.add(
+            place.path()
+                + " is ignored, and no plugin inside it runs: a plugin is a .jar or .zip file in the plugins"
+                + " directory itself, with plugin.properties or a Plugin-Id in its manifest");
       }
     }
     for (String list : List.of("disabled.txt", "enabled.txt")) {
       if (Files.exists(directory.resolve(list))) {
-        LOG.warn(
-            "{} has no effect: every plugin in its directory runs until its jar is removed",
-            directory.resolve(list));
+        warnings.add(
+            directory.resolve(list)
+                + " has no effect: every plugin in its directory runs until its jar is removed");
       }
     }
+    return warnings;
   }
 
   private static void checkNotWritableByAll(Path path) throws PluginRefused {
@@ -279,7 +286,7 @@ public final class JarPluginSource implements PluginSource {
     private final Object build;
     private volatile String checksum;
     private volatile Authenticators authenticators;
-    private volatile List<String> extensions = List.of();
+    private volatile List<String> extensions;
     private final List<HeldJar> held = new ArrayList<>();
     private IsolatedClassLoader loader;
 
@@ -291,6 +298,7 @@ public final class JarPluginSource implements PluginSource {
       this.classes = classes;
       this.prepared = prepared;
       this.build = HeldJar.stamp(copy);
+      this.extensions = List.copyOf(classes.candidates());
     }
 
     JarUnit checked() throws PluginRefused {

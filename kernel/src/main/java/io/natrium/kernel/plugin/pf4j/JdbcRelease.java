@@ -1,8 +1,8 @@
 package io.natrium.kernel.plugin.pf4j;
 
-import java.util.Collections;
-import java.util.Enumeration;
+import java.lang.reflect.Method;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 
 /**
  * Deregisters the JDBC drivers of the class loader that has defined this class. {@code
@@ -16,11 +16,13 @@ public final class JdbcRelease implements Callable<Integer> {
   @Override
   public Integer call() throws ReflectiveOperationException {
     Class<?> registry = Class.forName("java.sql.DriverManager");
+
+    // Not getDrivers: called through reflection, JDK 25 returns a list from its private overload.
+    Method drivers = registry.getMethod("drivers");
     // Listing initializes this loader's namesakes of other loaders' drivers, which then register.
-    registry.getMethod("getDrivers").invoke(null);
+    drivers.invoke(null);
     int count = 0;
-    for (Object driver :
-        Collections.list((Enumeration<?>) registry.getMethod("getDrivers").invoke(null))) {
+    for (Object driver : ((Stream<?>) drivers.invoke(null)).toList()) {
       if (driver.getClass().getClassLoader() == JdbcRelease.class.getClassLoader()) {
         registry
             .getMethod("deregisterDriver", Class.forName("java.sql.Driver"))

@@ -36,6 +36,14 @@ final class Unregistered {
       if (extensions.contains(one) || (mayDelegate && found.used().contains(one.name()))) {
         continue;
       }
+      if (classes.candidates().stream()
+          .anyMatch(
+              byPath -> byPath.endsWith('.' + one.name()) && !found.names().contains(byPath))) {
+        throw new PluginRefused(
+            "its authenticator "
+                + one.name()
+                + " is in a folder that is not its package; pack the content of that folder, as jar -C does");
+      }
       if (mayGuard && !one.isExtensionPoint()) { // it may be a delegate that is loaded by its name
         LOG.warn(
             "Plugin {}: its authenticator {} is no extension, and no class uses it",

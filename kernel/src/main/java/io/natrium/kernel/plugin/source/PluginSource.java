@@ -33,6 +33,11 @@ public interface PluginSource extends AutoCloseable {
     return List.of();
   }
 
+  /** What in it has no effect, for the log and for {@code -t}. */
+  default List<String> warnings() {
+    return List.of();
+  }
+
   /** The directory that jars come from; empty for other sources. */
   default Optional<Path> directory() {
     return Optional.empty();

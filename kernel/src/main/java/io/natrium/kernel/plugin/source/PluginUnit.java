@@ -38,7 +38,10 @@ public interface PluginUnit {
   /** The authenticators among its classes. May read its file. Thread: any. */
   Authenticators authenticators();
 
-  /** The classes that the server registers as its extensions; known after {@link #create}. */
+  /**
+   * The classes that the server registers as its extensions; before {@link #create}, those that may
+   * be some.
+   */
   default List<String> extensions() {
     return List.of();
   }

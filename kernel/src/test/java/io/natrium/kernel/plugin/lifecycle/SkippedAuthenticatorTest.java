@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.natrium.kernel.NatsServer;
 import io.natrium.kernel.ServerStartException;
+import io.natrium.kernel.plugin.PluginResult;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -150,6 +151,19 @@ class SkippedAuthenticatorTest {
   void refusesAnExtensionThatIsMissingOrCannotBeRegistered(String members) throws IOException {
     Pf4jPluginsTest.door(members).write(plugins, "door.jar");
     assertRefused("door.jar", "Door$Spare");
+    Path aside = Files.move(plugins.resolve("door.jar"), home.resolve("door.jar"));
+    try (NatsServer server = server("").build().start()) {
+      assertEquals(PluginResult.Outcome.REFUSED, server.loadPlugin(aside).join().outcome());
+      assertEquals(1, server.pluginHost().refused().size());
+    }
+  }
+
+  @Test
+  void refusesAnIndexThatNamesAMissingClass() throws IOException {
+    Pf4jPluginsTest.door("")
+        .file("META-INF/extensions.idx", "Gone".getBytes(UTF_8))
+        .write(plugins, "door.jar");
+    assertRefused("door.jar", "names Gone");
   }
 
   @ParameterizedTest

@@ -50,7 +50,7 @@ function serverNotes(plugins, outage) {
     ...(live.varz.logins?.authenticators ?? []).filter(one => one.fault && !live.health?.errors?.some(problem => problem.error.includes(one.fault)))
       .map(one => ({ tone: 'bad', title: `Plugin ${one.plugin} cannot check some logins`, text: one.fault, href: '#/server' })),
     ...(plugins?.refused ?? [])
-      .map(one => ({ tone: 'warn', title: `Plugin file ${one.source.split(/[\\/]/).at(-1)} is refused`, text: `${one.reason} · replace or remove it before the next start`, href: '#/server' })),
+      .map(one => ({ tone: 'warn', title: `Plugin file ${one.source.split(/[\\/]/).at(-1)} is refused`, text: `${one.reason} · ${plugins.plugins.some(running => running.source === one.source) ? 'replace' : 'replace or remove'} it before the next start`, href: '#/server' })),
   ];
 }
 

@@ -73,17 +73,18 @@ const stateOf = plugin => (plugin.state === 'configured' ? 'not started' : plugi
 function Logins({ logins }) {
   const rows = logins.authenticators.map((one, at) => ({ ...one, key: at, place: at + 1 }));
   const detail = one => one.fault ?? (one.configured_users && 'the users of the configuration');
+  const state = one => (one.configured_users && { required: 'has users', optional: 'no users' }[one.state]) || one.state;
   return h(Card, { title: 'Logins' },
     h(Table, { rows, sort: ['place', false], empty: 'No authenticator is loaded.', columns: [
       { name: 'place', title: 'Asked' },
       { name: 'plugin', title: 'Authenticator', show: one => h('span', {}, h('b', {}, one.plugin), detail(one) && h('small', {}, detail(one))) },
-      { name: 'state', title: 'State', show: one => h(Pill, { tone: one.state === 'away' || one.fault ? 'bad' : '' }, one.state) },
+      { name: 'state', title: 'State', show: one => h(Pill, { tone: one.state === 'away' || one.fault ? 'bad' : '' }, state(one)) },
       { name: 'order', title: 'Order', numeric: true }] }),
     h('p', { class: 'hint' }, logins.anonymous + '.'));
 }
 
 function Plugins({ plugins, error }) {
-  const rows = [...(plugins?.plugins ?? []), ...(plugins?.refused ?? []).map(one => ({ ...one, state: 'refused' }))].map(one => ({ ...one, state: stateOf(one), key: one.id + one.source }));
+  const rows = [...(plugins?.plugins ?? []), ...(plugins?.refused ?? []).map(one => ({ ...one, state: 'refused', reason: `${one.source}: ${one.reason}` }))].map(one => ({ ...one, state: stateOf(one), key: one.id + one.source }));
   return h(Card, { title: rows.length ? plural(rows.length, 'plugin') : 'Plugins' },
     h(Trouble, { error }),
     plugins && h(Table, { rows, sort: ['id', false], empty: 'No plugin is loaded.', columns: [

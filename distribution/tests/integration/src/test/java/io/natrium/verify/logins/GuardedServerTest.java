@@ -295,9 +295,12 @@ class GuardedServerTest {
   void rollsBackAnUpdateThatCannotGiveItsFirstVerdict(String failure) throws Exception {
     put(Doors.that(Doors.ABSTAIN));
     start(BOB);
-    update(Doors.that(failure));
-    assertNotEquals(Answer.REFUSED, login(Shown.BOB));
-    log.await("the former build 1.0.0 is back");
+    update(Doors.that(failure).manifest("Plugin-Version", "1.0.1"));
+    update(Doors.that(failure).manifest("Plugin-Version", "1.0.2"));
+    for (String former : List.of("1.0.1", "1.0.0")) {
+      assertNotEquals(Answer.REFUSED, login(Shown.BOB));
+      log.await("the former build " + former + " is back");
+    }
     assertEquals(Answer.ADMITTED, login(Shown.BOB));
     assertTrue(raises("natrium_plugin_refused"));
     assertFalse(raises("natrium_authenticator_broken"));
@@ -309,6 +312,16 @@ class GuardedServerTest {
     update(Doors.that(Doors.ABSTAIN));
     assertContains("200 OK", get("/healthz"));
     assertFalse(raises("natrium_authenticator_broken"));
+  }
+
+  @Test
+  void neverRollsBackToABuildWithoutAnAuthenticator() throws Exception {
+    put(SourceJar.of("door", ""));
+    start("");
+    update(Doors.that(Doors.UNLINKED));
+    assertEquals(Answer.UNCHECKED, login(Shown.NOTHING));
+    server.reload();
+    assertEquals(Answer.UNCHECKED, login(Shown.NOTHING));
   }
 
   @Test
@@ -386,6 +399,7 @@ class GuardedServerTest {
     put(Doors.that(Doors.ABSTAIN).manifest("Plugin-Requires", "1.0.1"));
     Files.writeString(plugins.resolve("disabled.txt"), "door\n");
     Files.writeString(plugins.resolve("enabled.txt"), "other\n");
+    assertContains("disabled.txt has no effect", builder("").test().advice().toString());
     start("");
     log.await("disabled.txt has no effect");
     log.await("enabled.txt has no effect");
