@@ -1,7 +1,11 @@
 # shellcheck shell=bash
-# The steps of ".ci/run --release", and the record of those that have passed.
+# The steps of the release gate and of the campaigns, and the record of those that have passed.
 
 records=${CI_RECORDS:-${XDG_CACHE_HOME:-$HOME/.cache}/natrium-release}
+ledger=.ci/campaigns.txt
+campaigns=(cases links upgrades dashboard faults planted long-simulations long-integration long-modules soak)
+fault_rows=(crash planned-stops kill-sole kill-all pause partition bad-network stuck-client plugins)
+case_shares=7
 
 # Prints "SLICE MODULE CLASS" for each test class that the profile "long" adds or extends.
 # A slice is a module, or one class where a class takes many minutes.
@@ -16,18 +20,53 @@ long_tests() {
   done
 }
 
-release_steps() {
-  local tests=distribution/tests
-  printf '%s\n' tools lint verify:{17,25} other-jdk
-  sed 's/^/cases:/' $tests/cases/ci.txt
-  printf '%s\n' cases:http_{clients,large_object,schema}
-  printf '%s\n' churn:{ci,topology,crash,qos,order,replicas,http} differential migration compatibility:all startup
-  $tests/scripts/fault-slice.sh --list | sed 's/^/faults:/'
-  basename -a plugins/monitoring/src/test/browser/{*.test,tasks}.mjs | sed 's/^/dashboard:/'
-  basename -s .txt $tests/conformance/*.txt | sed 's/^/conformance:/'
-  long_tests | sed 's/ .*//; s/^/long:/' | sort -u
-  basename -s .patch $tests/planted/*.patch | sed 's/^/planted:/'
-  echo soak
+gate_steps() {
+  printf '%s\n' tools campaigns quick compatibility faults:{crash,partition} damage dashboard:tasks.mjs startup soak:short
+  basename -s .txt distribution/tests/conformance/*.txt | sed 's/^/conformance:/'
+}
+
+campaign_steps() { # campaign
+  echo tools
+  case $1 in
+    cases) echo case-tools && seq -f cases:%g $case_shares ;;
+    links) printf '%s\n' links:{clusters,gateways,leaves} ;;
+    upgrades) echo compatibility:all ;;
+    dashboard) basename -a plugins/monitoring/src/test/browser/*.test.mjs | sed 's/^/dashboard:/' ;;
+    faults) printf '%s\n' "${fault_rows[@]/#/faults:}" churn:{topology,crash,qos,order,replicas,http} ;;
+    planted) basename -s .patch distribution/tests/planted/*.patch | sed 's/^/planted:/' ;;
+    long-simulations) long_tests | awk '$2 == "plugins/jetstream" { print "long:" $1 }' ;;
+    long-integration) long_tests | awk '$2 == "distribution/tests/integration" { print "long:" $1 }' ;;
+    long-modules) long_tests | awk '$1 == $2 { print "long:" $1 }' | sort -u ;;
+    soak) echo soak:long ;;
+    *) echo "ci: the campaigns are: ${campaigns[*]}" >&2 && return 2 ;;
+  esac
+}
+
+record_campaign() { # campaign
+  if [ -n "$(git status --porcelain -- . ":!$ledger")" ]; then
+    echo "ci: the sources are not committed. Commit them and repeat the command, which then only records the pass"
+    return
+  fi
+  sed -i "/^$1 /d" $ledger
+  echo "$1 $(git rev-parse --short=12 HEAD)" >>$ledger
+  echo "ci: the pass is in $ledger; commit that file"
+}
+
+# Fails unless each campaign has passed on a commit of this branch that the former release lacks.
+check_campaigns() {
+  local version former since name commit status=0
+  read -r version former < <(tail -1 distribution/tests/compatibility/releases.txt)
+  since=$(git rev-list "$former..HEAD")
+  for name in "${campaigns[@]}"; do
+    commit=$(sed -n "s/^$name //p" $ledger)
+    if [ -n "$commit" ] && grep -q "^$commit" <<<"$since"; then
+      echo "ok     $name last passed on $commit, $(git rev-list --count "$commit..HEAD") commits ago"
+    else
+      echo "FAILED $name has not passed on this branch since $version${commit:+; it last passed on $commit}"
+      status=1
+    fi
+  done
+  return $status
 }
 
 # Covers the working tree, whether or not it is committed.
@@ -40,15 +79,19 @@ fingerprint() ( # pathspec...
 )
 
 read_sources() {
-  all_sources=$(fingerprint .)
-  code_sources=$(fingerprint . ':!*.md' ':!distribution/docs/images')
+  all_sources=$(fingerprint . ":!$ledger")
+  code_sources=$(fingerprint . ":!$ledger" ':!*.md' ':!distribution/docs/images')
 }
 
 # The manual gets the results of a release, so a change to it repeats only the steps that read it.
 record_of() { # step
   local sources=$code_sources
-  case ${1%%:*} in verify | other-jdk | cases) sources=$all_sources ;; esac
+  case ${1%%:*} in quick | cases) sources=$all_sources ;; esac
   echo "$records/$sources/${1//\//-}"
+}
+
+has_passed() { # step
+  [[ $1 != *tools && $1 != campaigns && -f $(record_of "$1").passed ]]
 }
 
 # A resumed run may find a server that was built from other sources.
@@ -67,5 +110,5 @@ run_long_slice() { # slice
   module=$(long_tests | awk -v slice="$1" '$1 == slice { print $2 }' | sort -u)
   classes=$(long_tests | awk -v slice="$1" '$1 == slice { print $3 }' | paste -sd,)
   [ "$module" != distribution/tests/integration ] || phase=package
-  within 90 mvn -B -ntp $phase -Plong -pl "$module" -am -Dtest="$classes" -Dsurefire.failIfNoSpecifiedTests=false -Denforcer.skip
+  within 80 mvn -B -ntp $phase -Plong -pl "$module" -am -Dtest="$classes" -Dsurefire.failIfNoSpecifiedTests=false -Denforcer.skip
 }

@@ -2,8 +2,9 @@
 # Finds or installs what .ci/run needs. A tool that cannot be had fails the run.
 
 tools=${XDG_CACHE_HOME:-$HOME/.cache}/natrium-ci
-nats_cli_version=v0.5.1
-PATH=$PATH:$tools/bin:$tools/go/bin:$tools/node/bin:$tools/prometheus/usr/bin
+nats_cli_version=v0.5.1 nsc_version=v2.15.0 nack_version=v0.23.0 keycloak_version=26.7.3
+PATH=$PATH:$tools/bin:$tools/go/bin:$tools/node/bin:$tools/prometheus/usr/bin:$tools/nginx/usr/sbin
+PATH=$PATH:$tools/seaweedfs/bin:$tools/kubernetes/bin:$tools/schemathesis/bin
 
 # Prints the home of a JDK, given its feature release. JAVA_HOME_17 and JAVA_HOME_25 take precedence.
 jdk_home() {
@@ -24,26 +25,30 @@ use_jdk() {
 }
 
 # For tools of which Debian's stable release has no recent version.
-from_conda_forge() { # folder package
+from_conda_forge() { # folder package...
   if ! command -v micromamba >/dev/null; then
-    echo "ci: install $2, or micromamba to have it installed" >&2
+    echo "ci: install ${*:2}, or micromamba to have it installed" >&2
     return 1
   fi
-  micromamba create --quiet --yes --prefix "$tools/$1" --channel conda-forge "$2"
+  micromamba create --quiet --yes --prefix "$tools/$1" --channel conda-forge "${@:2}"
 }
 
-# Only unpacked, because installing the package would start a service. promtool may be a package of its own.
-unpack_prometheus() (
-  mkdir -p "$tools/prometheus"
-  cd "$tools/prometheus" || exit
-  apt-get update -qq
-  for package in prometheus promtool; do
-    [ ! -x usr/bin/$package ] || continue
-    apt-get download -qq $package
+# Only unpacked, because installing the packages would start a service. A program may have come with an earlier package.
+unpack() ( # package...
+  mkdir -p "$tools/$1"
+  cd "$tools/$1" || exit
+  for package in "$@"; do
+    ! command -v "$package" >/dev/null || continue
+    apt-get update -qq
+    apt-get download -qq "$package"
     dpkg --extract "$package"_*.deb .
     rm "$package"_*.deb
   done
 )
+
+from_go() { # program package
+  command -v "$1" >/dev/null || GOBIN=$tools/bin GOTOOLCHAIN=auto go install "$2"
+}
 
 install_tools() {
   local pair release packages=()
@@ -61,8 +66,9 @@ install_tools() {
   done
   command -v go >/dev/null || from_conda_forge go go-nocgo
   command -v npm >/dev/null || from_conda_forge node 'nodejs>=20'
-  { command -v prometheus && command -v promtool; } >/dev/null || unpack_prometheus
-  command -v nats >/dev/null || GOBIN=$tools/bin go install "github.com/nats-io/natscli/nats@$nats_cli_version"
+  unpack prometheus promtool
+  unpack nginx
+  from_go nats "github.com/nats-io/natscli/nats@$nats_cli_version"
 
   # Without any of these, tests would skip themselves.
   "${CHROMIUM:-chromium}" --version
@@ -72,4 +78,29 @@ install_tools() {
     echo "ci: the fault tests need root, with the right to create namespaces and to trace processes" >&2
     return 1
   fi
+}
+
+# The large tools of the cases that only a campaign runs.
+install_case_tools() {
+  command -v weed >/dev/null || from_conda_forge seaweedfs seaweedfs
+  command -v kube-apiserver >/dev/null || from_conda_forge kubernetes kubernetes-{server,client,helm} etcd
+  if ! command -v schemathesis >/dev/null; then
+    python3 -m venv "$tools/schemathesis"
+    "$tools/schemathesis/bin/pip" install --quiet --disable-pip-version-check 'schemathesis==4.*'
+  fi
+  if [ ! -d "$tools/keycloak-$keycloak_version" ]; then
+    (cd "$tools" && mvn -B -q dependency:copy "-Dartifact=org.keycloak:keycloak-quarkus-dist:$keycloak_version:tar.gz" -DoutputDirectory=.)
+    tar -C "$tools" -xf "$tools/keycloak-quarkus-dist-$keycloak_version.tar.gz"
+  fi
+  if ! command -v wrk >/dev/null; then
+    apt-get update -qq
+    apt-get install -qq --no-install-recommends wrk >/dev/null
+  fi
+  from_go nsc "github.com/nats-io/nsc/v2@$nsc_version"
+  from_go jetstream-controller "github.com/nats-io/nack/cmd/jetstream-controller@$nack_version"
+}
+
+use_case_tools() {
+  export KEYCLOAK_HOME=${KEYCLOAK_HOME:-$tools/keycloak-$keycloak_version}
+  export NACK_CRDS=${NACK_CRDS:-$(go env GOMODCACHE)/github.com/nats-io/nack@$nack_version/deploy/crds.yml}
 }

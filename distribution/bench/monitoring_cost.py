@@ -13,8 +13,8 @@ import statistics
 import sys
 import time
 
-sys.path.append(os.path.join(os.path.dirname(os.path.abspath(__file__)), '..', 'tests', 'scripts'))
-from compare_monitoring import Server
+sys.path.append(os.path.join(os.path.dirname(os.path.abspath(__file__)), '..', 'tests', 'cases'))
+from monitoring_fields import Server
 from rig import Connection
 
 CONNECTIONS = 10_000
@@ -68,7 +68,7 @@ def main():
         measure(*servers)
     finally:
         for server in servers:
-            server.close()
+            server.stop()
 
 
 if __name__ == '__main__':

@@ -8,7 +8,7 @@ A round trip is a message that a client publishes to itself, one at a time on ea
 """
 import os, subprocess, sys, tempfile, threading, time
 
-sys.path.append(os.path.join(os.path.dirname(os.path.abspath(__file__)), '..', 'tests', 'scripts'))
+sys.path.append(os.path.join(os.path.dirname(os.path.abspath(__file__)), '..', 'tests', 'rig'))
 from rig import Connection, Delivery, ServerProcess, free_port
 
 ACCOUNTS, USERS = int(os.environ.get('ACCOUNTS', 1000)), int(os.environ.get('USERS', 10000))

@@ -14,9 +14,9 @@ import struct
 import time
 
 import speed  # first: it puts the next three on the path
-from checks import connected
-from lab import main, same, until
-from leaves import leafnodes, linked, listens, nats, pair, remote, stored, with_streams
+from links_checks_lib import connected
+from links_lib import main, same, until
+from links_leaves import leafnodes, linked, listens, nats, pair, remote, stored, with_streams
 
 LEAVES = 1000
 

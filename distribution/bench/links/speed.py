@@ -14,12 +14,12 @@ import sys
 import threading
 import time
 
-sys.path.append(os.path.join(os.path.dirname(os.path.abspath(__file__)), '..', '..', 'tests', 'scripts', 'links'))
-import clusters
-import gateways
-import leaves
-from checks import connected
-from lab import main, until
+sys.path.append(os.path.join(os.path.dirname(os.path.abspath(__file__)), '..', '..', 'tests', 'cases'))
+import links_clusters as clusters
+import links_gateways as gateways
+import links_leaves as leaves
+from links_checks_lib import connected
+from links_lib import main, until
 
 BENCH = os.path.dirname(os.path.abspath(__file__)) + '/../bench.sh'
 MODES = os.environ.get('MODES', '1to1-128,fan-10,rtt-256,rtt-1').split(',')

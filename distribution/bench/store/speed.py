@@ -10,8 +10,9 @@ import sys
 import tempfile
 import time
 
-sys.path.append(os.path.join(os.path.dirname(os.path.abspath(__file__)), '..', '..', 'tests', 'scripts', 'store'))
-from harness import Server, wait_for
+sys.path.append(os.path.join(os.path.dirname(os.path.abspath(__file__)), '..', '..', 'tests', 'rig'))
+from jetstream_rig import Server
+from rig import wait_until
 
 PUBLISH = 'bench js pub async {0} --stream {0} --batch 4000 --no-progress --msgs {1} {2}'
 
@@ -27,7 +28,7 @@ def mirror(server, count):
     def work():
         server.nats(PUBLISH.format('O', count, ''))
         lags.append(count - server.client.state('M')['messages'])
-        wait_for(lambda: server.client.state('M')['messages'] == count, 'the mirror')
+        wait_until(lambda: server.client.state('M')['messages'] == count, 'the mirror')
     lags = []
     server.client.add_stream('O')
     server.client.add_stream('M', mirror={'name': 'O'})

@@ -1,4 +1,5 @@
 """The alerts on gateways, leaf nodes, certificates and archives fire alone, and clear. Needs openssl."""
+# case: gate=rotation seconds=30 cpu=10 needs=prometheus,openssl
 
 import subprocess
 import tempfile

@@ -1,4 +1,5 @@
 """A diverged replica, a blocked election and an unclean one are one alert each."""
+# case: gate=rotation seconds=30 cpu=10 needs=prometheus
 
 import signal
 from pathlib import Path

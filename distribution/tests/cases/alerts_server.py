@@ -1,4 +1,5 @@
 """The alerts on a server's resources, clients and plugins fire alone, and clear. Needs unshare, for a small disk."""
+# case: gate=rotation seconds=30 cpu=10 needs=prometheus,unshare
 
 import os
 import shlex

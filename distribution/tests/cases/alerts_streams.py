@@ -1,4 +1,5 @@
 """The alerts on consumers, streams and storage limits fire alone, and clear."""
+# case: gate=rotation seconds=30 cpu=10 needs=prometheus
 
 from alerts_lib import Prometheus, Single, must
 from cluster_lib import SECOND

@@ -1,4 +1,5 @@
 """While a bucket does not answer, a request for an archived message waits. Requests that need only local messages go on."""
+# case: gate=rotation seconds=30 cpu=10
 
 import threading
 import time

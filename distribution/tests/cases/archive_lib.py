@@ -11,25 +11,15 @@ import subprocess
 import sys
 import tempfile
 import threading
-import time
-from collections.abc import Callable
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
 from typing import Any
 
 from cluster_lib import port
+from rig import eventually
 
 HOME = Path(sys.argv[1]).resolve().parent.parent
 SECRET = "never-in-a-log"
-
-
-def eventually(condition: Callable[[], Any], seconds: float = 90) -> bool:
-    end = time.time() + seconds
-    while not condition():
-        if time.time() > end:
-            return False
-        time.sleep(0.2)
-    return True
 
 
 def plugins() -> Path:

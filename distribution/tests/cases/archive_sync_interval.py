@@ -1,4 +1,5 @@
 """With the sync_interval of nats-server, a replicated stream still writes a manifest about every upload_delay, as the manual promises of a restore."""
+# case: gate=rotation seconds=30 cpu=10
 
 import time
 

@@ -1,4 +1,5 @@
 """Another JVM with only Chronicle Queue tails a million messages once and in order, while the server is killed ten times."""
+# case: gate=rotation seconds=30 cpu=10
 
 import atexit
 import glob

@@ -1,11 +1,9 @@
 """The manual's Keycloak example against a real Keycloak on loopback, with the nats CLI, nats.py and paho-mqtt.
 
-Only the example's addresses and store directory are changed. It needs pip, nats in PATH, and an unpacked Keycloak in KEYCLOAK_HOME:
-
-    mvn dependency:copy -Dartifact=org.keycloak:keycloak-quarkus-dist:26.7.3:tar.gz -DoutputDirectory=.
-
-Keycloak runs on the JDK in KEYCLOAK_JAVA_HOME, if that is set, with a database in memory. Its first start takes minutes, so set CASE_SECONDS=900.
+Only the example's addresses and store directory are changed. KEYCLOAK_HOME is an unpacked Keycloak.
+Keycloak runs on the JDK in KEYCLOAK_JAVA_HOME, if that is set, with a database in memory.
 """
+# case: gate=rotation seconds=30 cpu=10 needs=nats,network,KEYCLOAK_HOME
 
 from __future__ import annotations
 

@@ -1,4 +1,5 @@
-"""nsc pushes, pulls, revokes and prunes against three servers. Needs nsc on the PATH, or Go to install it."""
+"""nsc pushes, pulls, revokes and prunes against three servers."""
+# case: gate=rotation seconds=30 cpu=10 needs=nsc
 
 import contextlib
 import glob
@@ -13,14 +14,10 @@ from cluster_lib import port, until
 from operator_lib import LISTEN, admits, routes
 
 home = tempfile.mkdtemp()
-exe = shutil.which("nsc")
-if not exe:
-    subprocess.run(["go", "install", "github.com/nats-io/nsc/v2@v2.15.0"], env={**os.environ, "GOBIN": home}, check=True)
-    exe = home + "/nsc"
 
 
 def nsc(words, store="store", fails=False):
-    done = subprocess.run([exe, "--all-dirs", f"{home}/{store}", *words.split()], capture_output=True, text=True, timeout=60, check=False)
+    done = subprocess.run(["nsc", "--all-dirs", f"{home}/{store}", *words.split()], capture_output=True, text=True, timeout=60, check=False)
     assert (done.returncode != 0) == fails, f"nsc {words}: {done.stdout}{done.stderr}"
     return done.stdout + done.stderr
 

@@ -1,19 +1,17 @@
 """A server that does not apply read limits reads nothing over a route or a gateway.
 
-It is the nats-server in NATS_REFERENCE or PATH; that may also be an earlier release of Natrium.
+It is the nats-server in NATS_REFERENCE; that may also be an earlier release of Natrium.
 """
+# case: gate=rotation seconds=30 cpu=10 needs=reference
 
 import os
-import shutil
 
 import peer
 from cluster_lib import Cluster, port, until
 from peer import check, done
 from reads_lib import ACCOUNTS, OPTION, User, allowed, fill, refused, same
 
-reference = os.environ.get("NATS_REFERENCE") or shutil.which("nats-server")
-if not check("NATS_REFERENCE or PATH has a nats-server", reference):
-    done()
+reference = os.environ["NATS_REFERENCE"]
 gateways = {name: port() for name in "abc"}
 cluster = Cluster(start=False)
 for name, number in gateways.items():

@@ -1,4 +1,5 @@
 """Two of three stores come from backups. Their election obeys the option, also after a restart, and is reported. Natrium only."""
+# case: gate=rotation seconds=30 cpu=10
 
 import json
 import os

@@ -1,16 +1,14 @@
 """After an upgrade, the scrub finds the differences that 0.4.0 has left. NATRIUM_OLD is the executable of 0.4.0. Natrium only."""
+# case: gate=rotation seconds=30 cpu=10 needs=natrium-0.4.0
 
 import os
 import sys
 
 from cluster_lib import Cluster, Worker, problem, until
 from divergence_lib import adopt, body, five_messages, fork, orphans, put, replication
-from peer import check, done, note
+from peer import check, done
 
-NEW, OLD = sys.argv[1], os.environ.get("NATRIUM_OLD")
-if not OLD:
-    note("skipped", "NATRIUM_OLD is not set")
-    done()
+NEW, OLD = sys.argv[1], os.environ["NATRIUM_OLD"]
 STREAMS = ("FOLLOWS", "LEADS", "PAIR")
 
 
@@ -19,7 +17,7 @@ def write(js: Worker, text: str) -> None:
         put(js, stream, text, 10)
 
 
-sys.argv[1] = str(OLD)
+sys.argv[1] = OLD
 cluster = Cluster(jetstream='key: "a key for the stores of this case"')
 for name in (*STREAMS, "SAME"):
     five_messages(cluster, name, compression="s2")

@@ -1,9 +1,8 @@
 """Prints the CPU time of a server with 5,000 consumers, each with its own filter and a backlog. It takes 150 s, on Linux."""
+# case: gate=rotation seconds=30 cpu=10
 
-import os
 import time
 import urllib.request
-from pathlib import Path
 
 from parity_lib import Js, single
 from peer import check, done, note
@@ -11,19 +10,14 @@ from peer import check, done, note
 STREAMS, CONSUMERS, SECONDS = 10, 500, 30
 
 
-def cpu_seconds(pid: int) -> float:
-    fields = Path(f"/proc/{pid}/stat").read_text().rsplit(")", 1)[1].split()
-    return (int(fields[11]) + int(fields[12])) / os.sysconf("SC_CLK_TCK")
-
-
 def measure(path: str = "") -> float:
     """Percent of a core, while a path is read every three seconds."""
-    start, before = time.monotonic(), cpu_seconds(server.process.pid)
+    start, before = time.monotonic(), server.cpu_seconds()
     for _ in range(SECONDS // 3):
         if path:
             read(path)
         time.sleep(3)
-    return round(100 * (cpu_seconds(server.process.pid) - before) / (time.monotonic() - start), 2)
+    return round(100 * (server.cpu_seconds() - before) / (time.monotonic() - start), 2)
 
 
 def read(path: str) -> None:

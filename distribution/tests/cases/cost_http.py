@@ -2,13 +2,13 @@
 
 Needs wrk and nats. Run it with python3 and the executable, on an idle machine.
 """
+# case: gate=rotation seconds=30 cpu=10 needs=nats,wrk
 
 import base64
 import os
 import re
 import statistics
 import subprocess
-from pathlib import Path
 
 from http_lib import API, JETSTREAM, nats
 from peer import Server, note
@@ -16,11 +16,6 @@ from peer import Server, note
 PASSWORD, MESSAGES = "a-password-that-is-long-enough", 256_000
 os.environ.update(NATS_USER="app", NATS_PASSWORD=PASSWORD)
 HASH = nats(0, "server", "passwd", "--pass", PASSWORD, "--cost", "8").decode().strip()
-
-
-def cpu_seconds():
-    fields = Path(f"/proc/{server.process.pid}/stat").read_text().rsplit(")", 1)[1].split()
-    return (int(fields[11]) + int(fields[12])) / os.sysconf("SC_CLK_TCK")
 
 
 def by_http():
@@ -41,9 +36,9 @@ with Server(JETSTREAM + API + f'authorization {{ user: app, password: "{HASH}", 
     rounds = {by_http: [], by_nats: []}
     for _ in range(4):
         for way, figures in rounds.items():
-            before = cpu_seconds()
+            before = server.cpu_seconds()
             rate, count = way()
-            figures.append((rate, (cpu_seconds() - before) / count * 1e6))
+            figures.append((rate, (server.cpu_seconds() - before) / count * 1e6))
             note(way.__name__, "{:.0f}/s, {:.1f} µs of the server's CPU time each".format(*figures[-1]))
     for column, name in enumerate(("rate", "CPU time")):
         ratios = [http[column] / client[column] for http, client in zip(*rounds.values())]

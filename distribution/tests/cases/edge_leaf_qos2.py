@@ -1,15 +1,12 @@
 """A nats-server leaf node that keeps its MQTT sessions at this hub (js_domain) takes publishes with QoS 2, also if the hub had an MQTT client first."""
+# case: gate=rotation seconds=30 cpu=10 needs=reference
 
 import os
-import shutil
 
 import peer
 from edge_lib import BROKER, Mqtt, ask, client, complaints, crosses
 
-reference = os.environ.get("NATS_REFERENCE") or shutil.which("nats-server")
-if not reference:
-    peer.check("NATS_REFERENCE or PATH has a nats-server", False)
-    peer.done()
+reference = os.environ["NATS_REFERENCE"]
 port = peer.free_port()
 with peer.Server(BROKER.replace("jetstream {", "jetstream { domain: hub,") + f'leafnodes {{ listen: "127.0.0.1:{port}" }}') as hub, peer.Server(
         'listen: "127.0.0.1:@PORT@"\nserver_name: site\nmqtt { listen: "127.0.0.1:@WS@", js_domain: hub }\n'

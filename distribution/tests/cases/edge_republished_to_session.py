@@ -1,4 +1,5 @@
 """A device's QoS 1 message that a stream republishes reaches connected MQTT subscribers of the new subject, stored sessions too."""
+# case: gate=rotation seconds=30 cpu=10
 
 import peer
 from edge_lib import BROKER, Mqtt, ask, client

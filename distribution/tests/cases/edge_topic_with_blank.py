@@ -1,4 +1,5 @@
 """A topic with a blank, which MQTT allows, is delivered and does not end the connection."""
+# case: gate=rotation seconds=30 cpu=10
 
 import peer
 from edge_lib import BROKER, Mqtt

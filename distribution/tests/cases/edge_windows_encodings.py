@@ -1,4 +1,5 @@
 """A configuration or operator file with a byte order mark, or in UTF-16, is read."""
+# case: gate=rotation seconds=30 cpu=10
 
 import subprocess
 import sys

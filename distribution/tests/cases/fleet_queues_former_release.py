@@ -1,4 +1,5 @@
 """Groups and queues that 0.4.0 has stored work while one server of three is upgraded. NATRIUM_OLD is the executable of 0.4.0."""
+# case: gate=rotation seconds=30 cpu=10 needs=natrium-0.4.0
 
 import os
 import struct
@@ -6,12 +7,9 @@ import sys
 
 from cluster_lib import until
 from fleet_lib import Brokers, connect
-from peer import check, done, note
+from peer import check, done
 
-NEW, OLD = sys.argv[1], os.environ.get("NATRIUM_OLD")
-if not OLD:
-    note("skipped", "NATRIUM_OLD is not set")
-    done()
+NEW, OLD = sys.argv[1], os.environ["NATRIUM_OLD"]
 
 
 def publish(topic: str, batches: int, size: int = 0, properties: bytes = b"") -> None:
@@ -27,7 +25,7 @@ def stored() -> int:
     return int(js.api("STREAM.INFO.$MQTT_msgs")["state"]["messages"])
 
 
-sys.argv[1] = str(OLD)
+sys.argv[1] = OLD
 cluster = Brokers()
 cluster.lead_all("c")
 js = cluster.client("c")

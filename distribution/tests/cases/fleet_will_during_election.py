@@ -1,4 +1,5 @@
 """Devices drop off a healthy server while the streams of MQTT elect a leader. Their wills are retained, and reach a persistent session."""
+# case: gate=rotation seconds=30 cpu=10
 
 import time
 

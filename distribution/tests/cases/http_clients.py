@@ -2,6 +2,7 @@
 
 Needs curl, nats, nginx and chromium.
 """
+# case: gate=rotation seconds=30 cpu=10 needs=curl,nats,nginx,chromium
 
 import json
 import os
@@ -13,8 +14,9 @@ import tempfile
 from contextlib import ExitStack, suppress
 from pathlib import Path
 
-from http_lib import curl, events, nats, nats_command, next_data, until
+from http_lib import curl, events, nats, nats_command, next_data
 from peer import check, done
+from rig import eventually as until
 
 # isort: split
 from cluster_rig import Cluster, lasting_port

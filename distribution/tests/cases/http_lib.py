@@ -2,7 +2,6 @@
 
 import os
 import subprocess
-import time
 
 os.environ["NATRIUM_PLUGINS"] = "http,auth-oidc,quotas"
 API = 'http_api { listen: "127.0.0.1:@WS@" }\n'
@@ -38,12 +37,3 @@ def nats_command(port, *words):
 
 def nats(port, *words, data=None):
     return subprocess.run(nats_command(port, *words), input=data, capture_output=True, check=True, timeout=120).stdout
-
-
-def until(condition, seconds=90):
-    end = time.monotonic() + seconds
-    while not condition():
-        if time.monotonic() > end:
-            return False
-        time.sleep(0.1)
-    return True

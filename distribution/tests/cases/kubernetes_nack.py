@@ -1,13 +1,9 @@
 """The Helm chart with the shipped values: NACK manages JetStream without drift, a service account logs in, and lost pods raise an alert.
 
-PATH needs openssl, nats, prometheus, and these:
-
-    micromamba install -c conda-forge kubernetes-server kubernetes-client kubernetes-helm etcd
-    go install github.com/nats-io/nack/cmd/jetstream-controller@v0.23.0
-
 NATS_CHART names the chart's folder or archive, and NACK_CRDS the file deploy/crds.yml of NACK. The case watches for drift
-for DRIFT_SECONDS, by default 300, so run.sh needs CASE_SECONDS=600. It has a network of its own, and runs no kubelet.
+for DRIFT_SECONDS, by default 300. It has a network of its own, and runs no kubelet.
 """
+# case: gate=rotation seconds=30 cpu=10 needs=prometheus,openssl,unshare,ip,nats,etcd,kube-apiserver,kubectl,helm,jetstream-controller,NATS_CHART,NACK_CRDS
 
 import json
 import os

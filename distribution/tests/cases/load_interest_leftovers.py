@@ -1,4 +1,5 @@
 """An interest stream keeps no message that no consumer wants, also if the interest ends during publishes."""
+# case: gate=rotation seconds=30 cpu=10
 
 from functools import partial
 

@@ -5,7 +5,6 @@ from __future__ import annotations
 import atexit
 import contextlib
 import os
-import shutil
 import signal
 import subprocess
 import sys
@@ -19,11 +18,9 @@ from cluster_lib import Worker
 from parity_lib import SINGLE
 
 NATRIUM = str(Path(sys.argv[1]).resolve().with_name("natrium"))
-REFERENCE = os.environ.get("NATS_REFERENCE") or shutil.which("nats-server")
+REFERENCE = os.environ["NATS_REFERENCE"]
 DOMAIN = 'listen: "127.0.0.1:@PORT@"\njetstream { store_dir: "@DIR@/store", domain: %s }\nleafnodes { %s }\n'
 HUB = DOMAIN % ("hub", 'listen: "127.0.0.1:@WS@"')
-if not peer.check("NATS_REFERENCE or PATH has a nats-server", REFERENCE):
-    peer.done()
 
 
 def start(config: str, **more: Any) -> peer.Server:

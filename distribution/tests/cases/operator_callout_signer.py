@@ -1,4 +1,5 @@
 """The answer of an auth callout counts only if the service's account or one of its unscoped signing keys signed it."""
+# case: gate=rotation seconds=30 cpu=10
 
 import threading
 

@@ -1,4 +1,5 @@
 """An account that is deleted while one server of a cluster is down ends on that server too, and returns on none."""
+# case: gate=rotation seconds=30 cpu=10
 
 import tempfile
 import time

@@ -1,4 +1,5 @@
 """An operator whose JWT has expired vouches for nobody new. Connected clients stay, also over a reload."""
+# case: gate=rotation seconds=30 cpu=10
 
 import time
 

@@ -1,4 +1,5 @@
 """A rolling upgrade keeps the accounts and deletions of a release that stored no delete requests. Needs its executable in NATRIUM_OLD."""
+# case: gate=rotation seconds=30 cpu=10 needs=natrium-0.3.0
 
 import os
 import tempfile
@@ -10,10 +11,7 @@ from peer import Key
 
 realm, gone, back, missed = Realm(), Key("A"), Key("A"), Key("A")
 tokens = {each: realm.account(each, top=ago(120)) for each in (gone, back, missed)}
-ports, old = {"a": port(), "b": port()}, os.environ.get("NATRIUM_OLD")
-if not old:
-    peer.note("skipped", "NATRIUM_OLD is not set")
-    peer.done()
+ports, old = {"a": port(), "b": port()}, os.environ["NATRIUM_OLD"]
 folders = {"a": stored(tempfile.mkdtemp(), *tokens.values()), "b": stored(tempfile.mkdtemp(), tokens[missed])}
 
 

@@ -1,4 +1,5 @@
 """A release that ignores natrium.order_by, given in NATRIUM_OLD, never leads a consumer whose order is in force."""
+# case: gate=rotation seconds=30 cpu=10 needs=natrium-0.3.0
 
 import os
 import sys
@@ -8,11 +9,8 @@ from cluster_lib import SECOND, Cluster, Worker, problem, sequences
 from parity_lib import SINGLE, until
 from peer import Server, check, done, note
 
-NEW, OLD = sys.argv[1], os.environ.get("NATRIUM_OLD")
+NEW, OLD = sys.argv[1], os.environ["NATRIUM_OLD"]
 ORDERED = {"ack_wait": 3600 * SECOND, "metadata": {"natrium.order_by": "subject"}}
-if not OLD:
-    note("skipped", "NATRIUM_OLD is not set")
-    done()
 
 
 def order(js, stream, name):

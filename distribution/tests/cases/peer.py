@@ -14,7 +14,7 @@ import sys
 import tempfile
 import time
 
-sys.path.append(os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "scripts"))
+sys.path.append(os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "rig"))
 from rig import Connection, Delivery, ServerProcess, free_port
 
 BAD = []

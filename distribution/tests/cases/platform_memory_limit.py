@@ -2,6 +2,7 @@
 
 ALONE_MIB and CLUSTER_MIB list the limits to try, by default the minimums.
 """
+# case: gate=rotation seconds=30 cpu=10
 
 import os
 

@@ -1,4 +1,5 @@
 """A paused process fails no plugin, a failed plugin restarts, and a server without a transport exits."""
+# case: gate=rotation seconds=30 cpu=10 needs=javac
 
 import re
 import signal

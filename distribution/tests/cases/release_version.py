@@ -1,4 +1,5 @@
 """The log, INFO, /varz and `natrium version` name the same build, and -v stays one line."""
+# case: gate=rotation seconds=30 cpu=10
 
 import json
 import subprocess

@@ -1,4 +1,5 @@
 """The OpenTelemetry plugin waits for a slow collector, obeys its answers, and does not hold up a shutdown."""
+# case: gate=rotation seconds=30 cpu=10
 
 import gzip
 import json

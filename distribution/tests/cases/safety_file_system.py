@@ -1,4 +1,5 @@
 """A store without hard links falls back to plain files, and keeps what Chronicle Queue wrote. Linux with strace."""
+# case: gate=rotation seconds=30 cpu=10 needs=strace
 
 import os
 import sys

@@ -1,4 +1,5 @@
 """The new leader of a work queue with a large backlog on a slow disk disturbs no other stream."""
+# case: gate=rotation seconds=30 cpu=10 needs=strace
 
 import time
 

@@ -1,7 +1,7 @@
-"""Relayed accounts and a leaf cluster on two clusters, beside a cluster of the server in NATS_REFERENCE or PATH, which may be an earlier Natrium."""
+"""Relayed accounts and a leaf cluster on two clusters, beside a cluster of the server in NATS_REFERENCE, which may be an earlier Natrium."""
+# case: gate=rotation seconds=30 cpu=10 needs=reference
 
 import os
-import shutil
 import tempfile
 import time
 
@@ -9,9 +9,7 @@ import peer
 from peer import Key, check, done
 from topology_lib import Operator, Sites, Worker, creds, port, until
 
-reference = os.environ.get("NATS_REFERENCE") or shutil.which("nats-server")
-if not check("NATS_REFERENCE or PATH has a nats-server", reference):
-    done()
+reference = os.environ["NATS_REFERENCE"]
 
 
 class MixedSites(Sites):

@@ -1,4 +1,5 @@
 """A work queue and a stream that is copied move to another cluster and back while they are used, in an account that has no room for a second copy."""
+# case: gate=rotation seconds=30 cpu=10
 
 import threading
 import time

@@ -1,4 +1,5 @@
 """Any later message on a schedule's subject ends the schedule, also one that another schedule delivers."""
+# case: gate=rotation seconds=30 cpu=10
 
 import time
 

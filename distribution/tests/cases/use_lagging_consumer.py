@@ -1,4 +1,5 @@
 """A consumer whose backlog grows all the time needs attention, although it still gets messages."""
+# case: gate=rotation seconds=30 cpu=10
 
 import json
 import time

@@ -15,7 +15,7 @@ from collections.abc import Callable, Iterable
 from pathlib import Path
 from typing import Any
 
-sys.path.append(str(Path(__file__).resolve().parent.parent / "scripts"))
+sys.path.append(str(Path(__file__).resolve().parent.parent / "rig"))
 from rig import Connection, Delivery, ServerProcess
 
 CLI = os.environ.get("NATS_CLI", "nats")

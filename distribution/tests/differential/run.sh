@@ -1,7 +1,6 @@
 #!/bin/bash
 # Compares a build of Natrium with nats-server. See README.md.
 set -euo pipefail
-reference_version=2.15.4
 
 usage() {
   echo "usage: $0 HOME/bin/nats-server ci|all|new|one [FLAG...]" >&2
@@ -14,14 +13,7 @@ shift 2
 flags=("$@")
 case $mode in ci | all | new | one) ;; *) usage ;; esac
 
-reference=${NATS_REFERENCE:-$(command -v nats-server || true)}
-# The one on the PATH may be another version, or Natrium itself.
-if [ -z "${NATS_REFERENCE:-}" ] && ! go version -m "$reference" 2>/dev/null | grep -w "v$reference_version" >/dev/null; then
-  tools=${XDG_CACHE_HOME:-$HOME/.cache}/natrium-reference/$reference_version
-  reference=$tools/nats-server
-  [ -x "$reference" ] || GOBIN=$tools GOTOOLCHAIN=go1.27.3 go install "github.com/nats-io/nats-server/v2@v$reference_version"
-fi
-
+reference=$("$(dirname "$0")/../rig/reference.sh")
 work=$(mktemp -d "${TMPDIR:-/tmp}/natrium-differential.XXXXXX")
 trap 'rm -rf "$work/home" "$work/differential"' EXIT
 go -C "$(dirname "$0")" build -buildvcs=false -o "$work/differential" .
@@ -36,7 +28,7 @@ namespace=(unshare --mount)
 if "${namespace[@]}" mount -t tmpfs tmpfs "$work"; then
   tester=("${namespace[@]}" "${tester[@]}" -mount)
 else
-  echo "differential: cannot mount a tmpfs in a namespace of its own, so full-disk is left out" >&2
+  echo "skipped full-disk: cannot mount a tmpfs in a namespace of its own" >&2
 fi
 
 failed=0

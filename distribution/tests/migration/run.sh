@@ -1,7 +1,6 @@
 #!/bin/bash
 # Checks `natrium migrate` with a copy of an installation. See README.md.
 set -euo pipefail
-reference_version=${NATS_VERSION:-2.15.4}
 
 usage() {
   echo "usage: $0 HOME/bin/nats-server ci|flows|faults|speed|one [FLAG...]" >&2
@@ -30,14 +29,7 @@ case $2 in
   *) usage ;;
 esac
 
-reference=${NATS_REFERENCE:-$(command -v nats-server || true)}
-# The one on the PATH may be another version, or Natrium itself.
-if [ -z "${NATS_REFERENCE:-}" ] && ! go version -m "$reference" 2>/dev/null | grep -w "v$reference_version" >/dev/null; then
-  tools=${XDG_CACHE_HOME:-$HOME/.cache}/natrium-reference/$reference_version
-  reference=$tools/nats-server
-  [ -x "$reference" ] || GOBIN=$tools GOTOOLCHAIN=go1.27.3 go install "github.com/nats-io/nats-server/v2@v$reference_version"
-fi
-
+reference=$("$(dirname "$0")/../rig/reference.sh")
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 go -C "$(dirname "$0")" build -buildvcs=false -o "$work/migration" .

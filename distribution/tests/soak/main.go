@@ -19,6 +19,7 @@ var (
 	seed      = flag.Uint64("seed", 1, "seed of the payloads, the clients' choices and churn")
 	rate      = flag.Int("rate", 40, "messages per second of each publisher, at most")
 	cycleTime = flag.Duration("cycle", 20*time.Second, "least time for a round of churn, a sample and a disturbance")
+	growth    = flag.Bool("growth", true, "fail if a figure grows; a run that is too short to fill the caches needs false")
 	output    = flag.String("out", "", "new directory for the results, logs and stores; default a temporary one")
 	churnPath = flag.String("churn", "churn", "the executable of churn")
 	jcmdPath  = flag.String("jcmd", "jcmd", "the JDK's jcmd, which measures the live heap")

@@ -75,7 +75,7 @@ func (r *run) report() (passed bool, err error) {
 			for _, source := range sources {
 				if s := seriesOf(r.samples, f, source); len(s) > 0 {
 					line, isFlat := s.judge(minutes)
-					passed = passed && isFlat
+					passed = passed && (isFlat || !*growth)
 					fmt.Fprintf(&text, "%-23s %-9s %s\n", f.title, source, line)
 				}
 			}

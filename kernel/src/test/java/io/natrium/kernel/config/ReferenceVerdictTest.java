@@ -30,7 +30,7 @@ import org.junit.jupiter.api.TestFactory;
 
 /**
  * Compares with what nats-server says to the same files. The verdicts were recorded by {@code
- * distribution/tests/scripts/record-config-verdicts.sh}.
+ * distribution/tests/differential/record-config-verdicts.sh}.
  */
 class ReferenceVerdictTest {
 

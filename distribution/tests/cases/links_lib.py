@@ -1,4 +1,4 @@
-"""Servers of both kinds on loopback, clients, and cables that can fail. The other scripts here build on it."""
+"""Servers of both kinds on loopback, clients, and cables that can fail. Not a case."""
 import argparse
 import collections
 import contextlib
@@ -15,21 +15,16 @@ import time
 import traceback
 import urllib.request
 
-sys.path.append(os.path.join(os.path.dirname(os.path.abspath(__file__)), '..'))
+import peer  # noqa: F401 (puts the rig on the path)
 from cluster_rig import cluster_block, lasting_port as free_port
-from rig import READY, Connection, Delivery, ServerProcess, publication
+from rig import READY, Connection, Delivery, ServerProcess, publication, wait_until
 
 Message = collections.namedtuple('Message', 'subject reply headers data')
 numbers = itertools.count(1)
 
 
 def until(condition, what, seconds=30):
-    """Waits for a condition and returns the seconds that it took."""
-    start = time.monotonic()
-    while not condition():
-        assert time.monotonic() - start < seconds, f'not within {seconds} s: {what}'
-        time.sleep(.02)
-    return round(time.monotonic() - start, 2)
+    return wait_until(condition, what, seconds, .02)
 
 
 def same(found, expected, what=''):
@@ -257,7 +252,7 @@ def main(description, scenarios, kinds):
             except Exception as failure:
                 failures += 1
                 places = ' '.join(f'{at.name}:{at.lineno}' for at in traceback.extract_tb(failure.__traceback__)[1:])
-                print('FAILED', name, letters, repr(failure), 'at', places, flush=True)
+                print('BAD   ', name, letters, repr(failure), 'at', places, flush=True)
                 for server in lab.servers:
                     if given.logs and server.process:
                         print('---', server.name, *server.log().splitlines()[-15:], sep='\n')

@@ -6,7 +6,7 @@ import signal
 import threading
 import time
 
-from lab import background, numbers, same, settle, until
+from links_lib import background, numbers, same, settle, until
 
 ACCOUNTS = '''
 accounts {

@@ -1,5 +1,8 @@
 #!/usr/bin/env python3
 """Tries superclusters of Natrium (N) and nats-server (R). A dash in the kinds separates clusters."""
+# case: gate=rotation seconds=30 cpu=10 needs=openssl,reference part=faults args="NATS_REFERENCE killed paused partitioned --kinds NN-NN-N"
+# case: gate=rotation seconds=30 cpu=10 needs=openssl,reference part=NN-RR-N args="NATS_REFERENCE --kinds NN-RR-N"
+# case: gate=rotation seconds=30 cpu=10 needs=openssl,reference part=RN-NR-R args="NATS_REFERENCE --kinds RN-NR-R"
 import base64
 import itertools
 import json
@@ -8,10 +11,10 @@ import socket
 import threading
 import time
 
-import checks
-import leaves
-from checks import ACCOUNTS, JETSTREAM, connected
-from lab import Cable, background, cluster_block, free_port, main, same, settle, until
+import links_checks_lib as checks
+import links_leaves as leaves
+from links_checks_lib import ACCOUNTS, JETSTREAM, connected
+from links_lib import Cable, background, cluster_block, free_port, main, same, settle, until
 
 
 def block(server, cluster, remotes, more='', host='127.0.0.1'):

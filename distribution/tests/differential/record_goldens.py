@@ -15,6 +15,7 @@ import socket
 import sys
 import tempfile
 
+sys.path.append(os.path.join(os.path.dirname(os.path.abspath(__file__)), '..', 'rig'))
 from rig import ServerProcess
 
 GOLDEN = os.path.join(os.path.dirname(os.path.abspath(__file__)), '..', 'integration', 'src', 'test', 'resources', 'golden')

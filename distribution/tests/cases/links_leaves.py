@@ -4,6 +4,10 @@
 With --kinds RR each scenario but `responder` shows that it expects what nats-server does. Several of them need the nats
 command line, on the PATH or in NATS_CLI.
 """
+# case: gate=rotation seconds=30 cpu=10 needs=openssl,nats,reference part=faults args="NATS_REFERENCE killed paused partitioned --kinds NN"
+# case: gate=rotation seconds=30 cpu=10 needs=openssl,nats,reference part=NN args="NATS_REFERENCE --kinds NN"
+# case: gate=rotation seconds=30 cpu=10 needs=openssl,nats,reference part=NR args="NATS_REFERENCE --kinds NR"
+# case: gate=rotation seconds=30 cpu=10 needs=openssl,nats,reference part=RN args="NATS_REFERENCE --kinds RN"
 import base64
 import collections
 import contextlib
@@ -19,8 +23,9 @@ import subprocess
 import time
 import urllib.error
 
-import checks
-from lab import Cable, background, cluster_block, free_port, hang_up, main, numbers, same, settle, until
+import links_checks_lib as checks
+from links_lib import Cable, background, cluster_block, free_port, hang_up, main, numbers, same, settle, until
+from peer import Key
 
 USERS = '''accounts { A { users: [{user: a, password: a} %s], %s }, B { users: [{user: b, password: b}], %s }
   SYS { users: [{user: sys, password: sys}] } }
@@ -269,13 +274,11 @@ def nats(lab, *arguments, given=''):
 def logins(lab, kinds):
     """A user of the listener, an nkey, a certificate, a token, and none; a wrong one stays out."""
     hub, leaf = servers(lab, kinds)
-    nats(lab, 'auth', 'nkey', 'gen', 'user', '--output', f'{lab.folder}/seed')
-    key, seed = nats(lab, 'auth', 'nkey', 'show', f'{lab.folder}/seed'), open(f'{lab.folder}/seed').read().strip()
-    files = lab.certificate('own')
+    key, files = Key('U'), lab.certificate('own')
     leaf.start(PLAIN + leafnodes())
     for server, users, tls, login, more, account in (
             (PLAIN, 'user: l, password: "p@ss", account: B', '', 'l:p%40ss@', '', 'B'),
-            (PLAIN, f'nkey: {key}, account: B', '', '', f'nkey: {seed}', 'B'),
+            (PLAIN, f'nkey: {key.public}, account: B', '', '', f'nkey: {key.seed}', 'B'),
             (PLAIN, 'users: [{user: localhost, account: B}]', f'tls {{ {files}, verify_and_map: true }}', '', f'tls {{ {files} }}', 'B'),
             ('authorization { token: secret }', '', '', 'secret@', '', '$G'),
             ('accounts { B {} }', 'account: B', '', '', '', 'B')):
@@ -319,15 +322,10 @@ def operator(lab, kinds):
 def callout(lab, kinds):
     """A service admits one leaf node to an account, with permissions, and refuses another."""
     hub, leaf = servers(lab, kinds)
-    seed, signed, asked = f'{lab.folder}/seed', f'{lab.folder}/signed', []
-    nats(lab, 'auth', 'nkey', 'gen', 'account', '--output', seed)
-    issuer = nats(lab, 'auth', 'nkey', 'show', seed)
+    issuer, asked = Key('A'), []
 
     def token(user, audience, **fields):
-        parts = {'typ': 'JWT', 'alg': 'ed25519-nkey'}, {'iss': issuer, 'sub': user, 'aud': audience, 'nats': fields | {'version': 2}}
-        text = '.'.join(base64.urlsafe_b64encode(json.dumps(part).encode()).decode().rstrip('=') for part in parts)
-        pathlib.Path(signed).write_text(text)
-        return text + '.' + nats(lab, 'auth', 'nkey', 'sign', signed, seed).translate(str.maketrans('+/', '-_', '='))
+        return issuer.token({'sub': user, 'aud': audience, 'nats': fields | {'version': 2}})
 
     def judge(request):
         question = json.loads(base64.urlsafe_b64decode(request.data.split('.')[1] + '=='))['nats']
@@ -336,7 +334,7 @@ def callout(lab, kinds):
             verdict = {'jwt': token(user, 'A', type='user', subs=-1, payload=-1, pub={'deny': ['x.no']})}
         service.publish(request.reply, token(user, question['server_id']['id'], type='authorization_response', **verdict))
         asked.append(question['client_info']['kind'])
-    hub.start(PLAIN.replace('timeout: 10', f'timeout: 10, auth_callout {{ issuer: {issuer}, account: B, auth_users: [a, b] }}')
+    hub.start(PLAIN.replace('timeout: 10', f'timeout: 10, auth_callout {{ issuer: {issuer.public}, account: B, auth_users: [a, b] }}')
               + leafnodes(listens(hub)))
     service = hub.client('b')
     service.subscribe('$SYS.REQ.USER.AUTH', judge)

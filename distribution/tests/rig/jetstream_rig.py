@@ -1,14 +1,11 @@
-"""A server with JetStream and a client of its API, for the scripts in this folder. Standard library only."""
+"""A server with JetStream and a client of its API, for tools that move many messages. Standard library only."""
 import collections
 import itertools
 import json
 import os
 import signal
 import subprocess
-import sys
-import time
 
-sys.path.append(os.path.join(os.path.dirname(os.path.abspath(__file__)), '..'))
 from rig import Connection, Delivery, ServerProcess, free_port
 
 CLI = os.environ.get('NATS_CLI', 'nats')
@@ -18,13 +15,6 @@ signal.signal(signal.SIGTERM, signal.default_int_handler)  # so that the servers
 
 Message = collections.namedtuple('Message', 'subject reply headers payload')
 Stored = collections.namedtuple('Stored', 'sequence time subject headers payload')
-
-
-def wait_for(condition, what):
-    end = time.monotonic() + PATIENCE
-    while not condition():
-        assert time.monotonic() < end, f'waited in vain for {what}'
-        time.sleep(0.05)
 
 
 class Server(ServerProcess):
@@ -48,10 +38,6 @@ class Server(ServerProcess):
 
     def __exit__(self, *failure):
         self.stop()
-
-    def cpu_seconds(self):
-        with open(f'/proc/{self.process.pid}/stat') as stat:
-            return sum(map(int, stat.read().split()[13:15])) / os.sysconf('SC_CLK_TCK')
 
     def command(self, words):
         return [CLI, '-s', f'127.0.0.1:{self.port}', '--timeout', '30s', *words.split()]

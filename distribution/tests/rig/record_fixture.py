@@ -8,7 +8,7 @@ import sys
 import tempfile
 import time
 
-from harness import Server
+from jetstream_rig import Server
 
 CENTURY = 100 * 365 * 86400 * 10**9
 

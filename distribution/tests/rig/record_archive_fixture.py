@@ -9,7 +9,7 @@ import sys
 import tempfile
 import time
 
-from harness import Server
+from jetstream_rig import Server
 
 with tempfile.TemporaryDirectory() as work:
     os.makedirs(work + '/all/archive')

@@ -1,5 +1,9 @@
 #!/usr/bin/env python3
 """Tries clusters of Natrium (N) and nats-server (R): traffic, options, reloads and faults."""
+# case: gate=rotation seconds=30 cpu=10 needs=openssl,reference part=faults args="NATS_REFERENCE killed paused partitioned --kinds NNN"
+# case: gate=rotation seconds=30 cpu=10 needs=openssl,reference part=NNN args="NATS_REFERENCE --kinds NNN"
+# case: gate=rotation seconds=30 cpu=10 needs=openssl,reference part=NRN args="NATS_REFERENCE --kinds NRN"
+# case: gate=rotation seconds=30 cpu=10 needs=openssl,reference part=RNR args="NATS_REFERENCE --kinds RNR"
 import os
 import resource
 import signal
@@ -9,10 +13,10 @@ import threading
 import time
 import unittest.mock
 
-import checks
-import leaves
-from checks import ACCOUNTS, JETSTREAM, connected
-from lab import Cable, background, cluster_block, free_port, main, same, settle, until
+import links_checks_lib as checks
+import links_leaves as leaves
+from links_checks_lib import ACCOUNTS, JETSTREAM, connected
+from links_lib import Cable, background, cluster_block, free_port, main, same, settle, until
 
 
 def block(server, routes, more='', host='127.0.0.1'):

@@ -1,12 +1,13 @@
 #!/usr/bin/env python3
 """Compares the monitoring values of two NATS servers, each as a supercluster with a leaf node, after the same traffic.
 
-  compare_cluster_monitoring.py REFERENCE_EXE EXE [--tools DIRECTORY]
+  monitoring_values.py EXE REFERENCE_EXE [--tools DIRECTORY]
 
 With --tools it also compares what nats-surveyor, prometheus-nats-exporter and nats-top from that directory show, and the
 server's own /metrics with the exporter's. monitoring_differences.txt lists what may differ; anything else is printed,
 and makes the exit status 1. Python 3.9, standard library only.
 """
+# case: gate=rotation seconds=30 cpu=10 needs=reference args=NATS_REFERENCE
 
 from __future__ import annotations
 
@@ -23,9 +24,8 @@ from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
-from cluster_rig import lasting_port
-from monitored_supercluster import SERVERS, Supercluster, until
-from rig import ServerProcess
+from monitoring_lib import SERVERS, Supercluster, lasting_port
+from rig import ServerProcess, wait_until
 
 Values = dict[str, Any]
 
@@ -89,7 +89,7 @@ def start_surveyor(stack: contextlib.ExitStack, servers: Supercluster, folder: P
     (advisories / "app.json").write_text(json.dumps({"name": "APP", "username": "app", "password": "p"}))
     flags = f"-s nats://127.0.0.1:{servers.places['b']['port']} --user sys --password p -c {len(SERVERS)} --accounts --accounts-detailed --gatewayz --raftz"
     port = start_tool(stack, folder, tools / "nats-surveyor", [*flags.split(), "--jsz", "all", "--jetstream", str(advisories)])
-    until("the surveyor listens to advisories", lambda: servers.http("b", "/connz?acc=APP")["total"])
+    wait_until(lambda: servers.http("b", "/connz?acc=APP")["total"], "the surveyor listens to advisories", 90, 0.2)
     return port
 
 
@@ -147,8 +147,8 @@ def unexpected(lines: list[str]) -> list[str]:
 
 def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("reference")
     parser.add_argument("server")
+    parser.add_argument("reference")
     parser.add_argument("--tools", type=Path)
     arguments = parser.parse_args()
     reference = observe(arguments.reference, arguments.tools, has_metrics=False)

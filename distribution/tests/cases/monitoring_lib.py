@@ -1,4 +1,4 @@
-"""Two clusters and a leaf node with fixed traffic and fixed leaders, for compare_cluster_monitoring.py."""
+"""Two clusters and a leaf node with fixed traffic and fixed leaders, for monitoring_values.py."""
 
 from __future__ import annotations
 
@@ -8,8 +8,9 @@ import time
 from collections.abc import Callable
 from typing import Any
 
+import peer  # noqa: F401 (puts the rig on the path)
 from cluster_rig import Cluster, cluster_block, lasting_port
-from rig import Connection, Delivery
+from rig import Connection, Delivery, wait_until
 
 EAST = ("a", "b", "c")
 SERVERS = (*EAST, "x", "leaf")
@@ -30,14 +31,6 @@ STREAMS: dict[str, dict[str, Any]] = {
     "MERGED": {"num_replicas": 3, "sources": [{"name": "ONE"}]},
 }
 CONSUMERS = (("THREE", "first"), ("THREE", "second"), ("JOBS", "work"), ("ONE", "single"))
-
-
-def until(what: str, holds: Callable[[], object]) -> None:
-    end = time.monotonic() + 90
-    while not holds():
-        if time.monotonic() > end:
-            raise TimeoutError(f"waited in vain until {what}")
-        time.sleep(0.2)
 
 
 class Client(Connection):
@@ -89,18 +82,18 @@ class Supercluster(Cluster):
         for name in ("a", "x"):
             self.launch(name)
             self.running[name].await_start()
-        until("x has its gateway", lambda: self.http("x", "/gatewayz").get("outbound_gateways"))
+        wait_until(lambda: self.http("x", "/gatewayz").get("outbound_gateways"), "x has its gateway", 90, 0.2)
         self.start("b", "c")
         place = self.places["leaf"]
         remotes = ", ".join(f'{{ url: "nats://{user}:p@127.0.0.1:{self.hub}", account: {user.upper()} }}' for user in ("core", "sys"))
         self.running["leaf"] = self.spawn(
             place, f'server_name: leaf\nlisten: "127.0.0.1:{place["port"]}"\nhttp: "127.0.0.1:{place["http"]}"\n'
             f"leafnodes {{ remotes: [{remotes}] }}\n{ACCOUNTS}")
-        until("all are healthy", lambda: all(self.health(name) == "ok" for name in SERVERS) and self.http("a", "/leafz")["leafnodes"] == 2)
+        wait_until(lambda: all(self.health(name) == "ok" for name in SERVERS) and self.http("a", "/leafz")["leafnodes"] == 2, "all are healthy", 90, 0.2)
         self.ids = {name: self.http(name, "/varz")["server_id"] for name in SERVERS}
         self.system = self.client("a", "sys")
         self.lead(self.system, "META.LEADER.STEPDOWN", lambda: self.http("a", "/jsz")["meta_cluster"])
-        until("the meta group is whole", lambda: sum(each["current"] for each in self.http("a", "/jsz")["meta_cluster"]["replicas"]) == 3)
+        wait_until(lambda: sum(each["current"] for each in self.http("a", "/jsz")["meta_cluster"]["replicas"]) == 3, "the meta group is whole", 90, 0.2)
 
     @staticmethod
     def lead(client: Client, request: str, group: Callable[[], Any]) -> None:
@@ -111,7 +104,7 @@ class Supercluster(Cluster):
                 time.sleep(1)
             return bool(leader == "a")
 
-        until(f"{request} has made a the leader", leads)
+        wait_until(leads, f"{request} has made a the leader", 90, 0.2)
 
     def lead_asset(self, client: Client, stream: str, consumer: str = "") -> None:
         def group() -> Any:
@@ -155,7 +148,7 @@ class Supercluster(Cluster):
             client.pub(f"$JS.API.CONSUMER.MSG.NEXT.{stream}.{name}", "10", client.inbox)
             for message in [client.message() for _ in range(10)][:7]:
                 client.must(message.reply)
-        until("the copies are complete", lambda: [self.http(name, "/jsz")["messages"] for name in ("a", "x")] == [193, 50])
+        wait_until(lambda: [self.http(name, "/jsz")["messages"] for name in ("a", "x")] == [193, 50], "the copies are complete", 90, 0.2)
 
     def masked(self, text: str) -> str:
         """Replaces what is random in each run."""

@@ -9,7 +9,7 @@ import signal
 import socket
 import subprocess
 import time
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from typing import Any, NamedTuple
 
 READY = "Server is ready"
@@ -20,6 +20,22 @@ def free_port(host: str = "127.0.0.1") -> int:
     with socket.socket(socket.AF_INET6 if ":" in host else socket.AF_INET) as probe:
         probe.bind((host, 0))
         return int(probe.getsockname()[1])
+
+
+def eventually(condition: Callable[[], object], seconds: float = 90, pause: float = 0.1) -> bool:
+    end = time.monotonic() + seconds
+    while not condition():
+        if time.monotonic() > end:
+            return False
+        time.sleep(pause)
+    return True
+
+
+def wait_until(condition: Callable[[], object], what: str, seconds: float = 60, pause: float = 0.05) -> float:
+    """Asserts that a condition comes true, and returns the seconds that it took."""
+    start = time.monotonic()
+    assert eventually(condition, seconds, pause), f"not within {seconds} s: {what}"
+    return round(time.monotonic() - start, 2)
 
 
 class ServerProcess:
@@ -40,6 +56,11 @@ class ServerProcess:
 
     def is_running(self) -> bool:
         return self.process is not None and self.process.poll() is None
+
+    def cpu_seconds(self) -> float:
+        assert self.process
+        with open(f"/proc/{self.process.pid}/stat") as stat:
+            return sum(map(int, stat.read().rsplit(")", 1)[1].split()[11:13])) / os.sysconf("SC_CLK_TCK")
 
     def log(self) -> str:
         with open(self.log_path, errors="replace") as file:

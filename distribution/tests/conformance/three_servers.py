@@ -10,7 +10,9 @@ import re
 import sys
 import urllib.request
 
-from lab import ServerProcess, cluster_block, free_port, until
+sys.path.append(str(pathlib.Path(__file__).resolve().parents[1] / 'rig'))
+from cluster_rig import cluster_block, lasting_port as free_port
+from rig import ServerProcess, wait_until
 
 
 def is_healthy(config):
@@ -24,7 +26,7 @@ def is_healthy(config):
 def pass_log(lines, configs):
     for line in lines:
         if 'Server is ready' in line:
-            until(lambda: all(map(is_healthy, configs)), 'a healthy cluster', 60)
+            wait_until(lambda: all(map(is_healthy, configs)), 'a healthy cluster', 60)
         print(line, end='', flush=True)
 
 

@@ -14,14 +14,14 @@ import tempfile
 import time
 from pathlib import Path
 
-from harness import Client, wait_for
+from jetstream_rig import Client
 
-sys.path.append(str(Path(__file__).resolve().parents[2] / 'cases'))
+sys.path.append(str(Path(__file__).resolve().parents[1] / 'cases'))
 from cluster_rig import cluster_block
 from fleet_lib import connect  # type: ignore[import-not-found]
-from rig import ServerProcess, free_port
+from rig import ServerProcess, free_port, wait_until
 
-TESTS = Path(__file__).resolve().parents[2]
+TESTS = Path(__file__).resolve().parents[1]
 NOON = 1735732800  # of 2025-01-01
 CENTURY = 100 * 365 * 86400
 LASTING = {'version': 5, 'clean': False, 'expiry': 2**32 - 1}
@@ -88,12 +88,12 @@ def record(work: Path, members: list[Member]) -> None:
         device.leave()
     queue_up(mqtt, 'news', range(5))
     queue_up(mqtt, 'jobs', range(2))
-    wait_for(lambda: client.state('$MQTT_msgs')['messages'] == 4, 'the queue limit')
+    wait_until(lambda: client.state('$MQTT_msgs')['messages'] == 4, 'the queue limit')
     for member in members:
         member.stop()
 
     client = start(members)
-    wait_for(lambda: b'"leader"' in client.request('$JS.API.STREAM.INFO.S').payload, 'a leader')
+    wait_until(lambda: b'"leader"' in client.request('$JS.API.STREAM.INFO.S').payload, 'a leader')
     set_clocks(work, NOON - 7200)
     publish(client, 21)
     client.request(client.fetch('S', 'C', 3)[1].reply, b'+ACK')

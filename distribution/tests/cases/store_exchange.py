@@ -3,6 +3,7 @@
 
 The ways are `nats stream backup` and `restore` in both directions, and `natrium import-store`.
 """
+# case: gate=rotation seconds=30 cpu=10 needs=nats,reference args=NATS_REFERENCE
 import argparse
 import hashlib
 import os
@@ -11,7 +12,9 @@ import subprocess
 import tempfile
 import time
 
-from harness import Server, wait_for
+from peer import check, done
+from jetstream_rig import Server
+from rig import wait_until
 
 HOUR = 3600 * 10**9
 STREAMS = {
@@ -51,7 +54,7 @@ def fill(client, dice):
 def add_source(client):
     """Not for backups: a restored origin is a new one, and both servers copy it again."""
     client.add_stream('SOURCED', sources=[{'name': 'PLAIN'}])
-    wait_for(lambda: client.state('SOURCED')['messages'] == client.state('PLAIN')['messages'], 'the source')
+    wait_until(lambda: client.state('SOURCED')['messages'] == client.state('PLAIN')['messages'], 'the source')
 
 
 def describe(client):
@@ -76,11 +79,8 @@ def describe(client):
 
 def compare(way, expected, client):
     found = describe(client)
-    different = [key for key in expected if found.get(key) != expected[key]]
-    for key in different:
-        print(' ', key, expected[key], 'became', found.get(key))
-    print(f'{way}: {len(expected) - len(different)} of {len(expected)} the same', flush=True)
-    return not different
+    different = {key: (value, found.get(key)) for key, value in expected.items() if found.get(key) != value}
+    check(f'{way}, all {len(expected)} facts are the same', not different, different or '')
 
 
 def move(source, target, folder):
@@ -91,25 +91,24 @@ def move(source, target, folder):
 
 def main():
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument('reference', help='command of nats-server')
     parser.add_argument('natrium', help='command of Natrium')
+    parser.add_argument('reference', help='command of nats-server')
     parser.add_argument('--format', default='archive', help='tar if the reference is 2.14 or older')
     parser.add_argument('--megabytes', type=int, default=20, help='size of one more stream for the import')
     parser.add_argument('--kill', action='store_true', help='import the store of a killed nats-server')
     options = parser.parse_args()
-    results = []
     with tempfile.TemporaryDirectory() as work:
         with Server(options.reference, work + '/first') as first:
             fill(first.client, random.Random(1))
             expected = describe(first.client)
             with Server(options.natrium, work + '/natrium', 'key: secret') as natrium:
                 move(first, natrium, work + '/there')
-                results.append(compare('restored by Natrium', expected, natrium.client))
+                compare('restored by Natrium', expected, natrium.client)
                 natrium.kill()
             with (Server(options.natrium, work + '/natrium', f'key: secret, backup_format: {options.format}') as natrium,
                   Server(options.reference, work + '/second') as second):
                 move(natrium, second, work + '/back')
-                results.append(compare('restored by nats-server', expected, second.client))
+                compare('restored by nats-server', expected, second.client)
             add_source(first.client)
             first.client.add_stream('LARGE', subjects=['large.*'])
             for number in range(options.megabytes * 256):
@@ -126,9 +125,9 @@ def main():
         subprocess.run([options.natrium, 'import-store', work + '/first'], check=True, env={**os.environ, 'LC_ALL': 'C'})
         print(f'the import took {time.monotonic() - begin:.1f} s')
         with Server(options.natrium, work + '/first') as natrium:
-            results.append(compare('imported', expected, natrium.client))
-    return 0 if all(results) else 1
+            compare('imported', expected, natrium.client)
+    done()
 
 
 if __name__ == '__main__':
-    raise SystemExit(main())
+    main()

@@ -2,6 +2,7 @@
 """The features of streams in an encrypted cluster, while its servers die, lose their disks and change their keys.
 
 Each feature is a generator. It creates its streams, and then takes one step and checks it after each fault."""
+# case: gate=rotation seconds=30 cpu=10 needs=reference args=NATS_REFERENCE
 import base64
 import datetime
 import itertools
@@ -12,7 +13,7 @@ import shutil
 import signal
 import time
 
-from lab import cluster_block, main, numbers, same, until
+from links_lib import cluster_block, main, numbers, same, until
 
 ACCOUNTS = '''accounts { A { jetstream: true, users: [{user: a, password: a}] }
                          $SYS { users: [{user: s, password: s}] } }'''

@@ -1,32 +1,30 @@
 #!/usr/bin/env python3
 """Compares the monitoring documents of two NATS servers, field by field, under the same load.
 
-  compare_monitoring.py REFERENCE_EXE EXE [PATH...]
+  monitoring_fields.py EXE REFERENCE_EXE [PATH...]
 
 Starts both with one configuration, connects the same clients, and asks both for every page. Prints each field that only
 one of them has, whose type differs, or that stands elsewhere, and each status or text of an error that differs; fields
 in EXPECTED differ on purpose (see distribution/docs/internals/deviations.md). Exits with 1 if anything is left.
 Python 3 and its standard library only.
 """
+# case: gate=rotation seconds=30 cpu=10 needs=reference args=NATS_REFERENCE
 import json
-import os
 import re
-import shutil
 import sys
-import tempfile
 import time
 import urllib.error
 import urllib.request
 
-from rig import Connection, Delivery, ServerProcess
+import peer
+from rig import Connection, Delivery
 
 CONFIG = """
-port: -1
-http: "127.0.0.1:-1"
+port: @PORT@
+http: "127.0.0.1:@WS@"
 server_name: compared
 server_tags: ["a:b", "c"]
 server_metadata: {zone: one}
-ports_file_dir: "%(dir)s"
 accounts {
   SYS: {users: [{user: sys, password: pw}]}
   APP: {
@@ -41,8 +39,7 @@ accounts {
   }
 }
 system_account: SYS
-jetstream { store_dir: "%(dir)s/js", max_mem: 64MB, max_file: 256MB, limits {duplicate_window: "1h", batch {max_msgs: 9}} }
-%(more)s
+jetstream { store_dir: "@DIR@/js", max_mem: 64MB, max_file: 256MB, limits {duplicate_window: "1h", batch {max_msgs: 9}} }
 """
 WEBSOCKET = 'websocket { listen: "127.0.0.1:-1", no_tls: true }'
 
@@ -170,20 +167,12 @@ EXPECTED = [
 ]
 
 
-class Server(ServerProcess):
+class Server(peer.Server):
     """A running server with its monitoring port and the load that both get."""
 
     def __init__(self, executable, more):
-        self.dir = tempfile.mkdtemp(prefix='compare-monitoring-')
-        config = os.path.join(self.dir, 'server.conf')
-        with open(config, 'w') as out:
-            out.write(CONFIG % {'dir': self.dir, 'more': more})
-        super().__init__(os.path.join(self.dir, 'log'))
-        self.launch([executable, '-c', config])
-        urls = self.await_ports(self.dir)
-        self.port = int(urls['nats'][0].rsplit(':', 1)[1])
-        self.url = urls['monitoring'][0]
-        self.clients = []
+        super().__init__(CONFIG + more, exe=executable)
+        self.url, self.clients = f'http://127.0.0.1:{self.ws}', []
 
     def client(self, user, *lines, keep=True):
         made = Connection(self.port, timeout=5)
@@ -255,12 +244,6 @@ class Server(ServerProcess):
         except urllib.error.HTTPError as failed:
             return failed.code, failed.headers, failed.read().decode()
 
-    def close(self):
-        for client in self.clients:
-            client.close()
-        self.stop(seconds=20)
-        shutil.rmtree(self.dir)
-
 
 def kind(value):
     if isinstance(value, bool):
@@ -318,24 +301,13 @@ def compare(path, reference, own):
 
 
 def main():
-    reference, own = (Server(executable, WEBSOCKET) for executable in sys.argv[1:3])
-    left = expected = 0
-    try:
-        for server in (reference, own):
-            server.load()
-        for path in sys.argv[3:] or PATHS:
-            for difference in compare(path, reference, own):
-                line = path + ' ' + difference
-                if any(re.search(pattern, line) for pattern in EXPECTED):
-                    expected += 1
-                else:
-                    left += 1
-                    print(line)
-    finally:
-        reference.close()
-        own.close()
-    print('%d differences, %d expected ones' % (left, expected))
-    sys.exit(1 if left else 0)
+    with Server(sys.argv[1], WEBSOCKET) as own, Server(sys.argv[2], WEBSOCKET) as reference:
+        reference.load()
+        own.load()
+        found = [f'{path} {difference}' for path in sys.argv[3:] or PATHS for difference in compare(path, reference, own)]
+    left = [line for line in found if not any(re.search(pattern, line) for pattern in EXPECTED)]
+    peer.check('the documents differ only as expected', not left, '\n'.join(left))
+    peer.done()
 
 
 if __name__ == '__main__':

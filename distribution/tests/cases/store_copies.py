@@ -3,13 +3,15 @@
 
 Each server is killed once while copies are under way. Then the origins of the sources are created anew.
 """
+# case: gate=rotation seconds=30 cpu=10 needs=reference args=NATS_REFERENCE
 import argparse
 import contextlib
 import random
-import socket
 import tempfile
 
-from harness import Server, wait_for
+from peer import free_port
+from jetstream_rig import Server
+from rig import wait_until
 
 OTHER = {'hub': 'leaf', 'leaf': 'hub'}
 ORIGINS = {'LOG': 'limits', 'EVENTS': 'limits', 'QUEUE': 'workqueue', 'OWN': 'interest'}
@@ -47,12 +49,12 @@ def compare(servers, sent, when):
     for side, far in OTHER.items():
         client, origin = servers[side].client, servers[far].client
         for copy in COPIES.values():
-            wait_for(lambda: client.state(copy)['messages'] >= len(sent[far]), f'{copy} at the {side}')
+            wait_until(lambda: client.state(copy)['messages'] >= len(sent[far]), f'{copy} at the {side}')
             assert [each.payload for each in client.messages(copy)] == sent[far], f'{copy} at the {side} differs'
         assert list(client.messages('MIRROR')) == list(origin.messages('LOG_' + far)), 'other sequences or times'
         assert all(each.subject.startswith('renamed.') for each in client.messages('RENAMED'))
         for name in ('QUEUE', 'OWN'):
-            wait_for(lambda: origin.state(f'{name}_{far}')['messages'] == 0, f'{name} at the {far} to become empty')
+            wait_until(lambda: origin.state(f'{name}_{far}')['messages'] == 0, f'{name} at the {far} to become empty')
     print(f'{when}: {2 * len(COPIES)} copies have their {len(sent["hub"])} messages', flush=True)
 
 
@@ -62,8 +64,7 @@ def main():
     parser.add_argument('leaf', help='command of the leaf node')
     parser.add_argument('--messages', type=int, default=1500, help='for each origin and step')
     options = parser.parse_args()
-    with socket.create_server(('127.0.0.1', 0)) as free:
-        address = '127.0.0.1:%d' % free.getsockname()[1]
+    address = f'127.0.0.1:{free_port()}'
     links = {'hub': f'listen: "{address}"', 'leaf': f'remotes: [{{ url: "nats://{address}" }}]'}
     sent = {side: [] for side in OTHER}
     with tempfile.TemporaryDirectory() as work, contextlib.ExitStack() as running:
