@@ -101,6 +101,7 @@ judge() { # suite names results status
   read -r pass fail unreached < <(tail -1 "$WORK/log/$suite.verdict")
   sed '$d' "$WORK/log/$suite.verdict"
   say "$suite: of the listed tests $pass passed, $fail did not, $unreached not reached in time"
+  [ $((pass + fail)) -gt 0 ] || echo "skipped $suite: no test was reached in time"
   PASSED=$((PASSED + pass))
   report_retries "$suite"
   [ "$fail" -eq 0 ] || { tail -15 "$WORK/log/$suite.log"; return 1; }
