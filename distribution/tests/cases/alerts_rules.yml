@@ -367,3 +367,14 @@ tests:
     promql_expr_test:
       - {expr: *firing, eval_time: 6m, exp_samples: [{labels: '{alertname="NatriumServerUnhealthy"}', value: 1}]}
       - {expr: *firing, eval_time: 7m, exp_samples: []}
+
+  - name: a broken authenticator explains the failed health check, and then a file is refused
+    interval: 1m
+    input_series:
+      - {series: 'natrium_authenticator_broken{job="nats", instance="a", plugin="door"}', values: 1+0x6 0+0x4}
+      - {series: 'natrium_health_problem{job="nats", instance="a", part="plugins"}', values: 1+0x6 stale}
+      - {series: 'natrium_plugin_refused{job="nats", instance="a", plugin="door"}', values: _x7 1+0x2 stale}
+    promql_expr_test:
+      - {expr: *firing, eval_time: 6m, exp_samples: [{labels: '{alertname="NatriumAuthenticatorBroken"}', value: 1}]}
+      - {expr: *firing, eval_time: 9m, exp_samples: [{labels: '{alertname="NatriumPluginRefused"}', value: 1}]}
+      - {expr: *firing, eval_time: 10m, exp_samples: []}

@@ -203,7 +203,7 @@ var (
 	mqttRefusal      = regexp.MustCompile(`unable to keep the MQTT session in JetStream.*`)
 
 	// The operation "unlink" plants this error in the door.
-	plantedLinkageError = regexp.MustCompile(`java\.lang\.NoClassDefFoundError: org/example/Directory(\n\s+at .*)*`)
+	plantedLinkageError = regexp.MustCompile(`java\.lang\.NoClassDefFoundError: org/example/Directory`)
 )
 
 func (s *server) checkLog() error {

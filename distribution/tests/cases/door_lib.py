@@ -1,0 +1,33 @@
+"""A copy of the installation, and builds of the authenticator of the first guide. Not a case."""
+
+from __future__ import annotations
+
+import atexit
+import shutil
+import subprocess
+import tempfile
+from pathlib import Path
+
+from plugin_lib import HOME
+
+GUIDE = Path(__file__).resolve().parents[2] / "authoring/examples/door-auth/src/main/java/com/example/door/Door.java"
+ALICE = {"user": "alice", "pass": "wonder"}
+ENV = {"NATRIUM_CACHE": "off"}
+
+WORK = Path(tempfile.mkdtemp())
+atexit.register(shutil.rmtree, WORK)
+COPY = shutil.copytree(HOME, WORK / "home", ignore=shutil.ignore_patterns("cache", "docs"))
+SERVER, NATRIUM = str(COPY / "bin/nats-server"), str(COPY / "bin/natrium")
+
+
+def door(*, lacks_class: bool = False) -> Path:
+    """Returns a jar. Its unpacked content is in the folder of the same name without the suffix."""
+    folder = Path(tempfile.mkdtemp(dir=WORK))
+    source = GUIDE.read_text()
+    if lacks_class:
+        source = source.replace("String user =", "new Library(); String user =") + "class Library {}"
+    (WORK / "Door.java").write_text(source)
+    subprocess.run(["javac", "--release", "17", "-proc:none", "-cp", f"{HOME}/lib/*", "-d", folder, WORK / "Door.java"], check=True, timeout=120)
+    (folder / "com/example/door/Library.class").unlink(missing_ok=True)
+    (folder / "plugin.properties").write_text("plugin.id=door\nplugin.version=1.0.0\n")
+    return Path(shutil.make_archive(str(folder), "zip", folder)).rename(folder.with_suffix(".jar"))
