@@ -5,8 +5,8 @@ import os
 import shutil
 import subprocess
 
-from door_lib import ALICE, COPY, ENV, NATRIUM, SERVER, WORK, door
-from peer import Server, check, done, login
+from door_lib import ALICE, COPY, ENV, NATRIUM, SERVER, WORK, door, login
+from peer import Server, check, done
 
 SYSTEM_USER = "accounts { SYS { users: [{ user: admin, password: x }] } }\nsystem_account: SYS\n"
 
@@ -34,6 +34,6 @@ says("a bundle has the required plugin", 0, "auth-basic,door,tcp", NATRIUM, "bun
 slim = str(WORK / "slim/bin/nats-server")
 says("-t shows the chain", 0, "door (order 100, required), then auth-basic", slim, "-t", "-c", "demands.conf")
 with Server('listen: "127.0.0.1:@PORT@"\n' + SYSTEM_USER, exe=slim, env=ENV) as server:
-    admitted = [login(server.port, shown) == "ok" for shown in ({}, ALICE, {"user": "admin", "pass": "x"})]
+    admitted = [login(server.port, shown) == "PONG" for shown in ({}, ALICE, {"user": "admin", "pass": "x"})]
     check("only alice and admin get in", admitted == [False, True, True], admitted)
 done()

@@ -3,7 +3,9 @@
 from __future__ import annotations
 
 import atexit
+import json
 import shutil
+import socket
 import subprocess
 import tempfile
 from pathlib import Path
@@ -31,3 +33,10 @@ def door(*, lacks_class: bool = False) -> Path:
     (folder / "com/example/door/Library.class").unlink(missing_ok=True)
     (folder / "plugin.properties").write_text("plugin.id=door\nplugin.version=1.0.0\n")
     return Path(shutil.make_archive(str(folder), "zip", folder)).rename(folder.with_suffix(".jar"))
+
+
+def login(port: int, shown: dict[str, str]) -> str:
+    """PONG, the error, or nothing if the server closes the connection without one."""
+    with socket.create_connection(("127.0.0.1", port), timeout=60) as connection:
+        connection.sendall(f"CONNECT {json.dumps(shown)}\r\nPING\r\n".encode())
+        return next((line.strip() for line in connection.makefile() if line.startswith(("PONG", "-ERR"))), "")
