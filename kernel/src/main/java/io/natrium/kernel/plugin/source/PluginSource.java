@@ -28,6 +28,16 @@ public interface PluginSource extends AutoCloseable {
     return Optional.empty();
   }
 
+  /** The files and folders that it passes over, although they may hold code. Thread: any. */
+  default List<Strays.Place> ignored() {
+    return List.of();
+  }
+
+  /** What in it has no effect, for the log and for {@code -t}. */
+  default List<String> warnings() {
+    return List.of();
+  }
+
   /** The directory that jars come from; empty for other sources. */
   default Optional<Path> directory() {
     return Optional.empty();
