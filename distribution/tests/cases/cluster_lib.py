@@ -211,6 +211,11 @@ class Cluster(cluster_rig.Cluster):
     def client(self, name=None, user="app"):
         return Worker(self.running[name or self.other()], self.logins[user])
 
+    def remove(self, name):
+        """Removes a server that is gone. It asks only once, because a repeated request would find no such member."""
+        until(lambda: self.http(self.other(), "/jsz").get("meta_cluster", {}).get("leader") not in (None, "", name), True, 30)
+        return self.client(user="sys").ask("$JS.API.SERVER.REMOVE", {"peer": name}, seconds=30)
+
     def replica(self, name, stream):
         """What one server says of its own copy of a stream."""
         accounts = self.http(name, "/jsz?accounts=true&streams=true&consumers=true&config=true").get("account_details", [])

@@ -160,6 +160,8 @@ $SYS.REQ.USER.INFO
 EXPECTED = [
     r'^/varz.* \$\.(natrium|resources|memory_budget|journal|jetstream_heap|replication|jetstream\.disk|http_req_stats)',
     r'sync_always is new',
+    r'delivered\.delay\S* is new',
+    r'git_commit is new',  # a nats-server from "go install" has none
     r'statsz\.jetstream\.(disk|config\.store_dir)',
     r'responses\.\*\.type is text',
     r'^/ipqueuesz.*SendQ',

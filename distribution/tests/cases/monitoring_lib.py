@@ -22,6 +22,7 @@ ACCOUNTS = """accounts {
 }
 system_account: SYS
 """
+COMPRESSION = "compression: s2_fast"  # the default depends on the round-trip time
 STREAMS: dict[str, dict[str, Any]] = {
     "THREE": {"num_replicas": 3, "max_bytes": 1 << 20},
     "MEMORY": {"num_replicas": 3, "storage": "memory"},
@@ -71,7 +72,7 @@ class Supercluster(Cluster):
         remote = f'{{ name: {other}, url: "nats://127.0.0.1:{self.gateways[entry]}" }}'
         return (cluster_block(own, self.places[name]["route"], (self.places[each]["route"] for each in members))
                 + f'gateway {{ name: {own}, listen: "127.0.0.1:{self.gateways[name]}", gateways: [{remote}] }}\n'
-                + (f'leafnodes {{ listen: "127.0.0.1:{self.hub}" }}\n' if name == "a" else ""))
+                + (f'leafnodes {{ listen: "127.0.0.1:{self.hub}", {COMPRESSION} }}\n' if name == "a" else ""))
 
     def client(self, server: str, user: str) -> Client:
         self.clients.append(Client(self.places[server]["port"], user, f"{user}-{server}"))
@@ -85,7 +86,7 @@ class Supercluster(Cluster):
         wait_until(lambda: self.http("x", "/gatewayz").get("outbound_gateways"), "x has its gateway", 90, 0.2)
         self.start("b", "c")
         place = self.places["leaf"]
-        remotes = ", ".join(f'{{ url: "nats://{user}:p@127.0.0.1:{self.hub}", account: {user.upper()} }}' for user in ("core", "sys"))
+        remotes = ", ".join(f'{{ url: "nats://{user}:p@127.0.0.1:{self.hub}", account: {user.upper()}, {COMPRESSION} }}' for user in ("core", "sys"))
         self.running["leaf"] = self.spawn(
             place, f'server_name: leaf\nlisten: "127.0.0.1:{place["port"]}"\nhttp: "127.0.0.1:{place["http"]}"\n'
             f"leafnodes {{ remotes: [{remotes}] }}\n{ACCOUNTS}")

@@ -5,10 +5,11 @@ import glob
 import os
 import signal
 import subprocess
-import time
+from pathlib import Path
 
 from cluster_lib import problem, sequences
 from peer import check
+from rig import wait_until
 
 COUNT = 500
 ALL = list(range(1, COUNT + 1))
@@ -42,12 +43,20 @@ def tracer(cluster, name, outcome):
     return ["strace", "-f", "-qq", "-o", os.devnull, "-e", "trace=pread64", "-e", "signal=none", "-e", "inject=pread64:" + outcome, *paths]
 
 
+def is_traced(pid):
+    try:
+        return not any("TracerPid:\t0\n" in path.read_text() for path in Path(f"/proc/{pid}/task").glob("*/status"))
+    except OSError:  # a thread has ended
+        return False
+
+
 @contextlib.contextmanager
 def tampered(cluster, outcome="error=EIO", names=None):
     """Changes the reads of the named servers, or of all that run."""
-    tracers = [subprocess.Popen([*tracer(cluster, name, outcome), "-p", str(cluster.running[name].process.pid)]) for name in names or cluster.running]
-    time.sleep(1)
+    pids = {name: cluster.running[name].process.pid for name in names or cluster.running}
+    tracers = [subprocess.Popen([*tracer(cluster, name, outcome), "-p", str(pid)]) for name, pid in pids.items()]
     try:
+        wait_until(lambda: all(map(is_traced, pids.values())), "strace has attached")
         yield
     finally:
         for each in tracers:

@@ -18,7 +18,8 @@ operator.push(sites, "app", ROOM, signing_keys=[role])
 with open(path := os.path.join(tempfile.mkdtemp(), "site.creds"), "w") as file:
     file.write(creds(scoped.issue("user", user, "site", issuer_account=app), user))
 urls = ", ".join(f'"nats://127.0.0.1:{sites.places[name]["leaf"]}"' for name in "xc")
-leaf = sites.leaf(f'{{ urls: [{urls}], no_randomize: true, credentials: "{path}" }}', 'server_name: site\njetstream { domain: site, store_dir: "@DIR@/store" }')
+leaf = sites.leaf(f'{{ urls: [{urls}], no_randomize: true, first_info_timeout: "20s", credentials: "{path}" }}',
+                  'server_name: site\njetstream { domain: site, store_dir: "@DIR@/store" }')
 reached = sites.http("x", "/gatewayz")["outbound_gateways"]["east"]["connection"]["port"]
 entrance = next(name for name in "abc" if sites.places[name]["gateway"] == reached)
 hub, site = sites.client(sites.other(entrance)), Worker(leaf, {})  # answers to the hub pass a server that has no client of the account

@@ -33,6 +33,7 @@ sys.argv[1] = OLD or NEW
 cluster.launch("c")
 sys.argv[1] = NEW
 cluster.start("a", "b")
+assert cluster.healthy("c", 90)
 js = cluster.client("a")
 js.stream("S", subjects=["s.>"], num_replicas=3, allow_msg_schedules=True)
 assert js.whole("S")

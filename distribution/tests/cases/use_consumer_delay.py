@@ -16,6 +16,7 @@ sys.argv[1] = OLD or NEW
 cluster.launch("c")
 sys.argv[1] = NEW
 cluster.start("a", "b")
+assert cluster.healthy("c", 90)
 js = cluster.client("c")
 
 
