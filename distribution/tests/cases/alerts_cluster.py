@@ -1,5 +1,5 @@
 """A lost server, a lost majority and a missing route are one alert each, however many streams they affect."""
-# case: gate=rotation seconds=30 cpu=10 needs=prometheus
+# case: gate=campaign seconds=150 cpu=80 needs=idle,prometheus
 
 import signal
 from unittest.mock import patch

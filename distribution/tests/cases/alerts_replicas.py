@@ -1,5 +1,5 @@
 """A diverged replica, a blocked election and an unclean one are one alert each."""
-# case: gate=rotation seconds=30 cpu=10 needs=prometheus
+# case: gate=campaign seconds=150 cpu=80 needs=idle,prometheus
 
 import signal
 from pathlib import Path

@@ -1,5 +1,5 @@
 """The alerts on consumers, streams and storage limits fire alone, and clear."""
-# case: gate=rotation seconds=30 cpu=10 needs=prometheus
+# case: gate=campaign seconds=150 cpu=80 needs=idle,prometheus
 
 from alerts_lib import Prometheus, Single, must
 from cluster_lib import SECOND

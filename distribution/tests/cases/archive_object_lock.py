@@ -1,5 +1,5 @@
 """AWS demands Content-MD5 or an x-amz-checksum header of each upload to a bucket with a default retention of Object Lock."""
-# case: gate=rotation seconds=30 cpu=10
+# case: gate=rotation seconds=10 cpu=8
 
 from __future__ import annotations
 

@@ -1,5 +1,5 @@
 """A server returns with messages and streams that the others have forgotten. It keeps them, and fetches fresh replicas. Natrium only."""
-# case: gate=rotation seconds=30 cpu=10
+# case: gate=rotation seconds=30 cpu=25
 
 import urllib.request
 

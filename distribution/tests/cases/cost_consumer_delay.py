@@ -1,5 +1,5 @@
 """Prints the CPU time of a server with 5,000 consumers, each with its own filter and a backlog. It takes 150 s, on Linux."""
-# case: gate=rotation seconds=30 cpu=10
+# case: gate=campaign seconds=150 cpu=80 needs=idle
 
 import time
 import urllib.request

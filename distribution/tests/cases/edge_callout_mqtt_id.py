@@ -1,5 +1,5 @@
 """The request to an auth callout has the client identifier of an MQTT device in client_info.mqtt_id."""
-# case: gate=rotation seconds=30 cpu=10
+# case: gate=rotation seconds=7 cpu=2
 
 import peer
 from edge_lib import BROKER, Mqtt, claims, client

@@ -1,5 +1,5 @@
 """MQTT 5 subscribers get a payload format indicator of 0 as it was published (MQTT-3.3.2-4)."""
-# case: gate=rotation seconds=30 cpu=10
+# case: gate=rotation seconds=10 cpu=8
 
 import peer
 from edge_lib import BROKER, Mqtt, text

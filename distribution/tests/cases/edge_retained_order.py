@@ -1,5 +1,5 @@
 """The retained messages of a subscription come before what is published after its SUBACK, and no old value follows a new one."""
-# case: gate=rotation seconds=30 cpu=10
+# case: gate=rotation seconds=17 cpu=7
 
 import time
 

@@ -1,5 +1,5 @@
 """A topic with a blank, which MQTT allows, is delivered and does not end the connection."""
-# case: gate=rotation seconds=30 cpu=10
+# case: gate=rotation seconds=10 cpu=8
 
 import peer
 from edge_lib import BROKER, Mqtt

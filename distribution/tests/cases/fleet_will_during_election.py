@@ -1,5 +1,5 @@
 """Devices drop off a healthy server while the streams of MQTT elect a leader. Their wills are retained, and reach a persistent session."""
-# case: gate=rotation seconds=30 cpu=10
+# case: gate=rotation seconds=63 cpu=27
 
 import time
 

@@ -1,9 +1,9 @@
 #!/usr/bin/env python3
 """Tries clusters of Natrium (N) and nats-server (R): traffic, options, reloads and faults."""
-# case: gate=rotation seconds=30 cpu=10 needs=openssl,reference part=faults args="NATS_REFERENCE killed paused partitioned --kinds NNN"
-# case: gate=rotation seconds=30 cpu=10 needs=openssl,reference part=NNN args="NATS_REFERENCE --kinds NNN"
-# case: gate=rotation seconds=30 cpu=10 needs=openssl,reference part=NRN args="NATS_REFERENCE --kinds NRN"
-# case: gate=rotation seconds=30 cpu=10 needs=openssl,reference part=RNR args="NATS_REFERENCE --kinds RNR"
+# case: gate=rotation seconds=60 cpu=40 needs=openssl,reference part=faults args="NATS_REFERENCE killed paused partitioned --kinds NNN"
+# case: gate=campaign seconds=400 cpu=200 needs=openssl,reference part=NNN args="NATS_REFERENCE --kinds NNN"
+# case: gate=campaign seconds=400 cpu=200 needs=openssl,reference part=NRN args="NATS_REFERENCE --kinds NRN"
+# case: gate=campaign seconds=400 cpu=200 needs=openssl,reference part=RNR args="NATS_REFERENCE --kinds RNR"
 import os
 import resource
 import signal

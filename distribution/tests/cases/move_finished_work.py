@@ -1,5 +1,5 @@
 """After a switch a worker gets only what the origin would give it."""
-# case: gate=rotation seconds=30 cpu=10 needs=reference
+# case: gate=always seconds=25 cpu=6 needs=reference
 
 import time
 

@@ -1,5 +1,5 @@
 """A hub's work queue sources a device that is offline and has readings waiting. A switch is interrupted. The readings still arrive."""
-# case: gate=rotation seconds=30 cpu=10 needs=reference
+# case: gate=always seconds=29 cpu=5 needs=reference
 
 from cluster_lib import Worker
 from move_lib import HUB, REFERENCE, Move, interrupt, is_fenced, leaf

@@ -1,5 +1,5 @@
 """An activation token counts only if an unscoped signing key signed it, or the exporter's own key where that may sign."""
-# case: gate=rotation seconds=30 cpu=10
+# case: gate=always seconds=12 cpu=2
 
 import peer
 from edge_lib import client, crosses

@@ -1,5 +1,5 @@
 """The answer of an auth callout counts only if the service's account or one of its unscoped signing keys signed it."""
-# case: gate=rotation seconds=30 cpu=10
+# case: gate=always seconds=10 cpu=8
 
 import threading
 

@@ -1,5 +1,5 @@
 """An operator whose JWT has expired vouches for nobody new. Connected clients stay, also over a reload."""
-# case: gate=rotation seconds=30 cpu=10
+# case: gate=always seconds=19 cpu=3
 
 import time
 

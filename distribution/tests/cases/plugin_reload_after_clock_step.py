@@ -1,5 +1,5 @@
 """A step of the clock shortens no message's life, even if JetStream is reloaded afterwards. Needs cc."""
-# case: gate=rotation seconds=30 cpu=10 needs=cc
+# case: gate=rotation seconds=10 cpu=8 needs=cc
 
 import os
 import struct

@@ -2,7 +2,7 @@
 
 Each destination is sent along each path to guarded subjects and to an open one, which shows that the message is made. Subscribers watch at the same
 server and behind a route, a gateway and a leaf node. FAR_SERVER names another executable for those three: a nats-server or a former release."""
-# case: gate=rotation seconds=30 cpu=10
+# case: gate=rotation seconds=10 cpu=8
 
 import contextlib
 import json

@@ -1,5 +1,5 @@
 """Reads that take 5 s delay no other stream and cause no election."""
-# case: gate=rotation seconds=30 cpu=10 needs=strace
+# case: gate=campaign seconds=137 cpu=50 needs=strace
 
 import json
 import time

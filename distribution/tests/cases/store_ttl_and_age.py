@@ -1,5 +1,5 @@
 """A message that is due by its TTL and by max_age at once takes no other message of its subject with it."""
-# case: gate=rotation seconds=30 cpu=10
+# case: gate=always seconds=30 cpu=25
 
 from functools import partial
 

@@ -1,5 +1,5 @@
 """On an interest stream, a rollup that no consumer wants is not the last message of its subject for the publish right behind it."""
-# case: gate=rotation seconds=30 cpu=10
+# case: gate=rotation seconds=30 cpu=25
 
 import json
 

@@ -1,5 +1,5 @@
 """Any later message on a schedule's subject ends the schedule, also one that another schedule delivers."""
-# case: gate=rotation seconds=30 cpu=10
+# case: gate=rotation seconds=10 cpu=8
 
 import time
 

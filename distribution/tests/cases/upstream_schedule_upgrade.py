@@ -1,5 +1,5 @@
 """One schedule ends another only once all replicas do so, and an upgrade ends none. NATRIUM_OLD is the executable of 0.3.0. Natrium only."""
-# case: gate=rotation seconds=30 cpu=10 needs=natrium-0.3.0
+# case: gate=campaign seconds=100 cpu=22 needs=natrium-0.3.0
 
 import os
 import sys
