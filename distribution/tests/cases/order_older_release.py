@@ -49,6 +49,7 @@ def start(exe, *names):
 sys.argv[1] = OLD
 cluster.launch("c")
 start(NEW, "a", "b")
+assert cluster.healthy("c", 90)
 js = cluster.client("a")
 js.stream("R", subjects=["r.*"], num_replicas=3)
 js.whole("R")
