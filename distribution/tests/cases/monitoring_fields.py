@@ -8,7 +8,7 @@ one of them has, whose type differs, or that stands elsewhere, and each status o
 in EXPECTED differ on purpose (see distribution/docs/internals/deviations.md). Exits with 1 if anything is left.
 Python 3 and its standard library only.
 """
-# case: gate=rotation seconds=30 cpu=10 needs=reference args=NATS_REFERENCE
+# case: gate=rotation seconds=10 cpu=5 needs=reference args=NATS_REFERENCE
 import json
 import re
 import sys
@@ -160,6 +160,8 @@ $SYS.REQ.USER.INFO
 EXPECTED = [
     r'^/varz.* \$\.(natrium|resources|memory_budget|journal|jetstream_heap|replication|jetstream\.disk|http_req_stats)',
     r'sync_always is new',
+    r'delivered\.delay\S* is new',
+    r'git_commit is new',  # a nats-server from "go install" has none
     r'statsz\.jetstream\.(disk|config\.store_dir)',
     r'responses\.\*\.type is text',
     r'^/ipqueuesz.*SendQ',

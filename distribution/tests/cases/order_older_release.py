@@ -1,5 +1,5 @@
 """A release that ignores natrium.order_by, given in NATRIUM_OLD, never leads a consumer whose order is in force."""
-# case: gate=rotation seconds=30 cpu=10 needs=natrium-0.3.0
+# case: gate=campaign seconds=128 cpu=25 needs=natrium-0.2.0
 
 import os
 import sys
@@ -49,6 +49,7 @@ def start(exe, *names):
 sys.argv[1] = OLD
 cluster.launch("c")
 start(NEW, "a", "b")
+assert cluster.healthy("c", 90)
 js = cluster.client("a")
 js.stream("R", subjects=["r.*"], num_replicas=3)
 js.whole("R")

@@ -1,5 +1,5 @@
 """One schedule ends another only once all replicas do so, and an upgrade ends none. NATRIUM_OLD is the executable of 0.3.0. Natrium only."""
-# case: gate=rotation seconds=30 cpu=10 needs=natrium-0.3.0
+# case: gate=rotation seconds=61 cpu=33 needs=natrium-0.3.0
 
 import os
 import sys
@@ -33,6 +33,7 @@ sys.argv[1] = OLD or NEW
 cluster.launch("c")
 sys.argv[1] = NEW
 cluster.start("a", "b")
+assert cluster.healthy("c", 90)
 js = cluster.client("a")
 js.stream("S", subjects=["s.>"], num_replicas=3, allow_msg_schedules=True)
 assert js.whole("S")

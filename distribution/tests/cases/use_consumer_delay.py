@@ -1,5 +1,5 @@
 """The API, /jsz and /metrics agree on delays and missed messages, through a leader change and a restart; with NATRIUM_OLD, beside an older server."""
-# case: gate=rotation seconds=30 cpu=10 needs=natrium-0.3.0
+# case: gate=rotation seconds=43 cpu=24 needs=natrium-0.3.0
 
 import os
 import sys
@@ -16,6 +16,7 @@ sys.argv[1] = OLD or NEW
 cluster.launch("c")
 sys.argv[1] = NEW
 cluster.start("a", "b")
+assert cluster.healthy("c", 90)
 js = cluster.client("c")
 
 
