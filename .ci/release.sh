@@ -3,7 +3,7 @@
 
 records=${CI_RECORDS:-${XDG_CACHE_HOME:-$HOME/.cache}/natrium-release}
 ledger=.ci/campaigns.txt
-campaigns=(cases links upgrades dashboard faults planted long-simulations long-integration long-modules soak)
+campaigns=(cases large-cases links upgrades dashboard faults planted long-simulations long-integration long-modules soak)
 fault_rows=(crash planned-stops kill-sole kill-all pause partition bad-network stuck-client plugins)
 case_shares=7
 
@@ -28,7 +28,8 @@ gate_steps() {
 campaign_steps() { # campaign
   echo tools
   case $1 in
-    cases) echo case-tools && seq -f cases:%g $case_shares ;;
+    cases) seq -f cases:%g $case_shares ;;
+    large-cases) echo case-tools && seq -f large-cases:%g $case_shares ;;
     links) printf '%s\n' links:{clusters,gateways,leaves} ;;
     upgrades) echo compatibility:all ;;
     dashboard) basename -a plugins/monitoring/src/test/browser/*.test.mjs | sed 's/^/dashboard:/' ;;
@@ -86,7 +87,7 @@ read_sources() {
 # The manual gets the results of a release, so a change to it repeats only the steps that read it.
 record_of() { # step
   local sources=$code_sources
-  case ${1%%:*} in quick | cases) sources=$all_sources ;; esac
+  case ${1%%:*} in quick | *cases) sources=$all_sources ;; esac
   echo "$records/$sources/${1//\//-}"
 }
 

@@ -1,5 +1,5 @@
 """A reload gives an archive another prefix by mistake. The stream finds neither its manifest nor its objects there, so it must not go on there."""
-# case: gate=always seconds=10 cpu=8
+# case: gate=always seconds=17 cpu=7
 
 import time
 

@@ -1,5 +1,5 @@
 """A stream's info that names a leader has every acknowledged message, also in a list and from a replica that is behind."""
-# case: gate=always seconds=30 cpu=25
+# case: gate=always seconds=84 cpu=26
 
 import signal
 

@@ -1,5 +1,5 @@
 """Bearer JWTs, OIDC tokens, revocations, quotas and the login throttle hold for HTTP requests. Needs curl."""
-# case: gate=always seconds=10 cpu=8 needs=curl
+# case: gate=always seconds=11 cpu=9 needs=curl
 
 import time
 from concurrent.futures import ThreadPoolExecutor

@@ -1,5 +1,5 @@
 """Logins over NATS, MQTT and leaf nodes: an outage, connection types, expiry, an old password, and a token as the user name."""
-# case: gate=always seconds=10 cpu=8
+# case: gate=always seconds=15 cpu=12
 
 import json
 from collections import Counter

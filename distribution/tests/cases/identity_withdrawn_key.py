@@ -1,5 +1,5 @@
 """A key that is taken out of key_file is no longer trusted after a reload. Nor is the last key that a provider withdraws."""
-# case: gate=always seconds=10 cpu=8
+# case: gate=always seconds=10 cpu=4
 
 import json
 import time

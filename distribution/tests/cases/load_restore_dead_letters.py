@@ -1,5 +1,5 @@
 """A dead-letter stream can be restored while a consumer has dead letters for it, and none of them is lost."""
-# case: gate=always seconds=30 cpu=25
+# case: gate=always seconds=56 cpu=27
 
 import time
 from functools import partial

@@ -1,5 +1,5 @@
 """A stream stores each message once whose subject it has both before and after an update, also from another server."""
-# case: gate=always seconds=30 cpu=25
+# case: gate=always seconds=48 cpu=27
 
 import time
 

@@ -1,5 +1,5 @@
 """An activation token counts only if an unscoped signing key signed it, or the exporter's own key where that may sign."""
-# case: gate=always seconds=12 cpu=2
+# case: gate=always seconds=22 cpu=3
 
 import peer
 from edge_lib import client, crosses

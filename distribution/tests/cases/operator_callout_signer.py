@@ -1,5 +1,5 @@
 """The answer of an auth callout counts only if the service's account or one of its unscoped signing keys signed it."""
-# case: gate=always seconds=10 cpu=8
+# case: gate=always seconds=2 cpu=2
 
 import threading
 

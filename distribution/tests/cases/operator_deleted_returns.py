@@ -1,5 +1,5 @@
 """Only a JWT that was issued after its deletion brings an account back, and a deletion holds only for JWTs before it."""
-# case: gate=always seconds=10 cpu=8
+# case: gate=always seconds=6 cpu=3
 
 import time
 

@@ -1,5 +1,5 @@
 """An operator whose JWT has expired vouches for nobody new. Connected clients stay, also over a reload."""
-# case: gate=always seconds=19 cpu=3
+# case: gate=always seconds=26 cpu=4
 
 import time
 

@@ -1,5 +1,5 @@
 """A reload takes a new JWT of the same operator, so its signing keys can be rotated without a restart."""
-# case: gate=always seconds=10 cpu=8
+# case: gate=always seconds=5 cpu=3
 
 import time
 

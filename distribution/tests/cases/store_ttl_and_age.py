@@ -1,5 +1,5 @@
 """A message that is due by its TTL and by max_age at once takes no other message of its subject with it."""
-# case: gate=always seconds=30 cpu=25
+# case: gate=always seconds=26 cpu=24
 
 from functools import partial
 
