@@ -181,7 +181,6 @@ final class HotOperations {
       }
     }
     boolean worked = !failed(old);
-
     boolean authenticated = old.authenticates();
     // A rollback to a build without an authenticator would open the server.
     boolean hadAuthenticator = !old.registered(Kind.AUTHENTICATOR).isEmpty();
@@ -277,10 +276,8 @@ final class HotOperations {
     takeDown(broken, affected, DrainReason.RELOAD, Duration.ZERO);
     HostedPlugin back = exchange(broken, former);
     back.readOptionsFrom(options);
-    if (!broken
-        .unit()
-        .checksum()
-        .equals(former.checksum())) { // the next start would take that file
+    // The next start would take the file of the failed build.
+    if (!broken.unit().checksum().equals(former.checksum())) {
       table.refusals().add(new PluginSource.Refusal(id, broken.unit().source(), why));
     }
     broken.discard();

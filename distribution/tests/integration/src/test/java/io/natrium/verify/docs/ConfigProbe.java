@@ -19,6 +19,7 @@ import io.natrium.shared.config.account.AccountsSection;
 import io.natrium.shared.config.section.OptionalPlugins;
 import io.natrium.shared.config.section.PluginRestarts;
 import io.natrium.shared.config.section.Reading;
+import io.natrium.shared.config.section.RequiredPlugins;
 import io.natrium.shared.config.section.SectionRegistry;
 import io.natrium.spi.config.ConfigSection;
 import io.natrium.spi.config.Problems;
@@ -31,6 +32,7 @@ import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /** Reads configurations with the sections of the full build. Owner: the thread of the test. */
 final class ConfigProbe {
@@ -41,6 +43,7 @@ final class ConfigProbe {
         "kernel", new ServerOptionsSection((from, to) -> ReloadPlan.unchanged(), to -> {}));
     registry.add("kernel", new AccountsSection(to -> {}));
     registry.add("kernel", new OptionalPlugins());
+    registry.add("kernel", new RequiredPlugins(id -> Optional.empty()));
     registry.add("kernel", new PluginRestarts());
     registry.add("kernel", new AlgorithmsSection());
     List.of(
