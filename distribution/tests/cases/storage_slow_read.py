@@ -1,5 +1,5 @@
 """Reads that take 5 s delay no other stream and cause no election."""
-# case: gate=campaign seconds=119 cpu=50 needs=strace
+# case: gate=campaign seconds=66 cpu=57 needs=strace
 
 import json
 import time
@@ -21,7 +21,7 @@ js.consumer("COLD", "reader", deliver_policy="by_start_sequence", opt_start_seq=
 for counter in ("sum.first", "sum.cold"):  # stream info reads the first message, so the second round is the cold one
     check("COLD is filled", js.fill_stream("cold", COUNT) == COUNT)
     js.put(counter, "", {"Nats-Incr": "5"})
-    for _ in range(2):
+    for _ in range(7):  # enough to seal them, or the restart would replay them into the cache
         js.fill_stream("ballast", 100, 100_000)
 cluster.restart("a", "b", "c")  # empties the caches
 js = cluster.client("a")
