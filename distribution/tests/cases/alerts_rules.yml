@@ -215,6 +215,16 @@ tests:
     promql_expr_test:
       - {expr: *firing, eval_time: 6m, exp_samples: []}
 
+  - name: a replica that its peers repair, and a stream without peers
+    interval: 1m
+    input_series:
+      - {series: 'jetstream_stream_lost_messages{job="nats", instance="a", stream_name="R3"}', values: 4 stale}
+      - {series: 'jetstream_stream_lost_messages{job="nats", instance="a", stream_name="R1"}', values: 4+0x3 stale}
+    promql_expr_test:
+      - {expr: *firing, eval_time: 1m, exp_samples: []}
+      - {expr: *firing, eval_time: 2m, exp_samples: [{labels: '{alertname="NatriumMessagesLost"}', value: 1}]}
+      - {expr: *firing, eval_time: 4m, exp_samples: []}
+
   - name: two replicas of a full stream
     interval: 1m
     input_series:

@@ -114,6 +114,15 @@ groups:
           summary: 'An unclean election in {{ $labels.job }} may have lost acknowledged messages'
           runbook_url: docs/operations/troubleshooting.md#natriumuncleanelection
 
+      - alert: NatriumMessagesLost
+        expr: |
+          max by (job, account, stream_name) (jetstream_stream_lost_messages) > 0
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: 'Damage has taken messages of {{ $labels.account }} > {{ $labels.stream_name }}; its state.lost lists the sequences'
+          runbook_url: docs/operations/troubleshooting.md#natriummessageslost
+
       - alert: NatriumServerUnhealthy
         expr: |
           count by (job, instance) (

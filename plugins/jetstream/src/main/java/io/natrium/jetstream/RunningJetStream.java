@@ -192,6 +192,7 @@ final class RunningJetStream {
     services.add(monitoring.describe("archive", streams.archiving()::describe));
     services.add(monitoring.health("journal", meter));
     services.add(monitoring.health("shards", streams));
+    services.add(monitoring.health("losses", streams::loss));
     services.add(monitoring.health("archive", streams.archiving()));
   }
 

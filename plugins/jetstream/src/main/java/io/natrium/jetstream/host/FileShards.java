@@ -4,6 +4,8 @@ import io.natrium.jetstream.options.JetStreamOptions;
 import io.natrium.jetstream.shard.Shard;
 import io.natrium.jetstream.stream.StoreHasGroupsException;
 import io.natrium.jetstream.stream.Stream;
+import io.natrium.jetstream.stream.StreamLosses;
+import io.natrium.shared.log.FailureText;
 import io.natrium.shared.log.StoreError;
 import io.natrium.shared.log.engine.JournalLog;
 import io.natrium.shared.log.files.DiskBudget;
@@ -23,10 +25,12 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -80,6 +84,9 @@ final class FileShards {
 
   /** Shards whose groups end, because the server has left its cluster. */
   private final List<Shard> leaving = new ArrayList<>();
+
+  /** Shards whose report of losses has failed, which is logged once. */
+  private final Set<Shard> failedReports = ConcurrentHashMap.newKeySet();
 
   /** Names a stream that two shards have, empty if there is none. */
   private volatile String conflict = "";
@@ -277,6 +284,28 @@ final class FileShards {
     pools.get(0).scheduleWithFixedDelay(task, 1, 1, TimeUnit.SECONDS);
   }
 
+  /**
+   * Stores the losses that were found meanwhile, and follows what an operator has accepted. Blocks.
+   */
+  void updateLosses() {
+    for (Shard shard : all()) {
+      StreamLosses losses = shard.losses().orElseThrow();
+      try {
+        if (shard.failure().isEmpty()) { // else the directory may be another store's
+          losses.report().save();
+          if (losses.report().readAcceptance()) {
+            LOG.info("The losses in {} are accepted", losses.report().shard());
+            shard.execute(losses::accepted);
+          }
+        }
+      } catch (IOException e) {
+        if (failedReports.add(shard)) {
+          LOG.warn("The report of losses cannot be updated: {}", FailureText.of(e));
+        }
+      }
+    }
+  }
+
   /** Changes to another kind of journal. Blocks until no shard uses the former kind any more. */
   void use(JournalProvider journals) {
     for (Open each : open.values()) {
@@ -300,6 +329,7 @@ final class FileShards {
                 .toArray(CompletableFuture<?>[]::new))
         .whenComplete(
             (closed, failure) -> {
+              updateLosses();
               pools.forEach(ScheduledExecutorService::shutdown);
               readers.shutdown();
             });

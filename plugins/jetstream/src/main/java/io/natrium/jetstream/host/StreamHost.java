@@ -15,6 +15,7 @@ import io.natrium.jetstream.shard.ShardSources;
 import io.natrium.jetstream.stream.AccountStreams;
 import io.natrium.jetstream.stream.ShardConsumers;
 import io.natrium.jetstream.stream.Stream;
+import io.natrium.jetstream.stream.StreamLosses;
 import io.natrium.jetstream.time.ClockSteps;
 import io.natrium.jetstream.time.ShardClock;
 import io.natrium.shared.log.FailureText;
@@ -282,6 +283,7 @@ public final class StreamHost extends ReplicaHost implements HealthCheck {
             new DiskBudget(() -> limit(Storage.FILE)));
     opened.open(journals, new FileShards.Groups(replicas, this::formerReplicas));
     opened.eachSecond(clients::findMissing);
+    opened.eachSecond(opened::updateLosses);
     opened.all().forEach(this::watch);
     files = opened;
     metaShard = replicas == null ? null : opened.meta();
@@ -424,6 +426,16 @@ public final class StreamHost extends ReplicaHost implements HealthCheck {
             failure ->
                 new Problem("JetStream " + failure).remedy("see the log, and restart the server"))
         .or(this::stall);
+  }
+
+  /** A restart does not end a loss, so the probes that restart a server leave it out. */
+  public Optional<Problem> loss(MonitorRequest request) {
+    if (request.flag("js-enabled-only") || request.flag("js-server-only")) {
+      return Optional.empty();
+    }
+    return shards.stream()
+        .flatMap(shard -> shard.losses().flatMap(StreamLosses::problem).stream())
+        .findFirst();
   }
 
   private Optional<Problem> stall() {

@@ -127,6 +127,7 @@ public final class Removals {
         leaving.removeFirst();
       }
       if (from > messages.lastSequence()) {
+        messages.losses().passedOver(messages.lastSequence() + 1, from - 1);
         messages.skipTo(removal.to(), stored.time());
         inFlight.skipTo(removal.to());
         continue;

@@ -1,31 +1,53 @@
 package io.natrium.jetstream.messages;
 
+import io.natrium.shared.log.loss.Sequences;
 import io.natrium.shared.raft.Group;
 import java.util.List;
-import java.util.Map;
-import java.util.NavigableMap;
-import java.util.TreeMap;
 import java.util.function.BiConsumer;
-import java.util.stream.Collectors;
-import java.util.stream.LongStream;
 
-/**
- * The sequences of a stream that damage has taken, as far as this run of the server has noticed
- * (JS-069). Owner: the shard.
- */
+/** The sequences of a stream that damage has taken. Owner: the shard. */
 public final class LostMessages {
 
   private static final int MOST_RANGES = 10_000;
   private static final int MOST_LISTED = 10_000;
-  private static final int MOST_PRINTED = 20;
 
-  /** From the first sequence to the last. */
-  private final NavigableMap<Long, Long> ranges = new TreeMap<>();
+  private final Sequences ranges = new Sequences();
+  private BiConsumer<Long, Long> onLoss = (from, to) -> {};
 
   /** Null unless the stream is replicated. */
   private Group group;
 
   private long unlocated;
+  private boolean isBehindDamage;
+
+  /** How many of the messages that the last checkpoint counts were not there at the start. */
+  private long missingAtStart;
+
+  /** Says whether the records that are applied now follow some that are lost. */
+  public void behindDamage(boolean isBehind) {
+    isBehindDamage = isBehind;
+  }
+
+  /** A removal has passed over sequences that the stream has never seen. */
+  public void passedOver(long from, long to) {
+    if (isBehindDamage && group == null && from <= to) {
+      add(from, to);
+    }
+  }
+
+  public long missingAtStart() {
+    return missingAtStart;
+  }
+
+  public void missingAtStart(long count) {
+    missingAtStart = count;
+  }
+
+  /** Sets who is told of each range, and tells it those that are known. */
+  public void onLoss(BiConsumer<Long, Long> listener) {
+    onLoss = listener;
+    ranges.forEach(listener);
+  }
 
   /** How many more messages are lost whose sequences are not known. */
   public long unlocated() {
@@ -34,15 +56,12 @@ public final class LostMessages {
 
   /** Says how many messages are lost in all. A checkpoint counts them, but lists no sequences. */
   public void total(long count) {
-    long located =
-        ranges.entrySet().stream().mapToLong(range -> range.getValue() - range.getKey() + 1).sum();
-    unlocated = Math.max(0, count - located);
+    unlocated = Math.max(0, count - ranges.count());
   }
 
   /** Counts a message that another replica has supplied for a gap. Precedes {@link #remove}. */
   public void gapFilled(long sequence) {
-    Map.Entry<Long, Long> range = ranges.floorEntry(sequence);
-    if (unlocated > 0 && (range == null || range.getValue() < sequence)) {
+    if (unlocated > 0 && !ranges.contains(sequence)) {
       unlocated--;
     }
   }
@@ -52,12 +71,13 @@ public final class LostMessages {
     if (group != null) {
       group.damaged();
     }
-    Map.Entry<Long, Long> before = ranges.floorEntry(from);
-    if (before != null && before.getValue() >= from - 1) {
-      ranges.put(before.getKey(), Math.max(before.getValue(), to));
+    boolean begins = !ranges.contains(from) && !ranges.contains(from - 1);
+    if (begins && ranges.rangeCount() >= MOST_RANGES) {
       return false;
     }
-    return ranges.size() < MOST_RANGES && ranges.put(from, to) == null;
+    ranges.add(from, to);
+    onLoss.accept(from, to);
+    return begins;
   }
 
   /** Passes the first and the last sequence of each range. */
@@ -67,22 +87,17 @@ public final class LostMessages {
 
   /** Forgets a sequence that another replica has supplied. */
   public void remove(long sequence) {
-    for (var range = ranges.floorEntry(sequence);
-        range != null && range.getValue() >= sequence;
-        range = ranges.floorEntry(sequence)) {
-      ranges.remove(range.getKey());
-      if (range.getKey() < sequence) {
-        ranges.put(range.getKey(), sequence - 1);
-      }
-      if (range.getValue() > sequence) {
-        ranges.merge(sequence + 1, range.getValue(), Math::max);
-      }
-    }
+    ranges.remove(sequence, sequence);
+  }
+
+  /** Forgets a range whose loss an operator has accepted. */
+  public void accept(long from, long to) {
+    ranges.remove(from, to);
   }
 
   /** Forgets all, because another replica supplies them. */
   public void clear() {
-    ranges.clear();
+    ranges.remove(0, Long.MAX_VALUE);
     unlocated = 0;
   }
 
@@ -101,22 +116,12 @@ public final class LostMessages {
 
   /** The first sequences, ascending. */
   public List<Long> listed() {
-    return ranges.isEmpty()
-        ? List.of()
-        : ranges.entrySet().stream()
-            .flatMapToLong(range -> LongStream.rangeClosed(range.getKey(), range.getValue()))
-            .limit(MOST_LISTED)
-            .distinct()
-            .boxed()
-            .toList();
+    return ranges.isEmpty() ? List.of() : ranges.first(MOST_LISTED);
   }
 
   /** The first ranges, for the log. */
   @Override
   public String toString() {
-    return ranges.entrySet().stream()
-        .limit(MOST_PRINTED)
-        .map(range -> range.getKey() + " to " + range.getValue())
-        .collect(Collectors.joining(", ", "", ranges.size() > MOST_PRINTED ? " and more" : ""));
+    return ranges.toString();
   }
 }

@@ -1,8 +1,8 @@
 package io.natrium.jetstream.migration;
 
 import io.natrium.jetstream.cold.Buckets;
+import io.natrium.jetstream.repair.Salvage;
 import io.natrium.shared.log.encryption.Encryption;
-import io.natrium.shared.log.tool.StoreCommand;
 import io.natrium.spi.config.GoDuration;
 import io.natrium.spi.plugin.OfflineCommand;
 import io.natrium.spi.store.Archive;
@@ -56,7 +56,7 @@ public final class StoreCommands implements OfflineCommand {
   public int run(List<String> arguments, PrintStream out, PrintStream err) {
     String verb = arguments.isEmpty() ? "" : arguments.get(0);
     if (!FLAGS.containsKey(verb)) {
-      int status = new StoreCommand().run(arguments, out, err);
+      int status = Salvage.command(Encryption.ofEnvironment(), out).run(arguments, out, err);
       if (status == MISUSED) {
         err.print(USAGE);
       }

@@ -13,6 +13,7 @@ import io.natrium.jetstream.messages.StreamInfo;
 import io.natrium.jetstream.stream.Replica;
 import io.natrium.jetstream.stream.ShardConsumers;
 import io.natrium.jetstream.stream.Stream;
+import io.natrium.jetstream.stream.StreamLosses;
 import io.natrium.jetstream.stream.StreamTable;
 import io.natrium.jetstream.time.Monotonic;
 import io.natrium.jetstream.time.ShardClock;
@@ -25,6 +26,7 @@ import io.natrium.spi.memory.MemoryBudget;
 import io.natrium.spi.session.InternalClient;
 import io.natrium.spi.session.MessageSink;
 import java.io.IOException;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -136,6 +138,7 @@ public final class Shard implements Executor {
   /** Null unless the server is in a cluster. */
   private ShardReplicas replicas;
 
+  private Optional<StreamLosses> losses = Optional.empty();
   private long now;
 
   /** The result of the last round. */
@@ -192,6 +195,8 @@ public final class Shard implements Executor {
     }
     try {
       log.recover(table);
+      losses = journal.losses().map(report -> new StreamLosses(table, report, replicas != null));
+      losses.ifPresent(found -> found.recovered(journal));
     } catch (IOException | RuntimeException e) {
       log.close();
       throw e;
@@ -333,6 +338,11 @@ public final class Shard implements Executor {
     return consumers.count(stream.number());
   }
 
+  /** Empty in memory. Thread: any. */
+  public Optional<StreamLosses> losses() {
+    return losses;
+  }
+
   /** Why the shard has stopped, empty while it runs. Thread: any. */
   public String failure() {
     return failure;
@@ -470,7 +480,11 @@ public final class Shard implements Executor {
     } catch (IOException | RuntimeException e) {
       LOG.error("The log of the stopped shard was not closed in order", e);
     } finally {
-      dismiss(ErrorCode.STREAM_OFFLINE_REASON.exception(failure));
+      // In a cluster this is no refusal: the next leader may have the same request, or commit it.
+      dismiss(
+          replicas == null
+              ? ErrorCode.STREAM_OFFLINE_REASON.exception(failure)
+              : ErrorCode.CLUSTER_NOT_AVAILABLE.exception());
       closed.complete(null);
     }
   }

@@ -126,12 +126,20 @@ public final class AppliedState {
   public void restored() {
     if (checkpoint != null) {
       ArchiveRecord.restore(checkpoint.archive(), messages.catalog(), archived());
+      long repaired = Math.max(0, messages.count() - checkpoint.messages());
+      messages.losses().missingAtStart(Math.max(0, checkpoint.messages() - messages.count()));
       messages.restored(
-          checkpoint.messages(), checkpoint.last(), checkpoint.lastTime(), checkpoint.lost());
+          checkpoint.messages(),
+          checkpoint.last(),
+          checkpoint.lastTime(),
+          Math.max(0, checkpoint.lost() - repaired));
       messages.timeline().addStepsBack(checkpoint.stepsBack());
       messages.losses().total(messages.lost());
       storedIds.restored(checkpoint);
       checkpoint = null;
+      if (repaired > 0 && maxPerSubject > 0) {
+        messages.keepOfEach(maxPerSubject); // newer values may have replaced those that came back
+      }
     }
   }
 

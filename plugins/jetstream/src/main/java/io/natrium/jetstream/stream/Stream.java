@@ -346,6 +346,7 @@ public final class Stream implements PublishTarget {
     applied.restored();
     isRecovering = false;
     messages.timeline().recovered();
+    messages.losses().behindDamage(false);
     if (replica == null) {
       storedIds.acceptLoss();
     }

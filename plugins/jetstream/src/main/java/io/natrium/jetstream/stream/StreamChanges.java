@@ -112,7 +112,10 @@ public final class StreamChanges {
   public void update(StreamConfig changed, long ticket, long now) {
     removals.writeSettled(now);
     upcoming = changed;
-    log.add(StreamState.of(account, created, changed).write(record, number, ticket, now));
+    log.add(
+        StreamState.of(account, created, changed)
+            .write(record, number, ticket, now)
+            .storeTwice(true));
   }
 
   /** Adds a record of positions in other streams beside those it has. */
@@ -129,6 +132,6 @@ public final class StreamChanges {
     lifecycle.beginDeletion();
     record.set(RecordType.STREAM_DELETED, number, ticket, now);
     record.message().wrap(new byte[0]).subject(0, 0).headers(0, 0).payload(0, 0);
-    log.add(record);
+    log.add(record.storeTwice(true));
   }
 }

@@ -85,6 +85,13 @@ public record StreamState(
         stream.account(), stream.created(), stream.config(), NONE, stream.messages().erased());
   }
 
+  /** The same stream without messages and their IDs, up to a sequence. */
+  public StreamState emptyAt(long newLast) {
+    return new StreamState(
+        account, created, stored, 0, newLast, lastTime, 0, NONE, NONE, NONE, sources, erased, NONE,
+        NONE);
+  }
+
   public StreamConfig config() {
     return stored.known();
   }

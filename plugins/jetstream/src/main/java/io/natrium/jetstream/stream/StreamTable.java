@@ -4,7 +4,6 @@ import io.natrium.jetstream.config.ApiException;
 import io.natrium.jetstream.config.ChunkCompression;
 import io.natrium.jetstream.config.ErrorCode;
 import io.natrium.jetstream.config.OrphanConfig;
-import io.natrium.jetstream.config.Storage;
 import io.natrium.jetstream.index.IndexCache;
 import io.natrium.jetstream.index.ReadQueue;
 import io.natrium.jetstream.index.SubjectIndex;
@@ -117,9 +116,9 @@ public final class StreamTable implements RecordLog.Applier {
     return consumers;
   }
 
-  /** Sets who is told of a new stream before the listener is. */
+  /** Adds one who is told of a new stream before the listener is. */
   public void onAdded(Consumer<Stream> newListener) {
-    onAdded = newListener;
+    onAdded = onAdded.andThen(newListener);
   }
 
   /** Why the log stores nothing any more, empty while it does. Thread: any. */
@@ -156,12 +155,13 @@ public final class StreamTable implements RecordLog.Applier {
 
   /** Adds a record of a new stream, and returns its number, which will be the result too. */
   public long create(StreamState state, CompletableFuture<Long> result, long now) {
-    log.add(state.write(record, end, ticket(result), now));
-    if (state.config().storage() == Storage.FILE) {
-      // Until the next checkpoint, one flipped bit would take the whole stream.
-      log.add(state.write(record, end, 0, now));
-    }
+    log.add(state.write(record, end, ticket(result), now).storeTwice(true));
     return end++;
+  }
+
+  /** Keeps new streams from the numbers up to one. */
+  void reserve(long number) {
+    end = Math.max(end, (int) number + 1);
   }
 
   /** The stream with a number. */
@@ -197,6 +197,7 @@ public final class StreamTable implements RecordLog.Applier {
       if (!stream.messages().losses().isEmpty()) {
         reportLosses(stream);
       }
+      StreamLosses.warnIfExpired(stream);
       if (stream.lifecycle().state() == StreamLifecycle.State.RESTORING
           && stream.replica() == null) {
         LOG.warn("Stream {} is deleted: the server ended while it was restored", stream.name());
@@ -497,7 +498,10 @@ public final class StreamTable implements RecordLog.Applier {
   @Override
   public void lost() {
     LOG.warn("Damage in the store has taken records");
-    all().forEach(stream -> stream.ids().suspect());
+    for (Stream stream : all()) {
+      stream.ids().suspect();
+      stream.messages().losses().behindDamage(true);
+    }
   }
 
   @Override

@@ -2,6 +2,7 @@ package io.natrium.monitoring.metrics;
 
 import io.natrium.spi.json.JsonObject;
 import io.prometheus.metrics.model.snapshots.Labels;
+import java.util.List;
 
 /** Streams, consumers and accounts of {@code JSZ}. Used by one thread for one scrape. */
 final class JetStreamMetrics {
@@ -77,6 +78,9 @@ final class JetStreamMetrics {
     gauges.add("stream_last_seq", of, state.number("last_seq"));
     gauges.add("stream_consumer_count", of, state.number("consumer_count"));
     gauges.add("stream_subject_count", of, state.number("num_subjects"));
+    if (state.object("lost").members().get("msgs") instanceof List<?> lost && !lost.isEmpty()) {
+      gauges.add("stream_lost_messages", of, lost.size());
+    }
     if (stream.has("config")) {
       gauges.add("stream_limit_bytes", of, stream.object("config").number("max_bytes"));
       gauges.add("stream_limit_messages", of, stream.object("config").number("max_msgs"));

@@ -9,8 +9,17 @@ const NEARLY_FULL = 0.9;
 /** Less would be shown as 0.0/s. */
 const MIN_GROWTH = 0.05;
 const BILLION = 1e9;
+const MAX_RANGES = 5;
 
 const secondsBetween = (from, to) => (Date.parse(to) - Date.parse(from)) / 1000;
+
+/** Ascending sequences as their first few ranges. */
+function ranges(sequences) {
+  const firsts = sequences.filter((each, at) => sequences[at - 1] !== each - 1);
+  const lasts = sequences.filter((each, at) => sequences[at + 1] !== each + 1);
+  const shown = firsts.slice(0, MAX_RANGES).map((first, at) => (first === lasts[at] ? first : `${first} to ${lasts[at]}`));
+  return shown.join(', ') + (firsts.length > MAX_RANGES ? ' and more' : '');
+}
 
 /** What the server says that a consumer waits for. */
 export const waitsFor = consumer => consumer.delivered?.waits_for ?? consumer.config?.metadata?.['natrium.waits_for'] ?? '';
@@ -148,7 +157,7 @@ export function streamProblems(stream, { withReplication = true } = {}) {
     withReplication && replication(stream),
     ...(state ? [
       fullness(stream),
-      state.lost && ['bad', `has lost ${plural(state.lost.msgs.length, 'message')}`],
+      state.lost && ['bad', `has lost ${plural(state.lost.msgs.length, 'message')}: ${ranges(state.lost.msgs)}`],
       state.archive?.error && ['bad', `has trouble with its archive: ${state.archive.error}`],
     ] : []),
     ...(stream.leads ? originsOf(stream).map(origin => cutOff(origin, stream)) : []),

@@ -31,6 +31,7 @@ class JetStreamLayerRulesTest {
       List.of(
           List.of("shared.log.encryption"),
           List.of("shared.log.chunk"),
+          List.of("shared.log.loss"),
           List.of("shared.log"),
           List.of("shared.log.format", "shared.log.journal", "shared.log.task"),
           List.of("shared.log.files", "shared.log.memory"),
@@ -46,7 +47,7 @@ class JetStreamLayerRulesTest {
           List.of("jetstream.ingest"),
           List.of("jetstream.objects"),
           List.of("jetstream.stream"),
-          List.of("jetstream.shard"),
+          List.of("jetstream.shard", "jetstream.repair"),
           List.of(
               "jetstream.consumer",
               "jetstream.source",

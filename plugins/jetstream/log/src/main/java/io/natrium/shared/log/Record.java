@@ -18,6 +18,7 @@ public final class Record {
   private boolean isAsync;
   private boolean isCompressible;
   private boolean isEnveloped;
+  private boolean isStoredTwice;
 
   /**
    * Sets everything but subject, headers and payload, which {@link #message} has.
@@ -36,6 +37,7 @@ public final class Record {
     isAsync = false;
     isCompressible = false;
     isEnveloped = false;
+    isStoredTwice = false;
     return this;
   }
 
@@ -63,6 +65,19 @@ public final class Record {
   /** Whether it may take effect before it is on stable storage. */
   public boolean isAsync() {
     return isAsync;
+  }
+
+  /**
+   * Has a journal store a record that is no message in two disk blocks. A recovery may apply both
+   * copies. The entries of a Raft group are stored once.
+   */
+  public Record storeTwice(boolean isWanted) {
+    isStoredTwice = isWanted;
+    return this;
+  }
+
+  public boolean isStoredTwice() {
+    return isStoredTwice;
   }
 
   /** Lets a journal compress the payload. Who reads the record gets it as it was added. */

@@ -2,6 +2,7 @@ package io.natrium.shared.log;
 
 import io.natrium.shared.log.chunk.ChunkSubjects;
 import io.natrium.shared.log.chunk.Codec;
+import io.natrium.shared.log.loss.LossReport;
 import io.natrium.spi.session.Message;
 import java.io.IOException;
 import java.util.Map;
@@ -9,6 +10,7 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongPredicate;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /**
  * The records of many streams in one order, in memory or in a journal. Owner: the thread of the
@@ -137,6 +139,22 @@ public interface RecordLog extends AutoCloseable {
    * @throws IOException if a read fails; damage that the checksums prove is reported and skipped
    */
   void recover(Applier applier) throws IOException;
+
+  /** What the streams have lost, once the log is recovered. Empty unless it has files. */
+  default Optional<LossReport> losses() {
+    return Optional.empty();
+  }
+
+  /**
+   * Sets what gives the {@linkplain LastSequences last sequences} by stream, once the log is
+   * recovered.
+   */
+  default void lastSequences(Supplier<Map<Long, Long>> source) {}
+
+  /** The highest stream number that damage has left a trace of. New streams need higher ones. */
+  default long reservedStreams() {
+    return 0;
+  }
 
   /** Copies a record into the open batch. */
   void add(Record record);

@@ -273,14 +273,14 @@ public final class ConsumerLog implements Commits {
   public Record write(long stream, ConsumerRecord consumer) {
     packed.clear();
     consumer.write(packed);
-    add(RecordType.CONSUMER, stream, consumer.name(), packed, consumer.state().recorded());
+    add(RecordType.CONSUMER, stream, consumer.name(), packed, consumer.state().recorded(), true);
     return record;
   }
 
   /** Adds a record that deletes a consumer that does not run. */
   public void writeDeleted(long stream, String consumer, long now) {
     packed.clear();
-    add(RecordType.CONSUMER_DELETED, stream, consumer, packed, now);
+    add(RecordType.CONSUMER_DELETED, stream, consumer, packed, now, true);
   }
 
   /** Adds a record that says that a consumer is gone. */
@@ -299,12 +299,26 @@ public final class ConsumerLog implements Commits {
   }
 
   private void add(RecordType type, ScheduledConsumer each, Packed payload, long now) {
-    add(type, each.stream(), each.name(), payload, each.consumer().state().dateOf(now));
+    add(
+        type,
+        each.stream(),
+        each.name(),
+        payload,
+        each.consumer().state().dateOf(now),
+        type != RecordType.CONSUMER_PROGRESS && !each.isReplaceable());
   }
 
-  private void add(RecordType type, long stream, String consumer, Packed payload, long now) {
+  private void add(
+      RecordType type,
+      long stream,
+      String consumer,
+      Packed payload,
+      long now,
+      boolean isStoredTwice) {
     expected = ++written;
-    log.add(ConsumerRecord.fill(record.set(type, stream, written, now), consumer, payload));
+    log.add(
+        ConsumerRecord.fill(record.set(type, stream, written, now), consumer, payload)
+            .storeTwice(isStoredTwice));
   }
 
   /** A record is stored. */

@@ -119,20 +119,41 @@ public final class ChunkReader {
     BlockTable table = new BlockTable();
     long budget = 8L * end; // payloads may hold any number of false headers
     int at = 0;
+    int intactEnd = 0;
     while (at + Frames.HEADER <= end && budget > 0) {
       int length = Bytes.intAt(all, at) == Frames.MAGIC ? Frames.length(all, at) : 0;
       length = length > 0 && length <= end - at ? length : 0;
       if (frames.isIntact(all, at, length, chunk.id())) {
-        addGap(table, Frames.first(all, at));
+        addDamaged(table, all, intactEnd, at, Frames.first(all, at));
         table.add(at, length, Frames.count(all, at));
         at += length;
+        intactEnd = at;
       } else {
         budget -= length;
         at++;
       }
     }
-    addGap(table, chunk.count());
+    addDamaged(table, all, intactEnd, all.length, chunk.count());
     return table;
+  }
+
+  /**
+   * Adds what lies between two intact blocks. A plain block that still has its header can be
+   * salvaged.
+   */
+  private void addDamaged(BlockTable table, byte[] all, int from, int to, int until) {
+    int first = table.first(table.size());
+    if (chunk.isPlain() && to - from > FramedBlock.MESSAGES && Frames.first(all, from) == first) {
+      int length = Frames.length(all, from);
+      int count = Frames.count(all, from);
+      if (count > 0
+          && first + count <= until
+          && length <= to - from
+          && length > FramedBlock.MESSAGES + Character.BYTES * count) {
+        table.add(from, length, count);
+      }
+    }
+    addGap(table, until);
   }
 
   private BlockTable rebuildTable(RecordBlocks parser) throws IOException {
@@ -186,7 +207,7 @@ public final class ChunkReader {
     byte[] frame = chunk.isPlain() ? arrays.apply(length) : frames.stored(length);
     if (length == 0 || !readIntact(table.offset(block), frame, length)) {
       return length > 0 && chunk.isPlain()
-          ? FramedBlock.salvage(frame, length, first, count, frames)
+          ? salvage(frame, length, first, count)
           : FramedBlock.lost(chunk.isPlain() ? frame : new byte[0], first, count);
     }
     if (chunk.isPlain()) {
@@ -202,6 +223,27 @@ public final class ChunkReader {
     return new FramedBlock(decoded, decodedLength, first, count, false, null);
   }
 
+  private FramedBlock salvage(byte[] frame, int length, int first, int count) throws IOException {
+    FramedBlock block = FramedBlock.salvage(frame, length, first, count, frames);
+    ChunkIndex index = block.isAllLost() && count > 1 ? storedIndex() : null;
+    if (index != null) {
+      for (ChunkIndex.Cursor at = index.cursor(); at.next() && at.ordinal() <= first; ) {
+        if (at.ordinal() == first && block.mendHeader(at.sequence(), at.time(), frames)) {
+          return FramedBlock.salvage(frame, length, first, count, frames);
+        }
+      }
+    }
+    return block;
+  }
+
+  private @Nullable ChunkIndex storedIndex() throws IOException {
+    ChunkSubjects subjects = subjects();
+    Bytes messages = footer(chunk.tableLength() + chunk.subjectsLength(), chunk.messagesLength());
+    return subjects == null || messages == null
+        ? null
+        : new ChunkIndex(subjects, messages.array(), chunk.count(), false);
+  }
+
   /** Reads the subjects alone; null if they are damaged, and only {@link #index} has them. */
   public @Nullable ChunkSubjects subjects() throws IOException {
     Bytes stored = footer(chunk.tableLength(), chunk.subjectsLength());
@@ -214,10 +256,9 @@ public final class ChunkReader {
    * @param keepsHeaders as for {@link ChunkWriter}, in case it has to be rebuilt
    */
   public ChunkIndex index(Predicate<Message> keepsHeaders) throws IOException {
-    ChunkSubjects subjects = subjects();
-    Bytes messages = footer(chunk.tableLength() + chunk.subjectsLength(), chunk.messagesLength());
-    if (subjects != null && messages != null) {
-      return new ChunkIndex(subjects, messages.array(), chunk.count(), false);
+    ChunkIndex stored = storedIndex();
+    if (stored != null) {
+      return stored;
     }
     IndexBuilder builder = new IndexBuilder(keepsHeaders);
     ChunkMessage found = new ChunkMessage();

@@ -126,6 +126,9 @@ public final class ChunkWriter {
   public ChunkDescriptor finish() throws IOException {
     endBlock();
     table.write(Frames.begin(block));
+    if (stream != 0) {
+      block.put(stream); // for a repair, if no checkpoint has the descriptor any more
+    }
     int tableLength = write(block, Kind.TABLE, Codec.NONE, null); // a scrub has no keys
     index.subjects().write(Frames.begin(block));
     int subjectsLength = write(block, Kind.SUBJECTS, Codec.S2, key);

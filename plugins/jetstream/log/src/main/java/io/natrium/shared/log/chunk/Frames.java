@@ -101,6 +101,10 @@ public final class Frames {
     return Bytes.charAt(bytes, at + COUNT);
   }
 
+  static boolean is(Kind kind, byte[] bytes, int at) {
+    return bytes[at + KIND] == kind.ordinal();
+  }
+
   static boolean isEncrypted(byte[] frame) {
     return frame[ENCRYPTED] != 0;
   }
@@ -166,6 +170,11 @@ public final class Frames {
         && Bytes.intAt(bytes, at) == MAGIC
         && length(bytes, at) == length
         && Bytes.intAt(bytes, at + CHECKSUM) == checksum(bytes, at, length, id);
+  }
+
+  /** The id of the chunk that a frame belongs to, if it is intact. */
+  int idOf(byte[] bytes, int at) {
+    return checksum(bytes, at, length(bytes, at), Bytes.intAt(bytes, at + CHECKSUM));
   }
 
   /** The checksum of what lies behind the first eight bytes. */

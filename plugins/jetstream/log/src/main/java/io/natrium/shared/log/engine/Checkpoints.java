@@ -286,16 +286,15 @@ final class Checkpoints implements GroupCommit.Checkpointer {
       writer.allowAdoptedSegments();
     }
     writer.roll();
-    appendCopy(records);
-    appendCopy(records);
+    Checkpoint.write(records, this::appendPart);
     segment = writer.current();
     end = writer.written();
     endBatch = writer.last();
     size = end - begin;
   }
 
-  private void appendCopy(BatchGroup records) throws IOException {
-    writer.append(records, BatchHeader.CHECKPOINT);
+  private void appendPart(BatchGroup records, int flags) throws IOException {
+    writer.append(records, flags);
     for (Batch batch : records.batches()) {
       sealer
           .observer()

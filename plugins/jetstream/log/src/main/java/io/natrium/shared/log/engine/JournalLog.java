@@ -4,6 +4,8 @@ import io.natrium.shared.log.DeferredFsync;
 import io.natrium.shared.log.Record;
 import io.natrium.shared.log.RecordLog;
 import io.natrium.shared.log.SealedRun;
+import io.natrium.shared.log.ShadowStream;
+import io.natrium.shared.log.encryption.DataKey;
 import io.natrium.shared.log.encryption.Encryption;
 import io.natrium.shared.log.engine.Backpressure.Admission;
 import io.natrium.shared.log.files.BlockCache;
@@ -18,6 +20,7 @@ import io.natrium.shared.log.format.Position;
 import io.natrium.shared.log.format.RecordEncoder;
 import io.natrium.shared.log.format.RecordFormat;
 import io.natrium.shared.log.journal.ChunkJournals;
+import io.natrium.shared.log.loss.LossReport;
 import io.natrium.shared.log.read.ChunkIndexes;
 import io.natrium.shared.log.read.Loads;
 import io.natrium.shared.log.read.RecordReads;
@@ -38,6 +41,7 @@ import io.natrium.spi.store.JournalProvider;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -48,6 +52,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -169,6 +174,7 @@ public final class JournalLog implements RecordLog {
   private Backpressure backpressure;
   private GroupCommit commits;
   private LogScheduler scheduler;
+  private LossReport losses;
 
   /**
    * Opens the store of a directory.
@@ -221,7 +227,13 @@ public final class JournalLog implements RecordLog {
     files.directory().keep(settings.encryption());
     writer.begin(secret, recovery.highest(), recovery.last());
     assemble(applier, secret);
-    new Replay(files, chunks, indexes, this::release, applier, shredding).run(recovery, segments);
+    losses = new LossReport(files.directory().path());
+    new Replay(files, chunks, indexes, this::release, applier, shredding, recovery)
+        .run(segments, !losses.damage().isEmpty());
+    recovery.damage().ifPresent(losses::add);
+    if (recovery.needsCheckpoint() || !losses.damage().isEmpty()) {
+      checkpoints.request();
+    }
     writer.recovered(recovery.last());
     if (!chunks.adopted().isEmpty()) {
       writer.allowAdoptedSegments(); // in case the identity of the store was lost
@@ -232,6 +244,29 @@ public final class JournalLog implements RecordLog {
     state = state.to(State.OPEN);
     recovery.erasures().forEach(jobs::erase);
     scheduler.begin(resources.budget());
+  }
+
+  @Override
+  public Optional<LossReport> losses() {
+    return Optional.of(losses);
+  }
+
+  @Override
+  public void lastSequences(Supplier<Map<Long, Long>> source) {
+    scheduler.lastSequences(source);
+  }
+
+  @Override
+  public long reservedStreams() {
+    // To delete a new stream with such a number would destroy the key of quarantined files.
+    long highest = 0;
+    for (DataKey key : files.keys().snapshot().values()) {
+      highest = Math.max(highest, ShadowStream.owner(key.stream()));
+    }
+    for (long stream : losses.streams()) {
+      highest = Math.max(highest, stream);
+    }
+    return highest;
   }
 
   private void assemble(Applier applier, long secret) {

@@ -4,6 +4,7 @@ import io.natrium.shared.log.engine.Backpressure.Admission;
 import io.natrium.shared.log.engine.CheckpointPolicy.Occasion;
 import io.natrium.shared.log.files.DiskBudget;
 import io.natrium.shared.log.files.StoreFiles;
+import io.natrium.shared.log.loss.LastSequences;
 import io.natrium.shared.log.seal.Sealer;
 import io.natrium.shared.log.task.Alarm;
 import io.natrium.shared.log.task.Timers;
@@ -11,8 +12,10 @@ import io.natrium.shared.log.wal.BatchPool;
 import io.natrium.shared.log.wal.GroupCommit;
 import io.natrium.shared.log.wal.JournalWriter;
 import java.io.IOException;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -63,6 +66,9 @@ final class LogScheduler implements GroupCommit.Listener {
 
   /** The batch that the lock file names. */
   private long noted;
+
+  /** Null until the streams are recovered. */
+  private @Nullable Supplier<Map<Long, Long>> lastSequences;
 
   LogScheduler(
       JournalLog.Settings settings,
@@ -120,6 +126,7 @@ final class LogScheduler implements GroupCommit.Listener {
   @Override
   public void synced() {
     if (checkpoints.synced()) {
+      note(null); // a start must not go back to the former checkpoint, whose files are deleted now
       reviewSoon();
     }
     idleAlarm.after(IDLE_MILLIS);
@@ -238,15 +245,26 @@ final class LogScheduler implements GroupCommit.Listener {
     jobs.refillReserve();
   }
 
-  /** Notes in the lock file what is on stable storage. */
+  void lastSequences(Supplier<Map<Long, Long>> source) {
+    lastSequences = source;
+  }
+
+  /** Notes in the lock file what is on stable storage. All of that must be applied. */
   void noteDurable() {
     if (noted != writer.durable()) {
       noted = writer.durable();
-      try {
-        files.directory().note(noted);
-      } catch (IOException e) {
-        LOG.debug("Cannot note the last batch of {}", files.directory().path(), e);
+      note(lastSequences == null ? null : new LastSequences(noted, lastSequences.get()));
+    }
+  }
+
+  private void note(@Nullable LastSequences sequences) {
+    try {
+      files.directory().note(writer.durable());
+      if (sequences != null) {
+        files.directory().note(sequences);
       }
+    } catch (IOException e) {
+      LOG.debug("Cannot note the last batch of {}", files.directory().path(), e);
     }
   }
 

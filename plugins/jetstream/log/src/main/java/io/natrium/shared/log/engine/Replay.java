@@ -12,6 +12,7 @@ import io.natrium.shared.log.chunk.Frames;
 import io.natrium.shared.log.encryption.KeyRing;
 import io.natrium.shared.log.files.Chunk;
 import io.natrium.shared.log.files.Chunks;
+import io.natrium.shared.log.files.Quarantine;
 import io.natrium.shared.log.files.Segments;
 import io.natrium.shared.log.files.StoreFiles;
 import io.natrium.shared.log.format.Envelope;
@@ -40,6 +41,7 @@ final class Replay implements Recovery.Receiver {
   private final LongConsumer release;
   private final RecordLog.Applier applier;
   private final Shredding shredding;
+  private final Recovery recovery;
   private final RecordDecoder decoder;
   private final Frames frames = new Frames();
   private final Record record = new Record();
@@ -57,7 +59,9 @@ final class Replay implements Recovery.Receiver {
       ChunkIndexes indexes,
       LongConsumer release,
       RecordLog.Applier applier,
-      Shredding shredding) {
+      Shredding shredding,
+      Recovery recovery) {
+    this.recovery = recovery;
     this.files = files;
     this.chunks = chunks;
     this.indexes = indexes;
@@ -70,9 +74,11 @@ final class Replay implements Recovery.Receiver {
   /**
    * Applies everything, and destroys the keys that nothing needs.
    *
+   * @param isRepaired whether a repair has left out damage since the last start
    * @throws IOException also if the key of a stream is missing
    */
-  void run(Recovery recovery, Segments segments) throws IOException {
+  void run(Segments segments, boolean isRepaired) throws IOException {
+    isDamaged = isRepaired;
     try {
       recovery.apply(this);
     } catch (UncheckedIOException e) {
@@ -84,7 +90,13 @@ final class Replay implements Recovery.Receiver {
           files.quarantine(segments.at(slot)));
     }
     KeyRing keys = files.keys();
-    if (!isDamaged) { // else somebody may bring back what is missing
+    Quarantine quarantine = files.quarantine();
+    if (!quarantine.unexamined().isEmpty()) {
+      LOG.warn(
+          "Damage has left files in {}; natrium store repair --dry-run shows what can come back",
+          quarantine.path());
+    }
+    if (!isDamaged && quarantine.isEmpty()) { // else somebody may bring back what is missing
       keys.destroy(keys.retire(key -> !usedKeys.contains(key.id())));
     }
     keys.save();
@@ -145,7 +157,16 @@ final class Replay implements Recovery.Receiver {
 
   private void restoreEach(Chunk chunk, ChunkIndex index) {
     int lost = 0;
+    long previous = chunk.descriptor.first() - 1;
+    int located = 0;
     for (ChunkIndex.Cursor at = index.cursor(); at.next(); ) {
+      if (!at.isLost()) {
+        if (lost > located) {
+          recovery.survey().lostWithin(chunk.stream(), previous + 1, at.sequence() - 1);
+          located = lost;
+        }
+        previous = at.sequence();
+      }
       if (!chunk.isLive(at.ordinal())) {
         continue;
       }
@@ -160,6 +181,9 @@ final class Replay implements Recovery.Receiver {
             record.set(RecordType.MESSAGE, chunk.stream(), at.sequence(), at.time()).message());
         applier.restore(record, chunk.position(at.ordinal(), at.length()));
       }
+    }
+    if (lost > located) {
+      recovery.survey().lostWithin(chunk.stream(), previous + 1, chunk.descriptor.last());
     }
     if (lost > 0) {
       LOG.error(
@@ -210,6 +234,7 @@ final class Replay implements Recovery.Receiver {
           e.getMessage());
       if (isMessage) {
         release.accept(position);
+        recovery.survey().lostWithin(stored.stream(), stored.sequence(), stored.sequence());
       }
       lost();
       return false;

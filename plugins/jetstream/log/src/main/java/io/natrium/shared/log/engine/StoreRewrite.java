@@ -3,6 +3,9 @@ package io.natrium.shared.log.engine;
 import io.natrium.shared.log.Record;
 import io.natrium.shared.log.RecordType;
 import io.natrium.shared.log.ShadowStream;
+import io.natrium.shared.log.chunk.ChunkDescriptor;
+import io.natrium.shared.log.chunk.ChunkIndex;
+import io.natrium.shared.log.chunk.Frames;
 import io.natrium.shared.log.encryption.DataKey;
 import io.natrium.shared.log.encryption.Encryption;
 import io.natrium.shared.log.files.Chunk;
@@ -12,12 +15,12 @@ import io.natrium.shared.log.files.Erasure;
 import io.natrium.shared.log.files.Segment;
 import io.natrium.shared.log.files.Segments;
 import io.natrium.shared.log.files.StoreFiles;
-import io.natrium.shared.log.format.BatchHeader;
 import io.natrium.shared.log.format.RecordDecoder;
 import io.natrium.shared.log.format.RecordEncoder;
 import io.natrium.shared.log.format.RecordFormat;
 import io.natrium.shared.log.format.RecordScanner;
 import io.natrium.shared.log.journal.FileJournals;
+import io.natrium.shared.log.loss.LossReport;
 import io.natrium.shared.log.read.RecordReader;
 import io.natrium.shared.log.seal.ChunkFileWriter;
 import io.natrium.shared.log.seal.ChunkFileWriter.Encoding;
@@ -47,6 +50,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -77,6 +81,9 @@ public final class StoreRewrite {
 
   private final BatchGroup checkpoint;
 
+  /** Null unless records are added. */
+  private @Nullable Insertions insertions;
+
   private StoreRewrite(StoreFiles files, Recoding recoding) throws IOException {
     this.files = files;
     this.recoding = recoding;
@@ -90,8 +97,23 @@ public final class StoreRewrite {
   public static void repair(StoreFiles files) throws IOException {
     StoreRewrite rewrite = new StoreRewrite(files, stored -> stored);
     rewrite.gather();
+    List<Path> unlisted = files.quarantine().unexamined();
     rewrite.releaseDamagedInChunks();
     rewrite.finish(false);
+    List<Path> damaged = files.quarantine().unexamined();
+    damaged.removeAll(unlisted);
+    files.quarantine().markExamined(damaged); // the store has all that is left of them
+  }
+
+  /** Adds streams and messages to a store that is not damaged. */
+  public static void insert(StoreFiles files, Insertions.Source source) throws IOException {
+    StoreRewrite rewrite = new StoreRewrite(files, stored -> stored);
+    try (Insertions insertions = new Insertions(files, rewrite.checkpoint)) {
+      rewrite.insertions = insertions;
+      rewrite.gather();
+      source.addTo(insertions);
+      rewrite.finish(false);
+    }
   }
 
   /**
@@ -153,8 +175,33 @@ public final class StoreRewrite {
       Path folder = files.quarantine(file.number, file.size);
       LOG.warn("The damaged file {} is kept as it is in {}", file, folder);
     }
-    damaged.forEach(
-        (chunk, lost) -> lost.stream().forEach(each -> chunks.releaseLost(chunk, each)));
+    for (Map.Entry<Chunk, BitSet> each : damaged.entrySet()) {
+      survey(each.getKey(), each.getValue());
+      each.getValue().stream().forEach(ordinal -> chunks.releaseLost(each.getKey(), ordinal));
+    }
+  }
+
+  /** Without an index, each ordinal may stand for as many more sequences as the chunk has gaps. */
+  private void survey(Chunk chunk, BitSet lost) throws IOException {
+    ChunkDescriptor sealed = chunk.descriptor;
+    BitSet unnamed = (BitSet) lost.clone();
+    if (!sealed.isEncrypted() || chunk.key != null) {
+      for (ChunkIndex.Cursor at = files.reader(chunk, new Frames()).index(any -> false).cursor();
+          at.next(); ) {
+        if (lost.get(at.ordinal()) && !at.isLost()) {
+          recovery.survey().lostWithin(chunk.stream(), at.sequence(), at.sequence());
+          unnamed.clear(at.ordinal());
+        }
+      }
+    }
+    if (!unnamed.isEmpty()) {
+      recovery
+          .survey()
+          .lostWithin(
+              chunk.stream(),
+              sealed.first() + unnamed.nextSetBit(0),
+              sealed.last() - sealed.count() + unnamed.length());
+    }
   }
 
   private void encryptChunks(ChunkFileWriter output) throws IOException {
@@ -190,6 +237,9 @@ public final class StoreRewrite {
       writeRecent(new SegmentWriter(journal, recovery.secret(), recovery.highest()));
     }
     files.keys().save();
+    LossReport report = new LossReport(files.directory().path());
+    recovery.damage().ifPresent(report::add);
+    report.save();
     int last =
         files.journal().segments().stream().mapToInt(Journal.Segment::number).max().orElse(0);
     Path journal = files.directory().directory("journal");
@@ -201,7 +251,8 @@ public final class StoreRewrite {
   }
 
   private void addSegments(boolean isAll) throws IOException {
-    List<Segment> kept = new ArrayList<>();
+    List<Segment> kept =
+        new ArrayList<>(insertions == null ? List.of() : insertions.finishSegments());
     for (Segment segment : segments.order()) {
       boolean isDamaged =
           segment.isDamaged() || new Scrub(segment).run(files, recovery.secret()).places() > 0;
@@ -244,12 +295,17 @@ public final class StoreRewrite {
   }
 
   private void writeRecent(SegmentWriter target) throws IOException {
-    target.append(checkpoint, BatchHeader.CHECKPOINT);
-    target.append(checkpoint, BatchHeader.CHECKPOINT);
+    Checkpoint.write(checkpoint, target::append);
+    if (insertions != null) {
+      insertions.behindCheckpoint(target);
+    }
     RecordReader reader = new RecordReader(files, segments, recovery.secret());
     for (long position : recent.build().toArray()) {
       reader.read(position, record);
       target.add(recoding.of(record));
+      if (insertions != null) {
+        insertions.behind(record, target);
+      }
     }
     target.finish();
   }
@@ -271,7 +327,7 @@ public final class StoreRewrite {
 
     @Override
     public void restore(Record stored, long position) {
-      hasGroups |= stored.type() == RecordType.GROUP;
+      found(stored, false);
       try {
         if (position < 0) {
           checkpoint.add(recoding.of(stored));
@@ -288,8 +344,15 @@ public final class StoreRewrite {
 
     @Override
     public void apply(Record stored, long position) {
-      hasGroups |= stored.type() == RecordType.GROUP;
+      found(stored, true);
       recent.add(position);
+    }
+
+    private void found(Record stored, boolean isRecent) {
+      hasGroups |= stored.type() == RecordType.GROUP;
+      if (insertions != null) {
+        insertions.found(stored, isRecent);
+      }
     }
   }
 }

@@ -2,7 +2,9 @@ package io.natrium.shared.log.files;
 
 import io.natrium.shared.log.RecordType;
 import io.natrium.shared.log.encryption.Encryption;
+import io.natrium.shared.log.encryption.StoreCipher;
 import io.natrium.shared.log.format.RecordFormat;
+import io.natrium.shared.log.loss.LastSequences;
 import io.natrium.spi.store.FileIdentity;
 import io.natrium.spi.store.SegmentFiles;
 import java.io.IOException;
@@ -16,6 +18,7 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.security.SecureRandom;
 import java.util.Arrays;
+import java.util.Optional;
 import java.util.zip.CRC32C;
 
 /**
@@ -29,6 +32,7 @@ public final class StoreDirectory implements AutoCloseable {
   private static final String LOCK = "LOCK";
   private static final String IDENTITY = "STORE";
   private static final int LENGTH = 24;
+  private static final int MAX_NOTE = 16 << 20;
 
   private static final int IDENTITY_MAGIC = 0x53_524e; // "NRS"
 
@@ -145,22 +149,41 @@ public final class StoreDirectory implements AutoCloseable {
     return cipher == cipher(encryption);
   }
 
+  /** Empty while some records may be in the clear. */
+  public Optional<StoreCipher> cipher() {
+    return cipher == 0 ? Optional.empty() : Optional.of(StoreCipher.values()[cipher - 1]);
+  }
+
   private static int cipher(Encryption encryption) {
     return encryption.isOn() ? encryption.cipher().ordinal() + 1 : 0;
   }
 
   /** The last batch that was noted to be on stable storage, or 0. */
   public long noted() throws IOException {
-    ByteBuffer note = ByteBuffer.allocate(LENGTH);
-    while (note.hasRemaining() && lockFile.read(note, note.position()) > 0) {
+    return open(readLockFile(0, LENGTH), NOTE_MAGIC);
+  }
+
+  private byte[] readLockFile(long from, int max) throws IOException {
+    ByteBuffer note = ByteBuffer.allocate(max);
+    while (note.hasRemaining() && lockFile.read(note, from + note.position()) > 0) {
       // until it is full or the file ends
     }
-    return open(Arrays.copyOf(note.array(), note.position()), NOTE_MAGIC);
+    return Arrays.copyOf(note.array(), note.position());
   }
 
   /** Notes the last batch on stable storage. The note itself is not fsynced. */
   public void note(long durable) throws IOException {
     lockFile.write(ByteBuffer.wrap(sealed(NOTE_MAGIC, 0, durable)), 0);
+  }
+
+  /** Notes the last sequences behind that, likewise. */
+  public void note(LastSequences sequences) throws IOException {
+    lockFile.write(ByteBuffer.wrap(sequences.bytes()), LENGTH);
+  }
+
+  /** The last sequences that were noted, if they are intact. */
+  public Optional<LastSequences> lastSequences() throws IOException {
+    return LastSequences.of(readLockFile(LENGTH, (int) Math.min(lockFile.size(), MAX_NOTE)));
   }
 
   /** A number between a magic one and a checksum. */

@@ -14,7 +14,6 @@ import io.natrium.spi.store.SegmentFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -40,6 +39,7 @@ public final class StoreFiles implements AutoCloseable {
   private final long segmentSize;
   private final Path indexes;
   private final Reserve reserve;
+  private final Quarantine quarantine;
   private final KeyRing keys;
   private volatile Journal journal;
   private volatile Journal compacted;
@@ -66,6 +66,7 @@ public final class StoreFiles implements AutoCloseable {
     this.chunkProvider = chunkProvider;
     this.segmentSize = segmentSize;
     directory = new StoreDirectory(path);
+    quarantine = new Quarantine(directory, isReadOnly());
     Journal opened = null;
     try {
       keys = new KeyRing(directory.path(), encryption);
@@ -225,37 +226,23 @@ public final class StoreFiles implements AutoCloseable {
     return isCompacted ? COMPACTED : "journal";
   }
 
+  public Quarantine quarantine() {
+    return quarantine;
+  }
+
   /** Keeps the file of a segment in a folder that no server touches, and returns that folder. */
   public Path quarantine(Segment segment) throws IOException {
-    return quarantine(folder(segment.isCompacted), segment.number, segment.size());
+    return quarantine.keep(folder(segment.isCompacted), segment.number, segment.size());
   }
 
   /** Keeps a segment likewise that no table has. */
   public Path quarantine(boolean isCompacted, int number, long size) throws IOException {
-    directory.directory(folder(isCompacted));
-    return quarantine(folder(isCompacted), number, size);
+    return quarantine.keep(folder(isCompacted), number, size);
   }
 
   /** Keeps a chunk file likewise. */
   public Path quarantine(int number, long size) throws IOException {
-    directory.directory(CHUNKS);
-    return quarantine(CHUNKS, number, size);
-  }
-
-  private Path quarantine(String folder, int number, long size) throws IOException {
-    Path quarantine = directory.directory("quarantine");
-    try (DirectoryStream<Path> found =
-        Files.newDirectoryStream(
-            directory.path().resolve(folder), SegmentFiles.name(number, "*"))) {
-      for (Path file : found) {
-        Path kept = quarantine.resolve(folder + '-' + size + '-' + file.getFileName());
-        if (!Files.exists(kept) && pin(file, kept).equals(file)) {
-          Files.copy(file, kept);
-        }
-      }
-    }
-    SegmentFiles.forceDirectory(quarantine);
-    return quarantine;
+    return quarantine.keep(CHUNKS, number, size);
   }
 
   /** Keeps a file that may be deleted, where the file system has links; else returns it. */

@@ -10,7 +10,7 @@ import java.util.zip.CRC32C;
  *  8  secret of the store          16  number
  * 24  number of the batch before   32  last batch that was on stable storage
  * 40  bytes of the records         44  count of the records
- * 48  unused                       52  CRC32C of all before it
+ * 48  1 if copies are spaced       52  CRC32C of all before it
  * </pre>
  *
  * Batches between the one before and this one never counted: their writing failed, or a power loss
@@ -27,6 +27,12 @@ public final class BatchHeader {
 
   /** It holds a copy of a checkpoint, or a part of one. */
   public static final int CHECKPOINT = 2;
+
+  /** It lies between the two copies of a checkpoint, and has that flag too. */
+  public static final int SPACER = 4;
+
+  /** Whether its writer stores each configuration twice, in different disk blocks. */
+  public boolean hasSpacedCopies;
 
   public int flags;
   public long secret;
@@ -45,7 +51,7 @@ public final class BatchHeader {
     RecordFormat.putLong(into, at + 32, durable);
     RecordFormat.putInt(into, at + 40, length);
     RecordFormat.putInt(into, at + 44, count);
-    RecordFormat.putInt(into, at + 48, 0);
+    RecordFormat.putInt(into, at + 48, hasSpacedCopies ? 1 : 0);
     RecordFormat.putInt(into, at + 52, checksum(into, at, crc));
   }
 
@@ -62,6 +68,7 @@ public final class BatchHeader {
     durable = RecordFormat.getLong(from, at + 32);
     length = RecordFormat.getInt(from, at + 40);
     count = RecordFormat.getInt(from, at + 44);
+    hasSpacedCopies = RecordFormat.getInt(from, at + 48) != 0;
     return length >= 0;
   }
 

@@ -15,6 +15,12 @@ public final class CheckpointTypes {
   /** A chunk file; stream: its number, time: its size, payload: its flags and chunks. */
   public static final int CHUNK_FILE = 67;
 
+  /**
+   * Outside a checkpoint: zeros between the two copies of a record. Every release skips this type
+   * there.
+   */
+  public static final int SPACER = ERASURE;
+
   private CheckpointTypes() {}
 
   /** True for records that stand in checkpoints only. */

@@ -183,7 +183,7 @@ public final class RecordFormat {
     return (bytes[at + 9] & ENVELOPED) != 0;
   }
 
-  static boolean isErased(byte[] bytes, int at) {
+  public static boolean isErased(byte[] bytes, int at) {
     return (bytes[at + 9] & ERASED) != 0;
   }
 
@@ -214,11 +214,11 @@ public final class RecordFormat {
     return HEADER + subject + ((bytes[at + 9] & HAS_HEADERS) == 0 ? 0 : 4 + getInt(bytes, at + 32));
   }
 
-  static long stream(byte[] bytes, int at) {
+  public static long stream(byte[] bytes, int at) {
     return getInt(bytes, at + 12) & 0xffffffffL;
   }
 
-  static long sequence(byte[] bytes, int at) {
+  public static long sequence(byte[] bytes, int at) {
     return getLong(bytes, at + 16);
   }
 

@@ -3,6 +3,7 @@ package io.natrium.shared.log.tool;
 import io.natrium.shared.log.encryption.Encryption;
 import io.natrium.shared.log.encryption.KeyFiles;
 import io.natrium.shared.log.files.StoreFiles;
+import io.natrium.shared.log.loss.LossReport;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -101,17 +102,19 @@ public final class StoreBackup {
       Path copy = to.resolve(from.relativize(file));
       pinned.copy(file, copy);
       if (file.equals(files.get(0))) {
-        copyKeys(); // now: no later record is in the copy, and a deleted stream soon loses its key
+        // Now: no later record is in the copy, and a deleted stream soon loses its key.
+        copyPresent(KeyFiles.NAMES);
       }
       force(copy);
     }
+    copyPresent(LossReport.NAMES);
     force(Files.createFile(to.resolve(MARKER)));
     Files.copy(from.resolve("STORE"), to.resolve("STORE"));
     force(to.resolve("STORE"));
   }
 
-  private void copyKeys() throws IOException {
-    for (String name : KeyFiles.NAMES) {
+  private void copyPresent(List<String> names) throws IOException {
+    for (String name : names) {
       if (!Files.notExists(from.resolve(name))) {
         force(Files.copy(from.resolve(name), to.resolve(name)));
       }

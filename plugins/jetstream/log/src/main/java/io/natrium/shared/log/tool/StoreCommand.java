@@ -11,6 +11,7 @@ import io.natrium.shared.log.files.StoreShards;
 import io.natrium.shared.log.journal.FileJournals;
 import io.natrium.shared.log.journal.ReadOnlyJournals;
 import io.natrium.shared.log.journal.SkippingJournals;
+import io.natrium.shared.log.loss.LossReport;
 import io.natrium.spi.plugin.OfflineCommand;
 import io.natrium.spi.session.Message;
 import io.natrium.spi.store.JournalProvider;
@@ -19,22 +20,28 @@ import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.UnaryOperator;
 
 /**
- * {@code natrium store check|repair|stat|dump|backup}: looks at a store, mends it, or copies it.
+ * {@code natrium store check|repair|accept-loss|stat|dump|backup}: looks at a store, mends it, or
+ * copies it.
  */
 public final class StoreCommand implements OfflineCommand {
 
   private static final int FAILED = 1;
   private static final int MISUSED = 2;
   private static final String SKIP_UNREADABLE = "--skip-unreadable";
+  private static final String DRY_RUN = "--dry-run";
   private static final String USAGE =
       """
       usage: natrium store check DIRECTORY          read every record, name what is lost
-             natrium store repair DIRECTORY         leave out what is damaged
+             natrium store repair DIRECTORY         leave out what is damaged, and bring back what
+                                                    is intact in quarantine
+               --dry-run                            only say what repair would do
+             natrium store accept-loss DIRECTORY    accept what is lost, also while the server runs
              natrium store stat DIRECTORY           show streams and segments
              natrium store dump DIRECTORY [STREAM]  show the messages
              natrium store backup DIRECTORY TARGET  copy a store, also one that a server uses
@@ -57,22 +64,40 @@ public final class StoreCommand implements OfflineCommand {
     long messages;
     int streams;
     int damaged;
+    int quarantined;
   }
 
-  /** Makes the command. */
-  public StoreCommand() {}
+  /** Brings back what is intact in a quarantine, which takes knowledge of streams. */
+  public interface Salvage {
+    /** Works on one shard of a store, which it reads through the given journals. */
+    void run(Path store, Path shard, JournalProvider readOnly, boolean isDryRun) throws IOException;
+  }
+
+  private final Encryption key;
+  private final Salvage salvage;
+
+  /** Makes a command that leaves the quarantine alone. */
+  public StoreCommand() {
+    this(Encryption.ofEnvironment(), (store, shard, readOnly, isDryRun) -> {});
+  }
+
+  public StoreCommand(Encryption key, Salvage salvage) {
+    this.key = key;
+    this.salvage = salvage;
+  }
 
   @Override
   public int run(List<String> given, PrintStream out, PrintStream err) {
-    List<String> arguments = given.stream().filter(each -> !each.equals(SKIP_UNREADABLE)).toList();
-    boolean skips = arguments.size() < given.size();
+    List<String> arguments = new ArrayList<>(given);
+    boolean skips = arguments.removeIf(SKIP_UNREADABLE::equals);
+    boolean isDryRun = arguments.indexOf("repair") == 0 && arguments.removeIf(DRY_RUN::equals);
     UnaryOperator<JournalProvider> access = skips ? SkippingJournals::new : journals -> journals;
     String verb = arguments.isEmpty() ? "" : arguments.get(0);
     int count = arguments.size() - 1;
     boolean isRight =
         switch (verb) {
           case "check", "repair" -> count == 1;
-          case "stat" -> count == 1 && !skips;
+          case "stat", "accept-loss" -> count == 1 && !skips;
           case "dump" -> (count == 1 || count == 2) && !skips;
           case "backup" -> count == 2 && !skips;
           default -> false;
@@ -88,7 +113,9 @@ public final class StoreCommand implements OfflineCommand {
       }
       return switch (verb) {
         case "check" -> checkAll(directory, access, out);
-        case "repair" -> each(directory, out, shard -> repair(shard, access, out));
+        case "repair" ->
+            each(directory, out, shard -> repair(directory, shard, access, isDryRun, out));
+        case "accept-loss" -> accept(directory, out);
         case "stat" -> each(directory, out, shard -> stat(shard, out));
         case "dump" ->
             each(directory, out, shard -> dump(shard, count == 2 ? arguments.get(2) : "", out));
@@ -139,16 +166,13 @@ public final class StoreCommand implements OfflineCommand {
     return losses == 0 ? 0 : FAILED;
   }
 
-  private static StoreInventory read(Path directory, UnaryOperator<JournalProvider> access)
+  private StoreInventory read(Path directory, UnaryOperator<JournalProvider> access)
       throws IOException {
     return new StoreInventory(
-        directory,
-        access.apply(new ReadOnlyJournals()),
-        Encryption.ofEnvironment(),
-        (stream, record) -> {});
+        directory, access.apply(new ReadOnlyJournals()), key, (stream, record) -> {});
   }
 
-  private static int checkAll(Path store, UnaryOperator<JournalProvider> access, PrintStream out)
+  private int checkAll(Path store, UnaryOperator<JournalProvider> access, PrintStream out)
       throws IOException {
     Totals all = new Totals();
     int status = each(store, out, shard -> check(shard, access, all, out));
@@ -160,13 +184,20 @@ public final class StoreCommand implements OfflineCommand {
     return status;
   }
 
-  private static int check(
+  private int check(
       Path directory, UnaryOperator<JournalProvider> access, Totals all, PrintStream out)
       throws IOException {
     try (StoreInventory store = read(directory, access)) {
       List<String> damaged = store.damaged();
       damaged.forEach(segment -> out.println("DAMAGED segment " + segment));
       printLosses(store, out);
+      describe(store.report(), store.streams())
+          .forEach(loss -> out.println("not accepted yet: the loss of " + loss));
+      int quarantined = store.quarantine().files().size();
+      if (quarantined > 0) {
+        out.println(quarantined + " unused files may have messages that repair can bring back");
+      }
+      all.quarantined += quarantined;
       if (store.lacksKeys()) {
         throw new IOException(
             "The key of a stream is lost: bring the file KEYS back from a backup");
@@ -195,22 +226,74 @@ public final class StoreCommand implements OfflineCommand {
     }
   }
 
-  private static int repair(Path directory, UnaryOperator<JournalProvider> access, PrintStream out)
+  private int repair(
+      Path store,
+      Path shard,
+      UnaryOperator<JournalProvider> access,
+      boolean isDryRun,
+      PrintStream out)
       throws IOException {
-    if (check(directory, access, new Totals(), out) == 0) {
+    Totals found = new Totals();
+    int status = check(shard, access, found, out);
+    if (status == 0 && found.quarantined == 0) {
       out.println("nothing to repair");
       return 0;
     }
-    try (StoreFiles files =
-        new StoreFiles(directory, access.apply(new FileJournals()), 1 << 20, Encryption.NONE)) {
-      StoreRewrite.repair(files);
+    if (status != 0 && isDryRun) {
+      out.println(
+          "would leave out what is damaged, and keep those files in "
+              + shard.resolve("quarantine"));
+    } else if (status != 0) {
+      try (StoreFiles files =
+          new StoreFiles(shard, access.apply(new FileJournals()), 1 << 20, Encryption.NONE)) {
+        StoreRewrite.repair(files);
+      }
+      out.println(
+          "repaired; what was left of damaged segments is in " + shard.resolve("quarantine"));
     }
-    out.println(
-        "repaired; what was left of damaged segments is in " + directory.resolve("quarantine"));
-    return check(directory, access, new Totals(), out);
+    if (found.quarantined > 0) {
+      salvage.run(store, shard, access.apply(new ReadOnlyJournals()), isDryRun);
+    }
+    return isDryRun ? 0 : check(shard, access, new Totals(), out);
   }
 
-  private static int stat(Path directory, PrintStream out) throws IOException {
+  private static int accept(Path store, PrintStream out) throws IOException {
+    boolean isAny = false;
+    for (Path shard : StoreShards.written(store)) {
+      LossReport report = new LossReport(shard);
+      List<String> open = describe(report, Map.of());
+      if (!open.isEmpty()) {
+        report.accept();
+        open.forEach(loss -> out.println("accepted in " + shard + ": the loss of " + loss));
+        isAny = true;
+      }
+      if (!report.damage().isEmpty()) {
+        out.println("the next start reports what the repair of " + shard + " has left out");
+      }
+    }
+    if (!isAny) {
+      out.println("no loss waits to be accepted");
+    }
+    return 0;
+  }
+
+  private static List<String> describe(
+      LossReport report, Map<Long, StoreInventory.Contents> streams) {
+    List<String> open = report.problems();
+    for (long number : report.streams()) {
+      String name = streams.containsKey(number) ? streams.get(number).name : "";
+      if (!report.openMessages(number).isEmpty()) {
+        open.add(
+            "sequences "
+                + report.openMessages(number)
+                + " of stream "
+                + (name.isEmpty() ? "number " + number : name));
+      }
+    }
+    return open;
+  }
+
+  private int stat(Path directory, PrintStream out) throws IOException {
     try (StoreInventory store = read(directory, journals -> journals)) {
       return stat(store, out);
     }
@@ -241,7 +324,7 @@ public final class StoreCommand implements OfflineCommand {
     return 0;
   }
 
-  private static int dump(Path directory, String only, PrintStream out) throws IOException {
+  private int dump(Path directory, String only, PrintStream out) throws IOException {
     StoreInventory.Visitor printer =
         (stream, record) -> {
           if (only.isEmpty()
@@ -250,8 +333,7 @@ public final class StoreCommand implements OfflineCommand {
             out.println(record.type() + " " + record.stream() + details(record));
           }
         };
-    try (StoreInventory store =
-        new StoreInventory(directory, Encryption.ofEnvironment(), printer)) {
+    try (StoreInventory store = new StoreInventory(directory, key, printer)) {
       printLosses(store, out);
       return store.losses() == 0 ? 0 : FAILED;
     }

@@ -16,6 +16,7 @@ import io.natrium.shared.log.chunk.Frames;
 import io.natrium.shared.log.chunk.MessageBlock;
 import io.natrium.shared.log.encryption.Encryption;
 import io.natrium.shared.log.encryption.KeyFiles;
+import io.natrium.shared.log.encryption.StoreCipher;
 import io.natrium.shared.log.files.Chunk;
 import io.natrium.shared.log.files.ChunkFile;
 import io.natrium.shared.log.files.Chunks;
@@ -27,6 +28,8 @@ import io.natrium.shared.log.format.Position;
 import io.natrium.shared.log.format.RecordDecoder;
 import io.natrium.shared.log.format.RecordFormat;
 import io.natrium.shared.log.journal.ReadOnlyJournals;
+import io.natrium.shared.log.loss.LossReport;
+import io.natrium.shared.log.loss.Sequences;
 import io.natrium.shared.log.read.RecordReader;
 import io.natrium.shared.log.seal.Scrub;
 import io.natrium.shared.log.wal.Recovery;
@@ -43,7 +46,7 @@ import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
@@ -56,8 +59,8 @@ public final class StoreInventory implements Recovery.Receiver, AutoCloseable {
   /** What a stream has. */
   public static final class Contents {
 
-    /** Ranges of sequences that damage has taken, from the first to the last. */
-    final NavigableMap<Long, Long> lost = new TreeMap<>();
+    /** The sequences that damage has taken. */
+    final Sequences lost = new Sequences();
 
     String name = "";
     long messages;
@@ -69,8 +72,7 @@ public final class StoreInventory implements Recovery.Receiver, AutoCloseable {
     private boolean isBehindDamage;
 
     private void lose(long from, long to) {
-      Map.Entry<Long, Long> before = lost.lastEntry();
-      lost.put(before != null && before.getValue() >= from - 1 ? before.getKey() : from, to);
+      lost.add(from, to);
       last = Math.max(last, to);
     }
   }
@@ -84,6 +86,9 @@ public final class StoreInventory implements Recovery.Receiver, AutoCloseable {
      * @param record borrowed; still in its envelope if the key is missing
      */
     void visit(Contents stream, Record record);
+
+    /** Says that the records behind the checkpoint follow. */
+    default void restored() {}
   }
 
   private final StoreFiles files;
@@ -98,6 +103,7 @@ public final class StoreInventory implements Recovery.Receiver, AutoCloseable {
   private final Map<Long, Contents> streams = new TreeMap<>();
   private final Set<Integer> keys;
   private final long secret;
+  private final LossReport report;
   private int losses;
   private boolean lacksKeys;
 
@@ -111,7 +117,8 @@ public final class StoreInventory implements Recovery.Receiver, AutoCloseable {
   }
 
   /** Reads likewise, through journals that must not change the files. */
-  StoreInventory(Path directory, JournalProvider journals, Encryption encryption, Visitor visitor)
+  public StoreInventory(
+      Path directory, JournalProvider journals, Encryption encryption, Visitor visitor)
       throws IOException {
     this.visitor = visitor;
     files = new StoreFiles(directory, journals, 1 << 20, encryption);
@@ -124,6 +131,8 @@ public final class StoreInventory implements Recovery.Receiver, AutoCloseable {
       secret = recovery.secret();
       reader = new RecordReader(files, segments, secret);
       recovery.apply(this);
+      report = new LossReport(directory);
+      recovery.damage().ifPresent(report::add);
     } catch (UncheckedIOException e) {
       files.close();
       throw e.getCause();
@@ -158,6 +167,32 @@ public final class StoreInventory implements Recovery.Receiver, AutoCloseable {
       }
     }
     return damaged;
+  }
+
+  /** The stored report, with the damage that no start has seen yet. */
+  public LossReport report() {
+    return report;
+  }
+
+  /**
+   * Reads the files in quarantine that no repair has examined, and those that a start would put
+   * there.
+   */
+  public QuarantineReader quarantine() throws IOException {
+    return new QuarantineReader(files.quarantine().unexamined(), secret, files.keys().snapshot());
+  }
+
+  /** The cipher of new records; empty unless the store is encrypted. */
+  public Optional<StoreCipher> cipher() {
+    return files
+        .directory()
+        .cipher()
+        .or(() -> keys.isEmpty() ? Optional.empty() : Optional.of(StoreCipher.AES));
+  }
+
+  @Override
+  public void restored(boolean isWhole) {
+    visitor.restored();
   }
 
   /** Places where damage took records. */

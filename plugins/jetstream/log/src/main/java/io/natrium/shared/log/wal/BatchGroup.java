@@ -1,6 +1,7 @@
 package io.natrium.shared.log.wal;
 
 import io.natrium.shared.log.Record;
+import io.natrium.shared.log.RecordType;
 import io.natrium.shared.log.format.BatchHeader;
 import io.natrium.shared.log.format.CheckpointTypes;
 import io.natrium.shared.log.format.RecordFormat;
@@ -21,6 +22,9 @@ public final class BatchGroup {
    * four of them fit into a region of G1 with their headers.
    */
   static final int LARGE = (512 << 10) - 64;
+
+  /** The bytes that a disk usually loses at once. Never written to. */
+  private static final byte[] DISK_BLOCK = new byte[4096];
 
   private final BatchPool pool;
   private final int key;
@@ -66,6 +70,10 @@ public final class BatchGroup {
       default -> {}
     }
     isAsync &= record.isAsync();
+    if (record.isStoredTwice()) {
+      add(stored);
+      addSpacer(CheckpointTypes.SPACER, 0);
+    }
     if (stored == record) {
       return add(record);
     }
@@ -82,6 +90,12 @@ public final class BatchGroup {
   /** Copies a record as it is stored, and returns its length. */
   public int add(Record stored) {
     return add(stored, stored.type().ordinal());
+  }
+
+  void addSpacer(int type, long sequence) {
+    Record spacer = new Record().set(RecordType.STREAM, 0, sequence, 0);
+    spacer.message().wrap(DISK_BLOCK).payload(0, DISK_BLOCK.length);
+    add(spacer, type);
   }
 
   /** Copies a record of a type that only logs know. */

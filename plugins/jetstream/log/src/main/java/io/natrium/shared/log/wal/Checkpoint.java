@@ -8,6 +8,7 @@ import io.natrium.shared.log.files.Chunks;
 import io.natrium.shared.log.files.Erasure;
 import io.natrium.shared.log.files.Segment;
 import io.natrium.shared.log.files.Segments;
+import io.natrium.shared.log.format.BatchHeader;
 import io.natrium.shared.log.format.CheckpointTypes;
 import io.natrium.shared.log.format.OffsetSet;
 import io.natrium.shared.log.format.RecordFormat;
@@ -23,8 +24,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * What a log writes at the beginning of a segment, so that a start need not apply everything from
  * the first day on: which segments and chunks there are and which of their messages are released,
- * then the states of streams and consumers. All of it stands there twice, so that damage to one
- * place costs nothing.
+ * then the states of streams and consumers. All of it stands there twice, a disk block apart, so
+ * that one bad block costs nothing.
  */
 public final class Checkpoint {
 
@@ -69,6 +70,21 @@ public final class Checkpoint {
     to.add(new Record().set(RecordType.STREAM, 0, to.count(), 0), CheckpointTypes.END);
   }
 
+  /** Takes the parts of a checkpoint. */
+  public interface Output {
+    void append(BatchGroup group, int flags) throws IOException;
+  }
+
+  /** Writes both copies. To a reader, the spacer between them is another end. */
+  public static void write(BatchGroup records, Output output) throws IOException {
+    BatchGroup spacer = records.another();
+    spacer.addSpacer(CheckpointTypes.END, records.count() - 1);
+    output.append(records, BatchHeader.CHECKPOINT);
+    output.append(spacer, BatchHeader.CHECKPOINT | BatchHeader.SPACER);
+    output.append(records, BatchHeader.CHECKPOINT);
+    spacer.clear();
+  }
+
   /** A checkpoint that was read. */
   static final class Found {
 
@@ -91,12 +107,35 @@ public final class Checkpoint {
     private final List<byte[]> ordered = new ArrayList<>();
     private long count = -1;
 
+    /** Intact records of both copies. */
+    private long intact;
+
+    /** The last batch of the second copy, as the spacer implies; 0 without a spacer. */
+    private long plannedLast;
+
     /** The same record in both copies has the same key. */
     private record Key(int type, int stream, long sequence, int length, int checksum) {}
 
     /** True if nothing of it is missing. */
     boolean isWhole() {
       return records.size() == count;
+    }
+
+    boolean hasSpacedCopies() {
+      return plannedLast != 0 && intact == 2 * count;
+    }
+
+    /**
+     * Keeps batches of the second copy that have lost their headers from passing for lost records.
+     */
+    void includeLostCopy(List<FoundBatch> batches, long lastDurable) {
+      // After a crash between the copies, other batches have got their numbers.
+      if (last < plannedLast
+          && plannedLast <= lastDurable
+          && batches.stream()
+              .noneMatch(batch -> batch.number > last && batch.previous < plannedLast)) {
+        last = plannedLast;
+      }
     }
 
     /** The segments with their released messages, in order. Sizes and numbers are as they were. */
@@ -159,6 +198,7 @@ public final class Checkpoint {
         count = RecordFormat.getLong(bytes, at + 16);
         return;
       }
+      intact++;
       Key key =
           new Key(
               bytes[at + 8],
@@ -189,6 +229,9 @@ public final class Checkpoint {
       if (found.last == 0) {
         found.before = batch.previous;
         found.durable = batch.durable;
+      }
+      if ((batch.flags & BatchHeader.SPACER) != 0) {
+        found.plannedLast = batch.number + batch.previous - found.before;
       }
       found.last = batch.number;
       found.end = batch.end;

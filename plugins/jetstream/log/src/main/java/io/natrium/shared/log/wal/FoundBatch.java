@@ -14,6 +14,7 @@ final class FoundBatch {
   final long number;
   final long previous;
   final long durable;
+  final boolean hasSpacedCopies;
 
   /** Whether its segment ends before it does. */
   final boolean isCut;
@@ -25,6 +26,7 @@ final class FoundBatch {
     end = batches.end();
     isCut = end > segment.size();
     flags = header.flags;
+    hasSpacedCopies = header.hasSpacedCopies;
     number = header.number;
     previous = header.previous;
     durable = header.durable;

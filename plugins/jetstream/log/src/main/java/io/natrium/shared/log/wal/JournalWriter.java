@@ -57,6 +57,7 @@ public final class JournalWriter {
    */
   public void begin(long secret, long highest, long newLast) {
     header.secret = secret;
+    header.hasSpacedCopies = true;
     number = highest;
     last = newLast;
     durable = newLast;
@@ -161,7 +162,7 @@ public final class JournalWriter {
       tryAppend(group, flags);
     } catch (IOException e) {
       Reserve.Claim claim =
-          flags == BatchHeader.CHECKPOINT
+          (flags & BatchHeader.CHECKPOINT) != 0
               ? Reserve.Claim.CHECKPOINT
               : group.hasRemovals() ? Reserve.Claim.REMOVAL : Reserve.Claim.STATE;
       if (failure != null || group.hasMessages() || !reserve.release(claim)) {

@@ -4,7 +4,6 @@ import io.natrium.shared.log.Record;
 import io.natrium.shared.log.RecordLog;
 import io.natrium.shared.log.RecordType;
 import io.natrium.shared.log.files.Chunk;
-import io.natrium.shared.log.files.ChunkFile;
 import io.natrium.shared.log.files.Chunks;
 import io.natrium.shared.log.files.Erasure;
 import io.natrium.shared.log.files.Segment;
@@ -18,15 +17,17 @@ import io.natrium.shared.log.format.Position;
 import io.natrium.shared.log.format.RecordFormat;
 import io.natrium.shared.log.format.RecordScanner;
 import io.natrium.shared.log.format.SegmentInput;
+import io.natrium.shared.log.loss.Damage;
+import io.natrium.shared.log.loss.Damage.Extent;
 import io.natrium.spi.store.Journal;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -66,6 +67,7 @@ public final class Recovery {
   private final Chunks chunks;
 
   private final Record record = new Record();
+  private final DamageSurvey survey = new DamageSurvey();
 
   /** Where the records of the checkpoint are, and all later ones. */
   private List<Journal.Segment> recent = List.of();
@@ -85,8 +87,9 @@ public final class Recovery {
   private long durable;
   private long highest;
   private long last;
-  private int losses;
+
   private boolean isForeign;
+  private boolean lacksSegments;
 
   public Recovery(StoreFiles files, Segments segments, Chunks chunks) {
     this.files = files;
@@ -116,12 +119,34 @@ public final class Recovery {
     return checkpoint == null ? List.of() : checkpoint.erasures(segments.order());
   }
 
+  public DamageSurvey survey() {
+    return survey;
+  }
+
+  /** What {@link #apply} has found, or empty if the log is intact. */
+  public Optional<Damage> damage() throws IOException {
+    return survey.isClean()
+        ? Optional.empty()
+        : Optional.of(survey.result(files.directory().lastSequences()));
+  }
+
+  /**
+   * Whether one more bad block could take the last copy of a state, or the next start would meet
+   * lost records again.
+   */
+  public boolean needsCheckpoint() {
+    return !survey.isClean()
+        || checkpoint != null && !checkpoint.hasSpacedCopies()
+        || counted.stream().anyMatch(batch -> !batch.hasSpacedCopies);
+  }
+
   /** Finds what counts. */
   public void find() throws IOException {
     durable = files.directory().noted();
     highest = durable;
     checkpoint = findCheckpoint();
     if (checkpoint != null) {
+      checkpoint.includeLostCopy(batches, durable);
       last = checkpoint.last;
       batches.removeIf(batch -> batch.number <= last);
     }
@@ -139,15 +164,29 @@ public final class Recovery {
     restore(journal, compacted);
     boolean isWhole = checkpoint == null || checkpoint.isWhole();
     applier.restored(isWhole);
+    survey.restored();
     applyRecent();
-    deleteUnknownSegments(false, journal, !isWhole);
-    deleteUnknownSegments(true, compacted, losses > 0);
-    deleteUnknownChunks(checkpoint == null || losses > 0);
-    if (losses > 0) {
+    surveyMissingBatches();
+    if (!isWhole) {
+      for (Segment segment : segments.order()) {
+        files.quarantine(
+            segment); // the former checkpoint has the configurations that a repair needs
+      }
+    }
+    int losses = survey.places();
+    UnlistedFiles unlisted = new UnlistedFiles(files, chunks);
+    unlisted.deleteSegments(false, journal, !isWhole);
+    unlisted.deleteSegments(true, compacted, losses > 0);
+    int replacements = unlisted.deleteChunks(losses > 0, checkpoint == null || lacksSegments);
+    if (replacements > 0) {
+      lost();
+      survey.lostCheckpoint(replacements, durable);
+    }
+    if (survey.places() > 0 && !files.isReadOnly()) {
       LOG.error(
           "The store {} is damaged: records are lost in {} places; see natrium store repair",
           files.directory().path(),
-          losses);
+          survey.places());
     }
   }
 
@@ -327,6 +366,7 @@ public final class Recovery {
     if (checkpoint != null) {
       if (!checkpoint.isWhole()) {
         lost();
+        survey.widen(Extent.UNKNOWN, checkpoint.last);
       }
       for (RecordType type :
           new RecordType[] {
@@ -334,68 +374,18 @@ public final class Recovery {
           }) {
         for (byte[] state : checkpoint.states(type)) {
           int length = RecordFormat.getInt(state, 0);
-          applier.restore(RecordFormat.read(state, 0, length, record), -1);
+          survey.counts(RecordFormat.read(state, 0, length, record));
+          applier.restore(record, -1);
         }
       }
       checkpoint.chunkFiles(chunks);
       for (Chunk chunk : chunks.streams().values().stream().flatMap(Set::stream).toList()) {
+        survey.chunk(chunk.descriptor);
         applier.restore(chunk);
       }
       for (Segment segment : checkpoint.segments(segments)) {
         Long size = (segment.isCompacted ? compacted : journal).remove(segment.number);
         restore(segment, size == null ? 0 : size);
-      }
-    }
-  }
-
-  /**
-   * Deletes the segments that the checkpoint does not list.
-   *
-   * @param isInDoubt whether damage may have taken the records that listed them
-   */
-  private void deleteUnknownSegments(
-      boolean isCompacted, Map<Integer, Long> sizes, boolean isInDoubt) throws IOException {
-    for (Map.Entry<Integer, Long> file : sizes.entrySet()) {
-      if (isInDoubt && !files.isReadOnly()) {
-        LOG.error(
-            "No checkpoint knows the segment {}; it is kept in {}",
-            file.getKey(),
-            files.quarantine(isCompacted, file.getKey(), file.getValue()));
-      }
-      files.delete(isCompacted, file.getKey());
-    }
-  }
-
-  /**
-   * Deletes the files of a sealing that no checkpoint has put into effect.
-   *
-   * @param isInDoubt whether damage may have taken the checkpoint that knew them
-   */
-  private void deleteUnknownChunks(boolean isInDoubt) throws IOException {
-    if (!files.hasChunks() || files.isReadOnly()) {
-      return;
-    }
-    Set<Integer> present = new HashSet<>();
-    files.chunks().segments().forEach(file -> present.add(file.number()));
-    boolean lacksFiles =
-        chunks.files().values().stream()
-            .anyMatch(file -> !file.chunks.isEmpty() && !present.contains(file.number));
-    for (Journal.Segment file : files.chunks().segments()) {
-      if (chunks.files().containsKey(file.number())) {
-        continue;
-      }
-      if (isInDoubt || lacksFiles) {
-        LOG.error(
-            "No checkpoint knows the chunk file {}; it is kept in {}",
-            file.number(),
-            files.quarantine(file.number(), file.size()));
-      }
-      files.chunks().delete(file.number());
-    }
-    for (ChunkFile file : List.copyOf(chunks.files().values())) {
-      if (file.liveChunks == 0 && !present.contains(file.number)) {
-        chunks.drop(file); // a new file may get its number
-        chunks.deleted(file);
       }
     }
   }
@@ -411,6 +401,7 @@ public final class Recovery {
           if (offset + length <= size) {
             long position = Position.of(segment.slot, offset, length);
             segment.addMessage(position);
+            survey.counts(record);
             applier.restore(record, position);
           } else {
             applier.lost(record.stream(), record.sequence());
@@ -418,20 +409,26 @@ public final class Recovery {
         };
     long reached = SegmentIndex.read(files.index(segment), segment, secret, receiver);
     boolean isIndexed = reached == segment.size();
-    if (size < segment.size()) {
+    long expected = segment.size();
+    if (size < expected) {
       segment.markDamaged();
       segment.endAt(size, segment.last());
-      lost();
     }
+    survey.begin(0);
     if (size == 0) {
+      lacksSegments = true;
       segments.drop(segment);
       segments.deleted(segment); // a new segment may get its number
-      return;
+    } else {
+      segments.order().add(segment);
+      if (!isIndexed) {
+        scan(segment, 0, reached, receiver);
+      }
     }
-    segments.order().add(segment);
-    if (!isIndexed) {
-      scan(segment, 0, reached, receiver);
+    if (size < expected) {
+      lost();
     }
+    survey.reach(expected);
   }
 
   private void scan(Segment segment, long from, long reached, SegmentIndex.Receiver receiver)
@@ -444,6 +441,7 @@ public final class Recovery {
             new RecordScanner.Receiver() {
               @Override
               public void record(long offset, byte[] bytes, int at, int length) {
+                survey.record(offset, bytes, at, length);
                 if (offset >= reached && RecordFormat.isMessage(bytes, at)) {
                   receiver.message(offset, bytes, at, length);
                 }
@@ -489,14 +487,47 @@ public final class Recovery {
         }
       }
     }
-    if (recent.isEmpty() && durable > 0) {
+    if (durable > 0 && counted.isEmpty() && segments.order().isEmpty()) {
       lost();
+      survey.widen(Extent.UNKNOWN, durable);
+    }
+  }
+
+  private void surveyMissingBatches() {
+    long number = checkpoint == null ? 0 : checkpoint.last;
+    long missing = 0;
+    boolean isCut = false;
+    for (FoundBatch batch : counted) {
+      missing += Math.max(0, batch.previous - number);
+      number = batch.number;
+      isCut |= batch.isCut;
+    }
+    int span =
+        recent.isEmpty() ? 0 : recent.get(recent.size() - 1).number() - recent.get(0).number() + 1;
+    survey.missing(missing + Math.max(0, durable - number), span - recent.size(), isCut);
+  }
+
+  /** Ends a damaged place behind the checkpoint, if the scan is in one. */
+  private void endDamage(Segment segment, long offset) {
+    if (survey.isInDamage()) {
+      long batch =
+          counted.stream()
+              .filter(
+                  each ->
+                      each.segment > segment.number
+                          || each.segment == segment.number && each.end > offset)
+              .mapToLong(each -> each.number)
+              .findFirst()
+              .orElse(durable);
+      survey.widen(Extent.RECORDS, Math.min(batch, durable));
+      survey.reach(offset);
     }
   }
 
   /** Returns where the last record ends that was applied, or 0. */
   private long apply(Segment segment, long from, long checkpointEnd) throws IOException {
     long[] reached = {0};
+    survey.begin(from);
     new RecordScanner(
             files.journal(),
             new Journal.Segment(segment.number, segment.size()),
@@ -505,6 +536,8 @@ public final class Recovery {
             new RecordScanner.Receiver() {
               @Override
               public void record(long offset, byte[] bytes, int at, int length) {
+                endDamage(segment, offset);
+                survey.record(offset, bytes, at, length);
                 if (offset < checkpointEnd || CheckpointTypes.contains(bytes[at + 8])) {
                   return;
                 }
@@ -512,7 +545,8 @@ public final class Recovery {
                 if (RecordFormat.isMessage(bytes, at)) {
                   segment.addMessage(position);
                 }
-                applier.apply(RecordFormat.read(bytes, at, length, record), position);
+                survey.counts(RecordFormat.read(bytes, at, length, record));
+                applier.apply(record, position);
                 reached[0] = offset + length;
               }
 
@@ -523,11 +557,12 @@ public final class Recovery {
               }
             })
         .run(from, segment.before, segment.last());
+    endDamage(segment, segment.size());
     return reached[0];
   }
 
   private void lost() {
-    losses++;
+    survey.lost();
     applier.lost();
   }
 }

@@ -8,6 +8,7 @@ import io.natrium.shared.log.StoreError;
 import io.natrium.shared.log.files.Segment;
 import io.natrium.shared.log.files.SegmentObserver;
 import io.natrium.shared.log.format.BatchHeader;
+import io.natrium.shared.log.format.CheckpointTypes;
 import io.natrium.shared.log.format.Position;
 import io.natrium.shared.log.format.RecordFormat;
 import java.io.IOException;
@@ -24,6 +25,9 @@ public final class StoredBatches {
 
   /** Bytes that were added to the log and are not applied yet. */
   private long waiting;
+
+  /** Whether the next record is a second copy, which only a recovery applies. */
+  private boolean isBehindSpacer;
 
   public StoredBatches(
       RecordLog.Applier applier, LongConsumer onStreamDeleted, SegmentObserver observer) {
@@ -73,6 +77,12 @@ public final class StoredBatches {
     while (at < batch.end()) {
       int length = RecordFormat.getInt(bytes, at);
       long position = Position.of(segment.slot, batch.offset() + at, length);
+      if (isBehindSpacer || bytes[at + 8] == CheckpointTypes.SPACER) {
+        isBehindSpacer = !isBehindSpacer;
+        observer.record(record, record, position, length); // as more bytes of the first copy
+        at += RecordFormat.padded(length);
+        continue;
+      }
       Record stored = record;
       if (RecordFormat.isEnveloped(bytes, at)) {
         stored = RecordFormat.read(bytes, at, length, enveloped);

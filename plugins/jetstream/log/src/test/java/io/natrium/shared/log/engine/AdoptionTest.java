@@ -54,6 +54,7 @@ class AdoptionTest {
 
   @AfterEach
   void end() throws IOException {
+    workers.pass(SETTLED_MILLIS); // a start after damage has a checkpoint to fsync
     store.close();
   }
 

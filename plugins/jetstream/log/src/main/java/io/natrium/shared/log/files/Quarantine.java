@@ -1,0 +1,118 @@
+package io.natrium.shared.log.files;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import io.natrium.spi.store.SegmentFiles;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * The folder of the files that a start or a repair could not use. Only an operator deletes them.
+ * Blocks; belongs to one thread.
+ */
+public final class Quarantine {
+
+  private static final String NAME = "quarantine";
+
+  /**
+   * Lists the files from which a repair has taken all that counts, so that nothing returns twice.
+   */
+  private static final String EXAMINED = "EXAMINED";
+
+  private final StoreDirectory directory;
+  private final boolean isReadOnly;
+
+  /** The files that would be kept, if the store were not only looked at. */
+  private final Set<Path> wanted = new TreeSet<>();
+
+  Quarantine(StoreDirectory directory, boolean isReadOnly) {
+    this.directory = directory;
+    this.isReadOnly = isReadOnly;
+  }
+
+  public Path path() {
+    return directory.path().resolve(NAME);
+  }
+
+  /** Keeps the file with a number in a folder of the store, and returns the quarantine's path. */
+  Path keep(String folder, int number, long size) throws IOException {
+    if (Files.isDirectory(directory.path().resolve(folder))) {
+      for (Path file : list(directory.path().resolve(folder), SegmentFiles.name(number, "*"))) {
+        if (isReadOnly) {
+          wanted.add(file);
+        } else {
+          keep(file, folder + '-' + size + '-');
+        }
+      }
+    }
+    return path();
+  }
+
+  private void keep(Path file, String prefix) throws IOException {
+    Path kept = directory.directory(NAME).resolve(prefix + file.getFileName());
+    // The numbers of deleted files are used again.
+    for (int other = 2; Files.exists(kept) && Files.mismatch(file, kept) >= 0; other++) {
+      kept = path().resolve(prefix + other + '-' + file.getFileName());
+    }
+    if (!Files.exists(kept) && StoreFiles.pin(file, kept).equals(file)) {
+      try (FileChannel copy = FileChannel.open(Files.copy(file, kept), StandardOpenOption.WRITE)) {
+        copy.force(true);
+      }
+    }
+    SegmentFiles.forceDirectory(path());
+  }
+
+  private static List<Path> list(Path folder, String glob) throws IOException {
+    Set<Path> all = new TreeSet<>();
+    try (DirectoryStream<Path> found = Files.newDirectoryStream(folder, glob)) {
+      found.forEach(all::add);
+    }
+    return new ArrayList<>(all);
+  }
+
+  private List<Path> all() throws IOException {
+    return Files.notExists(path())
+        ? new ArrayList<>()
+        : list(path(), "{journal,compacted,chunks}-*");
+  }
+
+  public boolean isEmpty() throws IOException {
+    return all().isEmpty();
+  }
+
+  /** The files that may have messages which the store lacks. */
+  public List<Path> unexamined() throws IOException {
+    List<Path> files = all();
+    Path list = path().resolve(EXAMINED);
+    if (!files.isEmpty() && Files.exists(list)) {
+      Set<String> examined = Set.copyOf(Files.readAllLines(list, ISO_8859_1));
+      files.removeIf(file -> examined.contains(entry(file)));
+    }
+    files.addAll(wanted);
+    return files;
+  }
+
+  /** With the time, because another file may get the name once an operator has deleted this one. */
+  private static String entry(Path file) {
+    return file.getFileName() + " " + file.toFile().lastModified() / 1000;
+  }
+
+  public void markExamined(List<Path> files) throws IOException {
+    if (!files.isEmpty()) {
+      Files.write(
+          path().resolve(EXAMINED),
+          files.stream().map(Quarantine::entry).toList(),
+          StandardOpenOption.CREATE,
+          StandardOpenOption.APPEND,
+          StandardOpenOption.SYNC);
+    }
+  }
+}
