@@ -262,14 +262,11 @@ class DamageTest {
 
   @Test
   void readsTheSecondCopyOfACheckpointWithoutItsHeader() throws IOException {
-    List<Path> files = copyAll();
-    Path last = copy.resolve(files.get(files.size() - 1));
+    Path last = newestCheckpoint(copyAll());
     byte[] bytes = Files.readAllBytes(last);
-    int secondCopy = BatchHeader.LENGTH;
-    while (RecordFormat.getInt(bytes, secondCopy) != BatchHeader.MAGIC) {
-      secondCopy++;
-    }
+    int secondCopy = secondCopy(bytes);
     assertEquals(BatchHeader.CHECKPOINT, RecordFormat.getInt(bytes, secondCopy + 4));
+    bytes[BatchHeader.LENGTH + RecordFormat.HEADER] ^= 1;
     Arrays.fill(bytes, secondCopy - 100, secondCopy + 8, (byte) 0);
     Files.write(last, bytes);
 
@@ -305,12 +302,11 @@ class DamageTest {
 
   @Test
   void keepsTheSegmentsThatBothCopiesOfACheckpointHaveLost() throws IOException {
-    List<Path> files = copyAll();
-    Path last = copy.resolve(files.get(files.size() - 1));
+    Path last = newestCheckpoint(copyAll());
     byte[] bytes = Files.readAllBytes(last);
     int firstRecord = BatchHeader.LENGTH + RecordFormat.HEADER;
     bytes[firstRecord] ^= 1;
-    bytes[BatchHeader.LENGTH + RecordFormat.getInt(bytes, 40) + firstRecord] ^= 1;
+    bytes[secondCopy(bytes) + firstRecord] ^= 1;
     Files.write(last, bytes);
 
     assertQuarantines(copy.resolve("journal/0000000001.seg"), Encryption.NONE);
@@ -359,6 +355,20 @@ class DamageTest {
     first.log.close();
     assertTrue(first.losses > 0);
     assertLasts(first.state(), "cut");
+  }
+
+  private Path newestCheckpoint(List<Path> files) throws IOException {
+    int at = files.size() - 1;
+    while (RecordFormat.getInt(Files.readAllBytes(copy.resolve(files.get(at))), 4)
+        != BatchHeader.CHECKPOINT) {
+      at--;
+    }
+    return copy.resolve(files.get(at));
+  }
+
+  private static int secondCopy(byte[] segment) {
+    int spacer = BatchHeader.LENGTH + RecordFormat.getInt(segment, 40);
+    return spacer + BatchHeader.LENGTH + RecordFormat.getInt(segment, spacer + 40);
   }
 
   private static int lastBatch(byte[] segment) {

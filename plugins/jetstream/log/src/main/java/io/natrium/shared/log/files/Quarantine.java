@@ -91,7 +91,7 @@ public final class Quarantine {
   /** The files that may have messages which the store lacks. */
   public List<Path> unexamined() throws IOException {
     List<Path> files = all();
-    Path list = path().resolve(EXAMINED);
+    Path list = directory.path().resolve(EXAMINED);
     if (!files.isEmpty() && Files.exists(list)) {
       Set<String> examined = Set.copyOf(Files.readAllLines(list, ISO_8859_1));
       files.removeIf(file -> examined.contains(entry(file)));
@@ -108,7 +108,7 @@ public final class Quarantine {
   public void markExamined(List<Path> files) throws IOException {
     if (!files.isEmpty()) {
       Files.write(
-          path().resolve(EXAMINED),
+          directory.path().resolve(EXAMINED),
           files.stream().map(Quarantine::entry).toList(),
           StandardOpenOption.CREATE,
           StandardOpenOption.APPEND,
