@@ -9,14 +9,20 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.natrium.jetstream.config.OrphanConfig;
 import io.natrium.jetstream.migration.ImportCommand;
+import io.natrium.jetstream.repair.Salvage;
+import io.natrium.shared.log.StoreContent;
+import io.natrium.shared.log.encryption.Encryption;
+import io.natrium.shared.log.format.BatchHeader;
 import io.natrium.spi.json.JsonObject;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -143,6 +149,45 @@ class FixtureStoresTest {
     assertEquals(5000, server.state("F").number("messages"));
     assertEquals(" 2500".repeat(200), server.payload("F", 2500));
     assertEquals(7, server.ask("f", "Nats-Msg-Id: 7", new byte[0]).number("seq"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"natrium-3, ''", "natrium-3-encrypted, fixture", "natrium-6, ''"})
+  void adoptsTheQuarantinedChunksOfFormerReleases(String fixture, String key) throws IOException {
+    unpack(fixture);
+    String keys = key.isEmpty() ? "" : "key: " + key;
+    Path quarantine = Files.createDirectory(server.store().resolve("quarantine"));
+    for (Path file : StoreContent.files(server.store().resolve("chunks"))) {
+      Files.move(file, quarantine.resolve("chunks-" + file.getFileName()));
+    }
+    assertTrue(server.start(keys).state("F").has("lost"));
+    server.close();
+    PrintStream out = new PrintStream(printed, true, UTF_8);
+    assertEquals(
+        0,
+        Salvage.command(Encryption.of(key), out)
+            .run(List.of("repair", directory.toString()), out, out));
+
+    assertEquals(5000, server.start(keys).state("F").number("messages"), printed::toString);
+    assertEquals(" 2500".repeat(200), server.payload("F", 2500));
+    assertEquals(fixture.endsWith("6") ? 899 : 0, server.state("A").number("messages"));
+    assertFalse(server.state("F").has("lost"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"natrium-3, ''", "release-0.5.0, ''", "release-0.5.0-encrypted, key: fixture"})
+  void protectsAFormerStoreFromItsFirstStartOn(String fixture, String keys) throws IOException {
+    unpack(fixture);
+    server.start(keys).close();
+    Path newest =
+        Collections.max(
+            StoreContent.files(server.store().resolve("journal")).stream()
+                .filter(file -> file.getParent().endsWith("journal"))
+                .toList());
+    assertEquals(BatchHeader.CHECKPOINT, Files.readAllBytes(newest)[4]);
+    Files.write(newest, new byte[4096], StandardOpenOption.WRITE);
+    server.start(keys);
+    assertRecorded();
   }
 
   @ParameterizedTest

@@ -45,6 +45,10 @@ public final class Settling {
     return start == end;
   }
 
+  public int size() {
+    return end - start;
+  }
+
   /** True if there is something to write. */
   public boolean hasMore() {
     return written < end;

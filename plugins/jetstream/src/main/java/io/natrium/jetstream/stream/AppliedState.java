@@ -350,7 +350,7 @@ public final class AppliedState {
             account,
             created,
             storedConfig,
-            messages.count(),
+            messages.count() + removals.settling().size(), // a start restores those too
             messages.lastSequence(),
             messages.lastTime(),
             messages.lost(),

@@ -5,8 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.natrium.jetstream.config.ApiException;
 import io.natrium.jetstream.host.SimulatedCluster;
 import io.natrium.jetstream.ingest.Receiver;
+import io.natrium.jetstream.replica.LocalReplicas;
 import io.natrium.jetstream.stream.FakeClient;
 import io.natrium.jetstream.stream.NoConsumers;
 import io.natrium.jetstream.stream.ShardConsumers;
@@ -15,7 +17,11 @@ import io.natrium.jetstream.stream.StreamTable;
 import io.natrium.shared.log.Record;
 import io.natrium.shared.log.RecordLog;
 import io.natrium.shared.log.RecordType;
+import io.natrium.shared.log.StoreError;
 import io.natrium.shared.log.memory.MemoryLog;
+import io.natrium.shared.raft.GroupHost;
+import io.natrium.shared.raft.LocalPeer;
+import io.natrium.shared.raft.PeerExchange;
 import io.natrium.spi.memory.MemoryBudget;
 import io.natrium.spi.session.InternalClient;
 import io.natrium.spi.session.Message;
@@ -23,6 +29,7 @@ import io.natrium.spi.session.MessageSink;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Random;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -36,6 +43,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** One thread at a time works in a shard, whoever it is, and nothing that comes is forgotten. */
@@ -47,6 +55,8 @@ class ShardTest {
 
   private final ThrowingConsumers consumers = new ThrowingConsumers();
   private Shard shard;
+
+  private boolean isClustered;
 
   @BeforeEach
   void open() throws IOException {
@@ -97,6 +107,18 @@ class ShardTest {
     @Override
     public ShardConsumers consumers(Shard of) {
       return consumers;
+    }
+
+    @Override
+    public ShardReplicas replicas(Shard of, RecordLog journal) {
+      if (!isClustered) {
+        return null;
+      }
+      PeerExchange exchange =
+          new PeerExchange(new LocalPeer("a", client("$SYS"), "_", LocalPeer.HEARTBEAT));
+      GroupHost groups =
+          new GroupHost(exchange, of, () -> 0, new Random(1), new GroupHost.Limits(0, 500));
+      return new LocalReplicas(of, journal, groups, (account, stream, status) -> {});
     }
 
     @Override
@@ -242,6 +264,23 @@ class ShardTest {
     assertTrue(shard.failure().startsWith("cannot apply STREAM 0 of stream 1"), shard.failure());
     assertEquals(List.of(), shard.table().all(), "no later record takes effect");
     assertFalse(result.isDone());
+  }
+
+  /** During a transfer of leadership, the next leader may store a publish that waits here. */
+  @ParameterizedTest
+  @CsvSource({"false, 10194", "true, 10008"})
+  void shouldCallTheOutcomeUnknownWhenItFailsInACluster(boolean inCluster, int code)
+      throws IOException {
+    close();
+    isClustered = inCluster;
+    open(false);
+    CompletableFuture<Long> request = shard.newResult();
+    shard.execute(
+        () -> {
+          throw new StoreError("use the store", new IOException("unmounted"));
+        });
+    assertEquals(
+        code, request.handle((any, failure) -> ((ApiException) failure).error().errCode()).join());
   }
 
   @Test

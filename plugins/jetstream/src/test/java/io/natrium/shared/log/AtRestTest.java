@@ -114,9 +114,12 @@ class AtRestTest {
     assertEquals("third", server.payload("S", 3));
   }
 
-  /** Changes the first place in the journal where a text stands. */
+  /** Changes the first place in each segment where a text stands. */
   private void damage(String text) throws IOException {
-    for (Path file : StoreContent.files(server.store().resolve("journal"))) {
+    for (Path file : StoreContent.files(server.store())) {
+      if (!file.toString().endsWith(".seg")) {
+        continue;
+      }
       int at = Files.readString(file, ISO_8859_1).indexOf(text);
       if (at >= 0) {
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {

@@ -64,6 +64,9 @@ class RepairedDamageTest {
   }
 
   private void prepare(String storeKey) throws Exception {
+    if (server != null) {
+      server.close();
+    }
     key = storeKey;
     server = new DamagedServer(directory, "file", key);
     if (!BY_KEY.containsKey(key)) {

@@ -173,8 +173,11 @@ final class Replay implements Recovery.Receiver {
       if (at.isLost()) {
         lost++;
         chunks.releaseLost(chunk, at.ordinal());
-        if (chunk.sequenceWithoutGaps(at.ordinal()) > 0) {
-          lost(chunk.stream(), chunk.sequenceWithoutGaps(at.ordinal()));
+        long sequence = chunk.sequenceWithoutGaps(at.ordinal());
+        if (sequence > 0) {
+          lost(chunk.stream(), sequence);
+          recovery.survey().lostWithin(chunk.stream(), sequence, sequence);
+          located++;
         }
       } else {
         at.describe(
