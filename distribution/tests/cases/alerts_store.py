@@ -1,6 +1,7 @@
 """Losses in a store fire their alerts over a restart, and one command clears them while the server runs."""
-# case: gate=rotation seconds=45 cpu=12 needs=prometheus
+# case: gate=rotation seconds=80 cpu=16 needs=prometheus
 
+import signal
 import subprocess
 import sys
 from pathlib import Path
@@ -17,6 +18,7 @@ must(js.stream("BILLS", description="about bills"))
 for text in ("first order", "second order"):
     must(js.ask("ORDERS", text))
 store = Path(server.dir, "store")
+prometheus = Prometheus([server.http], strict=False)
 
 for text, alert, labels in (
         (b"second order", "NatriumMessagesLost", {"stream_name": "ORDERS"}),
@@ -26,10 +28,11 @@ for text, alert, labels in (
         file.write_bytes(file.read_bytes().replace(text, bytes(len(text))))
     Single(CONFIG, folder=server.dir).stop()
     server = Single(CONFIG, folder=server.dir)
-    prometheus = Prometheus([server.http], strict=False)
+    prometheus.configure([server.http])
+    prometheus.process.send_signal(signal.SIGHUP)
+    prometheus.await_targets()
     prometheus.fires(f"damage takes {text.decode()}", alert, **labels)
     subprocess.run([Path(sys.argv[1]).with_name("natrium"), "store", "accept-loss", store], check=True, timeout=60)
     prometheus.clear("the loss is accepted")
-    prometheus.kill()
 check("the lost sequence is not used again", server.client().ask("ORDERS", "third order").get("seq") == 3)
 done()

@@ -15,6 +15,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -57,6 +58,7 @@ public final class StreamLosses {
 
   /** Has the losses of a stream reported, also those that a read or a scrub finds later. */
   private void watch(Stream stream) {
+    report.names().put(stream.number(), stream.account() + " > " + stream.name());
     stream
         .messages()
         .losses()
@@ -89,7 +91,12 @@ public final class StreamLosses {
     report.assessed();
     table.onAdded(this::watch);
     table.reserve(journal.reservedStreams());
-    journal.lastSequences(this::lastSequences);
+    Set<Long> reported = report.streams();
+    journal.lastSequences(
+        () -> {
+          report.names().retain(number -> table.find(number) != null || reported.contains(number));
+          return lastSequences();
+        });
     problem().ifPresent(problem -> LOG.error("{}; {}", problem.text(), problem.remedy()));
     try {
       report.save();

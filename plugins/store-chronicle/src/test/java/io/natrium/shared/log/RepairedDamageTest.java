@@ -202,6 +202,15 @@ class RepairedDamageTest {
     assertEquals(List.of(next), server.lost("ORDERS"));
   }
 
+  @ParameterizedTest
+  @CsvSource({"'', stream \"$G > ORDERS\"", "secret, stream number 1"})
+  void namesALostStreamUnlessTheStoreIsEncrypted(String storeKey, String name) throws Exception {
+    prepare(storeKey);
+    suffer(Harm.CONFIGURATION);
+    server.start().start();
+    assertTrue(command(0, "accept-loss").contains(name + " with its sequences up to " + LAST));
+  }
+
   @Test
   void skipsWhatMayHaveBeenAcknowledgedIfNoNoteTells() throws Exception {
     prepare("");

@@ -228,6 +228,9 @@ public final class JournalLog implements RecordLog {
     writer.begin(secret, recovery.highest(), recovery.last());
     assemble(applier, secret);
     losses = new LossReport(files.directory().path());
+    if (settings.encryption().isOn()) {
+      losses.names().keepSecret();
+    }
     new Replay(files, chunks, indexes, this::release, applier, shredding, recovery)
         .run(segments, !losses.damage().isEmpty());
     recovery.damage().ifPresent(losses::add);

@@ -20,7 +20,7 @@ import java.util.TreeSet;
 public final class LossReport {
 
   /** Names of its files. */
-  public static final List<String> NAMES = List.of("LOSSES", "LOSSES.accepted");
+  public static final List<String> FILES = List.of("LOSSES", "LOSSES.accepted");
 
   private static final class Losses {
     Map<Long, Sequences> messages = new TreeMap<>();
@@ -66,6 +66,7 @@ public final class LossReport {
   private final CheckedFile file;
   private final CheckedFile acceptance;
   private final Losses all;
+  private final StreamNames names;
   private Losses accepted;
 
   /** Held while the file is written, which the log's thread must not wait for. */
@@ -76,8 +77,9 @@ public final class LossReport {
   /** Reads the report in the directory of a log. Blocks. */
   public LossReport(Path shard) throws IOException {
     this.shard = shard;
-    file = new CheckedFile(shard.resolve(NAMES.get(0)));
-    acceptance = new CheckedFile(shard.resolve(NAMES.get(1)));
+    names = new StreamNames(shard);
+    file = new CheckedFile(shard.resolve(FILES.get(0)));
+    acceptance = new CheckedFile(shard.resolve(FILES.get(1)));
     all = Losses.read(file, -1);
     accepted = Losses.read(acceptance, 0);
     saved = all.bytes().toArray();
@@ -85,6 +87,10 @@ public final class LossReport {
 
   public Path shard() {
     return shard;
+  }
+
+  public StreamNames names() {
+    return names;
   }
 
   public synchronized void add(Damage damage) {
@@ -166,7 +172,7 @@ public final class LossReport {
     all.streams.forEach(
         (stream, last) -> {
           if (!last.equals(accepted.streams.get(stream))) {
-            problems.add("stream number " + stream + " with its sequences up to " + last);
+            problems.add(names.describe(stream) + " with its sequences up to " + last);
           }
         });
     if (all.unknown != 0 && all.unknown != accepted.unknown) {
@@ -183,6 +189,7 @@ public final class LossReport {
         file.write(content);
         saved = content.toArray();
       }
+      names.save();
     }
   }
 

@@ -107,7 +107,7 @@ public final class StoreBackup {
       }
       force(copy);
     }
-    copyPresent(LossReport.NAMES);
+    copyPresent(LossReport.FILES);
     force(Files.createFile(to.resolve(MARKER)));
     Files.copy(from.resolve("STORE"), to.resolve("STORE"));
     force(to.resolve("STORE"));

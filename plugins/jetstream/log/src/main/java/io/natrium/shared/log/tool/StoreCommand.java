@@ -191,7 +191,7 @@ public final class StoreCommand implements OfflineCommand {
       List<String> damaged = store.damaged();
       damaged.forEach(segment -> out.println("DAMAGED segment " + segment));
       printLosses(store, out);
-      describe(store.report(), store.streams())
+      describe(store.report())
           .forEach(loss -> out.println("not accepted yet: the loss of " + loss));
       int quarantined = store.quarantine().files().size();
       if (quarantined > 0) {
@@ -261,7 +261,7 @@ public final class StoreCommand implements OfflineCommand {
     boolean isAny = false;
     for (Path shard : StoreShards.written(store)) {
       LossReport report = new LossReport(shard);
-      List<String> open = describe(report, Map.of());
+      List<String> open = describe(report);
       if (!open.isEmpty()) {
         report.accept();
         open.forEach(loss -> out.println("accepted in " + shard + ": the loss of " + loss));
@@ -277,17 +277,13 @@ public final class StoreCommand implements OfflineCommand {
     return 0;
   }
 
-  private static List<String> describe(
-      LossReport report, Map<Long, StoreInventory.Contents> streams) {
+  private static List<String> describe(LossReport report) {
     List<String> open = report.problems();
     for (long number : report.streams()) {
-      String name = streams.containsKey(number) ? streams.get(number).name : "";
+
       if (!report.openMessages(number).isEmpty()) {
         open.add(
-            "sequences "
-                + report.openMessages(number)
-                + " of stream "
-                + (name.isEmpty() ? "number " + number : name));
+            "sequences " + report.openMessages(number) + " of " + report.names().describe(number));
       }
     }
     return open;
