@@ -125,12 +125,19 @@ public final class ForeignStore {
     LOG.info("Importing the streams of nats-server in {}", root);
     Path copy = Files.createDirectory(staging).resolve("natrium");
     try {
-      new StoreImport(root, false, line -> LOG.info("Imported {}", line))
-          .copyTo(copy, Encryption.NONE);
+      new StoreImport(root, false, ForeignStore::logImported).copyTo(copy, Encryption.NONE);
       Files.move(copy, store, StandardCopyOption.ATOMIC_MOVE);
       SegmentFiles.forceDirectory(root);
     } finally {
       StoreBackup.clear(staging);
+    }
+  }
+
+  private static void logImported(String line) {
+    if (line.contains(StreamImport.WARNING)) {
+      LOG.warn("Imported {}", line);
+    } else {
+      LOG.info("Imported {}", line);
     }
   }
 

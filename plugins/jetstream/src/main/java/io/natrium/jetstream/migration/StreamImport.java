@@ -25,6 +25,9 @@ final class StreamImport {
   /** Bytes before the entries of {@code sources.db}: version, count, and the next sequence. */
   private static final int SOURCES_HEAD = 17;
 
+  /** Precedes what an operator must know in the summary of a stream. */
+  static final String WARNING = "; WARNING: ";
+
   private final StreamFolder folder;
   private final Map<String, Path> paths;
   private final StreamFiles.Damage damage;
@@ -94,8 +97,23 @@ final class StreamImport {
     // No damage for sure: the index of a killed server counts messages that were removed since.
     long indexed = files.indexedMessages();
     String missing =
-        indexed > stream.count() ? "; WARNING: its index counts " + indexed + " messages" : "";
-    return stream.count() + " messages, " + consumers.size() + " consumers" + replicas + missing;
+        indexed > stream.count() ? WARNING + "its index counts " + indexed + " messages" : "";
+    return stream.count()
+        + " messages, "
+        + consumers.size()
+        + " consumers"
+        + replicas
+        + missing
+        + openPublishes(config);
+  }
+
+  /** nats-server stores them in a form that the MQTT plugin does not release. */
+  private String openPublishes(StreamConfig config) {
+    return config.name().equals("$MQTT_qos2in") && stream.count() > 0
+        ? WARNING
+            + stream.count()
+            + " open QoS 2 publishes are left out of their MQTT sessions, and will not be delivered"
+        : "";
   }
 
   private byte[] content(String name) throws IOException {

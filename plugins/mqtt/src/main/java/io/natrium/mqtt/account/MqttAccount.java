@@ -8,6 +8,7 @@ import io.natrium.mqtt.retained.RetainedMessages;
 import io.natrium.mqtt.session.ServerProbe;
 import io.natrium.mqtt.session.SessionRecord;
 import io.natrium.mqtt.session.StoredSession;
+import io.natrium.mqtt.session.SurvivingSessions;
 import io.natrium.mqtt.stream.ApplicationStreams;
 import io.natrium.mqtt.stream.LoopPublisher;
 import io.natrium.mqtt.stream.MqttStreams;
@@ -60,6 +61,7 @@ public final class MqttAccount {
   private final OrphanedSessions orphans;
   private final SessionWatch watch;
   private volatile boolean open = true;
+  private volatile boolean hasLostMessages;
   private final Map<IoLoop, LoopPublisher> publishers = new ConcurrentHashMap<>();
   private final AtomicReference<CompletableFuture<String>> ready = new AtomicReference<>();
 
@@ -85,7 +87,7 @@ public final class MqttAccount {
     api = new StreamApi(requests, domain, this::timeout);
     retained = new RetainedMessages(onBehalf, api, server, thread);
     applicationStreams = new ApplicationStreams(api);
-    groups = new SharedGroups(client, api, options, thread);
+    groups = new SharedGroups(name, client, api, options, thread);
     queues = new QueueLimits(name, client, api, options, thread);
     wills = new Wills(client, onBehalf, api, retained, new WillHeap(willsHeap), server, thread);
     identifiers = new ClientIdentifiers(onBehalf, requests, api, server, thread);
@@ -121,6 +123,11 @@ public final class MqttAccount {
   private void onStreamEvent(String event, String stream) {
     if (stream.equals(MqttStreams.MESSAGES)) {
       queues.onStreamChanged();
+      if (event.equals("DELETED.")) {
+        hasLostMessages = true;
+      } else if (ready.get() != null) {
+        checkStreamsIfClosed();
+      }
     }
     if (event.equals("DELETED.") && MqttStreams.isOwn(stream)) {
       checkStreamsAgain();
@@ -132,6 +139,19 @@ public final class MqttAccount {
     } else if (ready.get() != null || identifiers.size() > 0) {
       applicationStreams.onChanged(stream);
     }
+  }
+
+  /** The server that has created the stream may die, and a late update can close it again. */
+  private void checkStreamsIfClosed() {
+    api.request("STREAM.INFO." + MqttStreams.MESSAGES)
+        .whenComplete(
+            (info, failure) -> {
+              if (failure != null) {
+                LOG.debug("Unable to look at {}: {}", MqttStreams.MESSAGES, failure.toString());
+              } else if (MqttStreams.isClosed(info)) {
+                checkStreamsAgain();
+              }
+            });
   }
 
   /** Follows the sessions if the account has their streams. Thread: the plugin's. */
@@ -284,8 +304,10 @@ public final class MqttAccount {
 
   private CompletionStage<String> open() {
     MqttOptions.Sessions now = options.get().sessions();
-    return new MqttStreams(api, now.replicas())
-        .open()
+    SurvivingSessions survivors =
+        new SurvivingSessions(name, api, now, shared -> groups.prepare(shared, false));
+    return new MqttStreams(api, now.replicas(), survivors)
+        .open(hasLostMessages)
         .thenComposeAsync(
             messages ->
                 retained

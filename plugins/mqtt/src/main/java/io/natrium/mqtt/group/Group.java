@@ -4,6 +4,7 @@ import io.natrium.mqtt.stream.LatestRun;
 import io.natrium.mqtt.stream.StreamException;
 import io.natrium.mqtt.time.Monotonic;
 import io.natrium.spi.json.JsonObject;
+import io.natrium.spi.wire.Quoted;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -190,7 +191,17 @@ final class Group {
     dueAt = Monotonic.nanos();
     return isLocal() || stored.has(name) || dueAt - reviewedAt > INTERVAL
         ? DONE
-        : consumer.end(info).thenRun(() -> {});
+        : consumer.end(info).thenAccept(this::onEnded);
+  }
+
+  private void onEnded(long dropped) {
+    if (dropped > 0) {
+      LOG.warn(
+          "Dropped {} MQTT messages in account {} with the last member of the shared subscription {}",
+          dropped,
+          Quoted.of(context.account()),
+          consumer.describe());
+    }
   }
 
   private Finding onReviewed(@Nullable Finding found, @Nullable Throwable failure) {

@@ -8,6 +8,7 @@ import io.natrium.mqtt.stream.StreamApi;
 import io.natrium.mqtt.stream.StreamException;
 import io.natrium.spi.json.JsonObject;
 import io.natrium.spi.subject.AccountHash;
+import io.natrium.spi.wire.Quoted;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -58,6 +59,13 @@ final class GroupConsumer {
 
   static boolean isName(String name) {
     return NAME.matcher(name).matches();
+  }
+
+  /** The group and its subjects, for the log. */
+  String describe() {
+    return Quoted.of(queue)
+        + " on "
+        + Quoted.of(String.join(", ", filters).replace(PublishedMessage.STORED, ""));
   }
 
   /** Says what to create it with. */
@@ -126,10 +134,18 @@ final class GroupConsumer {
   /**
    * Has JetStream delete it, unless it has a subscriber or was written after an info. A request to
    * delete it could have neither condition.
+   *
+   * @return the messages that are dropped with it; 0 if it stays, or was ended before
    */
-  CompletionStage<?> end(JsonObject info) {
+  CompletionStage<Long> end(JsonObject info) {
     String revision = info.object("config").object("metadata").text(REVISION);
-    return StreamApi.unless(StreamException.CONSUMER_EXISTS, write(window, AT_ONCE, revision));
+    return StreamApi.unless(StreamException.CONSUMER_EXISTS, write(window, AT_ONCE, revision))
+        .thenApply(
+            ended ->
+                ended
+                    .filter(it -> thresholdOf(info) != AT_ONCE && !it.flag("push_bound"))
+                    .map(it -> it.number("num_pending") + it.number("num_ack_pending"))
+                    .orElse(0L));
   }
 
   private CompletionStage<JsonObject> write(

@@ -13,7 +13,11 @@ import org.slf4j.LoggerFactory;
 
 /** What the groups of one account have in common. Thread: any. */
 record GroupContext(
-    InternalClient client, StreamApi api, Supplier<MqttOptions> options, Executor thread) {
+    String account,
+    InternalClient client,
+    StreamApi api,
+    Supplier<MqttOptions> options,
+    Executor thread) {
 
   static final String PREFIX = "$MQTT.sub.";
 

@@ -52,8 +52,12 @@ public final class SharedGroups {
 
   /** Makes them, without a group. Thread: any. */
   public SharedGroups(
-      InternalClient client, StreamApi api, Supplier<MqttOptions> options, Executor thread) {
-    context = new GroupContext(client, api, options, thread);
+      String account,
+      InternalClient client,
+      StreamApi api,
+      Supplier<MqttOptions> options,
+      Executor thread) {
+    context = new GroupContext(account, client, api, options, thread);
     stored = new StoredMembers(context, this::define);
     client.subscribe(GroupContext.PREFIX + "groups.*", null, thread, this::onAnnounced);
   }

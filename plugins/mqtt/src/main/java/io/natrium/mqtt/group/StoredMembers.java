@@ -10,7 +10,6 @@ import io.natrium.mqtt.stream.StreamApi;
 import io.natrium.mqtt.stream.StreamException;
 import io.natrium.spi.json.JsonException;
 import io.natrium.spi.json.JsonObject;
-import java.util.Base64;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -127,22 +126,18 @@ final class StoredMembers {
     if (completeAt >= last || reads == 0) {
       return CompletableFuture.completedStage(completeAt >= last);
     }
-    CompletionStage<JsonObject> next =
-        api.request(
-            "STREAM.MSG.GET." + MqttStreams.SESSIONS,
-            out -> out.name("seq").value(sequence + 1).name("next_by_subj").value(prefix() + '>'));
-    return StreamApi.unless(StreamException.NO_MESSAGE, next)
+    return api.next(MqttStreams.SESSIONS, sequence)
         .thenComposeAsync(
             found -> {
               if (found.isEmpty()) {
                 return CompletableFuture.completedStage(true);
               }
-              JsonObject record = found.get().object("message");
+              StreamApi.Stored record = found.get();
               add(
-                  record.text("subject").substring(prefix().length()),
-                  subscriptionsOf(Base64.getDecoder().decode(record.text("data"))),
-                  record.number("seq"));
-              return readAfter(Math.max(taken, record.number("seq")), last, reads - 1);
+                  record.message().subject().substring(prefix().length()),
+                  subscriptionsOf(record.message().payload()),
+                  record.sequence());
+              return readAfter(Math.max(taken, record.sequence()), last, reads - 1);
             },
             context.thread());
   }

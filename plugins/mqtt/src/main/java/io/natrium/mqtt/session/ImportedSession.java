@@ -10,6 +10,7 @@ import io.natrium.mqtt.stream.StreamException;
 import io.natrium.mqtt.topic.Topics;
 import io.natrium.spi.json.JsonObject;
 import io.natrium.spi.subject.AccountHash;
+import io.natrium.spi.subject.Subjects;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -90,6 +91,29 @@ record ImportedSession(StreamApi api, JsonObject fields) {
             "STREAM.MSG.GET." + MqttStreams.MESSAGES,
             out -> out.name("seq").value(done + 1).name("next_by_subj").value(filter))
         .thenApply(answer -> answer.object("message").number("seq"));
+  }
+
+  /** Creates its consumers as recorded, since a nats-server may still serve the session. */
+  CompletionStage<Void> rebuild() {
+    JsonObject all = fields.object("cons");
+    return CompletableFuture.allOf(
+        all.members().keySet().stream()
+            .map(all::object)
+            .filter(config -> Subjects.isValidLiteral(config.text("durable_name")))
+            .map(
+                config ->
+                    StreamApi.unless(StreamException.CONSUMER_EXISTS, create(config))
+                        .toCompletableFuture())
+            .toArray(CompletableFuture<?>[]::new));
+  }
+
+  private CompletionStage<JsonObject> create(JsonObject config) {
+    return api.request(
+        "CONSUMER.CREATE." + MqttStreams.MESSAGES + '.' + config.text("durable_name"),
+        out -> {
+          out.name("stream_name").value(MqttStreams.MESSAGES).name("action").value("create");
+          out.name("config").tree(config.members());
+        });
   }
 
   CompletionStage<Void> deleteConsumers() {

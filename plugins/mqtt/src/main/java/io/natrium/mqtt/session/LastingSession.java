@@ -29,6 +29,11 @@ public final class LastingSession {
   }
 
   private CompletionStage<SessionConsumer.Position> open(SessionConsumer.Position position) {
+    if (consumer.isRebuilt()) {
+      // The record comes first, since the next write takes the mark from the consumer.
+      state = state.withoutSequences();
+      return record.save(state).thenCompose(saved -> save(state)).thenApply(saved -> position);
+    }
     // Without a consumer the stream may be a new one, with other sequences.
     return save(position.exists() ? state : state.withoutSequences()).thenApply(saved -> position);
   }

@@ -21,6 +21,9 @@ public final class SessionConsumer {
   /** The consumer outlives its session by this much, since it also idles for a slow client. */
   private static final Duration MARGIN = Duration.ofMinutes(1);
 
+  /** The metadata key of a consumer whose session may have the sequences of a former stream. */
+  private static final String REBUILT = "mqtt_rebuilt";
+
   private final StreamApi api;
   private final String name;
   private final MqttOptions.Sessions options;
@@ -40,7 +43,8 @@ public final class SessionConsumer {
       long inactiveThreshold,
       long ackWait,
       long maxAckPending,
-      boolean memory) {}
+      boolean memory,
+      boolean isRebuilt) {}
 
   /**
    * Where a consumer stands.
@@ -79,7 +83,7 @@ public final class SessionConsumer {
         && former.expiry() == session.expiry()) {
       return CompletableFuture.completedStage(null);
     }
-    Settings wanted = settings(session);
+    Settings wanted = settings(session, false);
     followed = Objects.equals(wanted, inForce) ? session : null;
     if (followed != null) {
       return CompletableFuture.completedStage(null);
@@ -95,12 +99,25 @@ public final class SessionConsumer {
         });
   }
 
-  private Settings settings(StoredSession session) {
+  /** Creates the consumer of a session that has one, and changes none that exists. */
+  CompletionStage<?> rebuild(StoredSession session) {
+    Settings wanted = settings(session, true);
+    return api.request(
+        operation("CREATE", name), out -> describe(out.name("action").value("create"), wanted));
+  }
+
+  /** Whether the one that was found has been rebuilt since its client was last connected. */
+  boolean isRebuilt() {
+    return inForce != null && inForce.isRebuilt();
+  }
+
+  static boolean serves(TopicSubscription subscription) {
+    return subscription.qos() > 0 && !subscription.isShared();
+  }
+
+  private Settings settings(StoredSession session, boolean isRebuilt) {
     List<String> filters =
-        MergedFilters.of(
-            session.subscriptions().stream()
-                .filter(each -> each.qos() > 0 && !each.isShared())
-                .toList());
+        MergedFilters.of(session.subscriptions().stream().filter(SessionConsumer::serves).toList());
     if (filters.isEmpty()) {
       return null;
     }
@@ -113,7 +130,8 @@ public final class SessionConsumer {
         threshold.toNanos(),
         options.ackWait().toNanos(),
         options.maxAckPending(),
-        inForce == null ? options.memory() : inForce.memory());
+        inForce == null ? options.memory() : inForce.memory(),
+        isRebuilt);
   }
 
   private void describe(JsonOut out, Settings settings) {
@@ -125,6 +143,9 @@ public final class SessionConsumer {
     out.name("max_ack_pending").value(settings.maxAckPending());
     out.name("filter_subjects").values(settings.filters());
     out.optional("inactive_threshold", settings.inactiveThreshold());
+    if (settings.isRebuilt()) {
+      out.name("metadata").beginObject().name(REBUILT).value("true").endObject();
+    }
     out.optional("mem_storage", settings.memory()).endObject();
   }
 
@@ -143,7 +164,8 @@ public final class SessionConsumer {
             config.number("inactive_threshold"),
             config.number("ack_wait"),
             config.number("max_ack_pending"),
-            config.flag("mem_storage"));
+            config.flag("mem_storage"),
+            config.object("metadata").has(REBUILT));
     JsonObject delivered = info.object("delivered");
     return new Position(
         true,

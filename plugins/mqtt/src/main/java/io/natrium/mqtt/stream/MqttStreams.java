@@ -4,8 +4,10 @@ import io.natrium.spi.config.GoDuration;
 import io.natrium.spi.json.JsonObject;
 import io.natrium.spi.json.JsonOut;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -39,7 +41,28 @@ public final class MqttStreams {
   /** Error codes: too few peers, too few resources, no cluster, no limits for so many replicas. */
   private static final Set<Integer> TOO_MANY_REPLICAS = Set.of(10005, 10023, NO_CLUSTER, 10120);
 
+  private static final List<String> OPEN = List.of("$MQTT.msgs.>");
+
+  /**
+   * The subjects of {@link #MESSAGES} until the stored sessions have their consumers. It would
+   * acknowledge and drop their messages, whichever server publishes them.
+   */
+  private static final List<String> CLOSED = List.of("$MQTT.rebuilding");
+
+  /** The metadata key with the creation time of the stream whose consumers were rebuilt. */
+  private static final String REBUILT = "mqtt_rebuilt";
+
+  /** The sessions that have outlasted {@link #MESSAGES}. */
+  public interface Survivors {
+    /** The highest sequence of the former stream that any of them has recorded. */
+    CompletionStage<Long> lastSequence();
+
+    /** Creates the consumers that they lack. */
+    CompletionStage<?> rebuild();
+  }
+
   private final StreamApi api;
+  private final Survivors survivors;
   private final int replicas;
 
   /**
@@ -47,7 +70,8 @@ public final class MqttStreams {
    *
    * @param replicas of new streams; 0 for three, or as many as JetStream can place
    */
-  public MqttStreams(StreamApi api, int replicas) {
+  public MqttStreams(StreamApi api, int replicas, Survivors survivors) {
+    this.survivors = survivors;
     this.api = api;
     this.replicas = replicas;
   }
@@ -55,6 +79,11 @@ public final class MqttStreams {
   /** Whether a stream is one of these four. */
   public static boolean isOwn(String stream) {
     return List.of(MESSAGES, RETAINED, SESSIONS, INCOMING).contains(stream);
+  }
+
+  /** Whether {@link #MESSAGES} takes no publishes yet, by its information. */
+  public static boolean isClosed(JsonObject info) {
+    return info.object("config").texts("subjects").equals(CLOSED);
   }
 
   /**
@@ -76,18 +105,35 @@ public final class MqttStreams {
               if (!maxAge.isZero()) {
                 wanted.put(MAX_AGE, GoDuration.format(maxAge));
               }
-              return wanted.equals(former) || (hadLimit && !replaces)
+              // An update of a closed stream could close it again after another server has opened
+              // it.
+              return wanted.equals(former) || isClosed(info) || (hadLimit && !replaces)
                   ? CompletableFuture.completedStage(null)
                   : api.update(info.object("config"), "metadata", wanted).thenRun(() -> {});
             });
   }
 
-  /** Creates the streams that are missing, and gives the information about {@link #MESSAGES}. */
-  public CompletionStage<JsonObject> open() {
-    return api.findDomain().thenCompose(this::open);
+  /**
+   * Creates the streams that are missing, and gives the information about {@link #MESSAGES}.
+   *
+   * @param wasDeleted whether this server has seen the deletion of that stream
+   */
+  public CompletionStage<JsonObject> open(boolean wasDeleted) {
+    return api.findDomain()
+        .thenCompose(
+            domain ->
+                StreamApi.unless(StreamException.NO_STREAM, api.request("STREAM.INFO." + SESSIONS))
+                    .thenCompose(sessions -> open(domain, sessions, wasDeleted)));
   }
 
-  private CompletionStage<JsonObject> open(Domain domain) {
+  private CompletionStage<JsonObject> open(
+      Domain domain, Optional<JsonObject> sessions, boolean wasDeleted) {
+    sessions.ifPresent(info -> api.onOpened(info.object("config")));
+    Optional<Instant> oldestSession =
+        sessions
+            .map(info -> info.object("state"))
+            .filter(state -> state.number("messages") > 0)
+            .map(state -> Instant.parse(state.text("first_ts")));
     Consumer<JsonOut> latest =
         out -> out.name(ALLOW_TTL).value(true).name("max_msgs_per_subject").value(1);
     Consumer<JsonOut> first =
@@ -98,13 +144,69 @@ public final class MqttStreams {
             openWithTtl(RETAINED, List.of("$MQTT.rmsgs.>"), latest),
             openWithTtl(INCOMING, IncomingSubjects.of(domain), first)
                 .thenCompose(this::widenIncoming))
-        .thenCombine(openMessages(), (others, messages) -> messages);
+        .thenCombine(openMessages(oldestSession.isPresent()), (others, messages) -> messages)
+        .thenCompose(
+            info ->
+                isClosed(info)
+                        || oldestSession
+                            .filter(oldest -> isReplaced(info, oldest, wasDeleted))
+                            .isPresent()
+                    ? rebuild(info)
+                    : CompletableFuture.completedStage(info));
+  }
+
+  /** Whether an operator or an earlier release has created the stream again. */
+  private static boolean isReplaced(JsonObject info, Instant oldestSession, boolean wasDeleted) {
+    String created = info.text("created");
+    return (wasDeleted || oldestSession.isBefore(Instant.parse(created)))
+        && !info.object("config").object("metadata").text(REBUILT).equals(created);
+  }
+
+  private CompletionStage<JsonObject> rebuild(JsonObject before) {
+    return survivors
+        .rebuild()
+        .thenCompose(done -> api.request("STREAM.INFO." + MESSAGES))
+        .thenCompose(
+            info -> {
+              if (!info.text("created").equals(before.text("created"))) {
+                throw new IllegalStateException(MESSAGES + " was deleted again");
+              }
+              JsonObject config = info.object("config");
+              Map<String, Object> metadata = new TreeMap<>(config.object("metadata").members());
+              metadata.put(REBUILT, info.text("created"));
+              return api.update(
+                      config,
+                      Map.of(
+                          "metadata",
+                          metadata,
+                          "subjects",
+                          isClosed(info) ? OPEN : config.texts("subjects")))
+                  .thenApply(opened -> info);
+            });
+  }
+
+  /**
+   * A new stream goes on behind the sequences that sessions have recorded, because an earlier
+   * release trusts those wherever it finds a consumer.
+   */
+  private CompletionStage<JsonObject> openMessages(boolean hasSessions) {
+    if (!hasSessions) {
+      return openMessages(OPEN, 0);
+    }
+    return StreamApi.unless(StreamException.NO_STREAM, api.request("STREAM.INFO." + MESSAGES))
+        .thenCompose(
+            found ->
+                found.isPresent()
+                    ? CompletableFuture.completedStage(found.get())
+                    : survivors
+                        .lastSequence()
+                        .thenCompose(last -> openMessages(CLOSED, last == 0 ? 0 : last + 1)));
   }
 
   /** Each session has a consumer, so only a limit of the account bounds their number. */
-  private CompletionStage<JsonObject> openMessages() {
-    List<String> subjects = List.of("$MQTT.msgs.>");
-    Consumer<JsonOut> interest = out -> out.name("retention").value("interest");
+  private CompletionStage<JsonObject> openMessages(List<String> subjects, long first) {
+    Consumer<JsonOut> interest =
+        out -> out.name("retention").value("interest").optional("first_seq", first);
     return open(
             MESSAGES,
             subjects,

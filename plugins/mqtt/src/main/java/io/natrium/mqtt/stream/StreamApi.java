@@ -150,6 +150,21 @@ public final class StreamApi {
         fields.text("time"));
   }
 
+  /** Reads the first message behind a sequence from the leader. */
+  public CompletionStage<Optional<Stored>> next(String stream, long after) {
+    return unless(
+        StreamException.NO_MESSAGE,
+        request(
+                "STREAM.MSG.GET." + stream,
+                out ->
+                    out.name("seq")
+                        .value(after + 1)
+                        .name("next_by_subj")
+                        .value(prefixOf(stream) + '>'))
+            .thenApply(answer -> answer.object("message"))
+            .thenApply(fields -> stored(fields.text("subject"), fields)));
+  }
+
   /** Deletes a message; fails if it is gone already. */
   public CompletionStage<JsonObject> delete(String stream, long sequence) {
     return request(
@@ -159,8 +174,12 @@ public final class StreamApi {
 
   /** Sets one field of the configuration of a stream, and keeps the others. */
   CompletionStage<JsonObject> update(JsonObject config, String field, Object value) {
+    return update(config, Map.of(field, value));
+  }
+
+  CompletionStage<JsonObject> update(JsonObject config, Map<String, Object> fields) {
     Map<String, Object> changed = new LinkedHashMap<>(config.members());
-    changed.put(field, value);
+    changed.putAll(fields);
     return request("STREAM.UPDATE." + config.text("name"), out -> writeMembers(out, changed));
   }
 

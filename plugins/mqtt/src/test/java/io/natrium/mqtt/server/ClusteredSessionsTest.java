@@ -118,6 +118,30 @@ class ClusteredSessionsTest {
   }
 
   @Test
+  void shouldKeepMessagesForAnAbsentSessionAfterItsStreamWasDeleted() throws Exception {
+    MqttPeer absent = at(0).keep(1000).open("absent");
+    absent.subscribe("rebuilt", 1);
+    absent.publish("rebuilt", "before", 1, false);
+    absent.receive();
+    absent.leave();
+    try (MqttPeer first = at(0).open("");
+        MqttPeer second = at(1).open("");
+        MqttPeer third = at(2).open("")) {
+      assertTrue(ask("$JS.API.STREAM.DELETE.$MQTT_msgs", "").flag("success"));
+      assertTrue(first.isClosed() && second.isClosed() && third.isClosed());
+    }
+    for (int i = 0; i < 3; i++) {
+      try (MqttPeer sender = at(i).openWhenServed("")) {
+        sender.publish("rebuilt", "from" + i, 1, false);
+      }
+    }
+    try (MqttPeer back = at(2).keep(1000).open("absent")) {
+      assertEquals(
+          List.of("rebuilt from0 1", "rebuilt from1 1", "rebuilt from2 1"), back.receive(3));
+    }
+  }
+
+  @Test
   void shouldShareAcrossServers() throws Exception {
     try (MqttPeer first = at(0).open("");
         MqttPeer second = at(1).open("")) {
