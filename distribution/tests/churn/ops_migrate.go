@@ -30,10 +30,11 @@ func migrating(disturb func(turn) error) func(turn) error {
 		t.turnLock.Lock()
 		defer t.turnLock.Unlock()
 		t.expectMigrated(target)
-		t.expect("the migration of "+t.name+" can be aborted", func() error { return t.migrate("abort") })
+		t.expect("the migration of "+t.name+" can be aborted", func() error { return t.migrate("abort", "--accept-loss", t.name) })
 		t.expect("the copy of "+t.name+" is removed", func() error {
 			var list struct{ Streams []string }
-			if err := target.api("STREAM.NAMES", nil, &list); err != nil || !slices.Contains(list.Streams, t.name) {
+			isCopy := func(name string) bool { return name == t.name || strings.HasPrefix(name, t.name+"_ASIDE_") }
+			if err := target.api("STREAM.NAMES", nil, &list); err != nil || !slices.ContainsFunc(list.Streams, isCopy) {
 				return err
 			}
 			return errors.New("it is still listed")
@@ -79,7 +80,8 @@ func (t turn) migrate(step string, options ...string) error {
 func (t turn) expectMigrated(target *client) {
 	t.expect(t.name+" can be migrated", func() (err error) {
 		c := contents{period: fromNow()}
-		if err = t.migrate("copy"); err != nil {
+		// A restored stream may be older than its copy.
+		if err = t.migrate("copy", "--accept-loss", t.name); err != nil {
 			return err
 		}
 		if c.entries, err = target.getAll(t.name); err != nil {

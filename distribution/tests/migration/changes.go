@@ -1,6 +1,10 @@
 package main
 
-import "slices"
+import (
+	"fmt"
+	"slices"
+	"strings"
+)
 
 // changeOrigin removes and reconfigures what has been copied once.
 func (r *run) changeOrigin() {
@@ -37,6 +41,25 @@ func (r *run) changeOrigin() {
 	r.streamNamed("KV_leases").fill()
 	r.deleteObject("file 0")
 	r.putObject(r.origin, "file 1", 300_000)
+}
+
+// checkSetAside expects the former copies with their numbers of messages, and then deletes them as an operator would.
+func (r *run) checkSetAside(former map[string]int) {
+	for _, name := range r.target.streamNames() {
+		info := r.target.info(name)
+		if fmt.Sprint(info.Config["subjects"]) != "[_NATRIUM.FENCE.aside."+name+"]" {
+			continue
+		}
+		original, _, _ := strings.Cut(name, "_ASIDE_")
+		if info.State.Messages != former[original] {
+			r.fail("%s is set aside with %d messages, not %d", name, info.State.Messages, former[original])
+		}
+		delete(former, original)
+		r.target.insist("STREAM.DELETE."+name, nil, nil, codeNoStream)
+	}
+	if len(former) > 0 {
+		r.fail("these copies are not set aside: %v", former)
+	}
 }
 
 // purge takes "" for all subjects.

@@ -27,10 +27,15 @@ func (r *run) checkMigration() {
 	wanted := r.origin.configs()
 	r.complete("copy", r.faultsIn(firstCopy))
 	r.origin.checkConfigs(wanted)
+	former := map[string]int{}
+	for _, name := range []string{"DELETED", "RECREATED"} {
+		former[name] = r.target.info(name).State.Messages
+	}
 	r.changeOrigin()
 	wanted = r.origin.configs()
 	r.complete("copy", r.faultsIn(secondCopy))
 	r.complete("status", nil, "--verify")
+	r.checkSetAside(former)
 	if *withFaults && r.seed%2 == 0 {
 		r.checkAbort(wanted, live)
 	}

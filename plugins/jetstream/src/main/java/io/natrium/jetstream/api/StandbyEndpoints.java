@@ -205,20 +205,33 @@ record StandbyEndpoints(Function<ApiCall, StreamRules> rules, BooleanSupplier is
                 new Request(
                     fields.text("origin"),
                     fields.objects("sources").stream().map(Position::read).toList()));
+    long[] resumed = new long[request.positions().size()];
     return call.served()
         .streams()
-        .copy(call.stream(), stream -> resume(stream, request.origin(), request.positions()))
-        .thenApply(stored -> SUCCESS);
+        .copy(
+            call.stream(), stream -> resume(stream, request.origin(), request.positions(), resumed))
+        .thenApply(
+            stored ->
+                SUCCESS.andThen(
+                    out -> {
+                      out.name("sources").beginArray();
+                      for (long sequence : resumed) {
+                        out.beginObject().name("seq").value(sequence).endObject();
+                      }
+                      out.endArray();
+                    }));
   }
 
-  private static void resume(CopyingStream stream, String origin, List<Position> positions) {
+  private static void resume(
+      CopyingStream stream, String origin, List<Position> positions, long[] resumed) {
     Standby.requireCopyOf(origin, stream.config());
     List<StreamSource> sources = stream.config().sources();
     ErrorCode.BAD_REQUEST.when(sources.size() != positions.size());
     for (int i = 0; i < sources.size(); i++) {
       String name = HostedSources.nameOf(sources.get(i));
       long known = positions.get(i).isExact() ? 0 : stream.position(name).sequence();
-      stream.resumeAfter(name, Math.max(known, positions.get(i).sequence()));
+      resumed[i] = Math.max(known, positions.get(i).sequence());
+      stream.resumeAfter(name, resumed[i]);
     }
     stream.inherit(created(origin));
   }

@@ -6,6 +6,7 @@ import io.natrium.spi.plugin.OfflineCommand;
 import io.natrium.tools.migrate.api.JetStream;
 import io.natrium.tools.migrate.client.Client;
 import io.natrium.tools.migrate.client.MigrationException;
+import io.natrium.tools.migrate.client.Setting;
 import io.natrium.tools.migrate.copy.Migration;
 import io.natrium.tools.migrate.copy.Report;
 import io.natrium.tools.migrate.read.Throttle;
@@ -71,6 +72,7 @@ public final class MigrateCommand implements OfflineCommand {
       case SWITCH -> steps.switchOver();
       case ABORT -> steps.abort();
       case REVERT -> steps.revert();
+      case OPEN -> steps.open();
     }
   }
 
@@ -79,15 +81,22 @@ public final class MigrateCommand implements OfflineCommand {
     List<JetStream> origins = new ArrayList<>();
     List<JetStream> targets = new ArrayList<>();
     for (Options.Account each : options.accounts()) {
-      Client from = new Client("origin", each.from());
+
+      if (each.from().has(Setting.URL)) {
+        Client from = new Client("origin", each.from());
+        clients.add(from);
+        origins.add(new JetStream(from, each.from(), options.waits().timeout()));
+      }
       Client to = new Client("target", each.to());
-      clients.addAll(List.of(from, to));
-      origins.add(new JetStream(from, each.from(), options.waits().timeout()));
+      clients.add(to);
       JetStream target = new JetStream(to, each.to(), options.waits().timeout());
       if (!target.serverInfo().has("natrium") && target.isLocal()) {
         throw new MigrationException("the target is not Natrium 0.4.0 or later");
       }
       targets.add(target);
+      if (origins.size() < targets.size()) {
+        origins.add(target); // 'open' asks an origin only which stream a source means
+      }
     }
     List<String> names = targets.size() == 1 ? List.of("") : names(targets);
     List<Ledger> ledgers = Ledger.read(targets);
@@ -100,7 +109,8 @@ public final class MigrateCommand implements OfflineCommand {
               targets.get(i),
               ledgers.get(i),
               throttle,
-              new Report(out, names.get(i)));
+              new Report(out, names.get(i)),
+              options::acceptsLoss);
       accounts.add(new Selection(migration, options.accounts().get(i)));
     }
     Selection.bind(accounts, options.step());

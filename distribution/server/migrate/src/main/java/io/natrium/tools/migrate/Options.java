@@ -5,7 +5,6 @@ import io.natrium.tools.migrate.client.MigrationException;
 import io.natrium.tools.migrate.client.Setting;
 import io.natrium.tools.migrate.client.Settings;
 import io.natrium.tools.migrate.cutover.Waits;
-import io.natrium.tools.migrate.flow.StreamRef;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -25,17 +24,19 @@ final class Options {
   static final String USAGE =
       """
       usage: natrium migrate copy|status|switch|abort|revert --from URL --to URL [OPTION...]
+             natrium migrate open --to URL [OPTION...]
 
         copy    copies the streams of an account while they are in use, until it has caught up
         status  shows the lag of each stream, and what a switch would repeat, miss or refuse
         switch  catches up, verifies, fences the origin, and opens the streams at the target
-        abort   restores the origin and removes the copies
+        abort   restores the origin and removes the copies of what it still has
         revert  after a switch: fences the target, and restores the origin
+        open    opens the copies as they are, when the origin is gone for good
 
         --streams PATTERN    only these streams, such as 'ORDERS,KV_*'
         --and                begins the flags of another account; give exporters first
         --importers NAMES    with --and: these streams store imported subjects, and close last
-        --accept-loss NAMES  goes on although these streams would miss messages
+        --accept-loss NAMES  goes on although these streams would miss or lose messages
         --verify             with copy and status: compares all messages by checksums
         --rate SIZE          reads at most so much per second from the origin, such as 20MB
         --replicas N         gives the copies this number of replicas
@@ -54,7 +55,8 @@ final class Options {
     STATUS,
     SWITCH,
     ABORT,
-    REVERT
+    REVERT,
+    OPEN
   }
 
   /**
@@ -98,7 +100,7 @@ final class Options {
             .orElseThrow(
                 () ->
                     new MigrationException(
-                        "the first argument must be copy, status, switch, abort or revert"));
+                        "the first argument must be copy, status, switch, abort, revert or open"));
     do {
       Map<String, String> own = new HashMap<>();
       while (!words.isEmpty() && !words.element().matches("--?and")) {
@@ -116,7 +118,7 @@ final class Options {
             duration("--drain", "5s"), duration("--max-wait", "5s"), duration("--timeout", "30s"));
   }
 
-  private static Account account(Map<String, String> flags, Map<String, String> environment) {
+  private Account account(Map<String, String> flags, Map<String, String> environment) {
     Map<String, Object> overrides = new HashMap<>();
     String replicas = flags.get("--replicas");
     if (replicas != null) {
@@ -127,7 +129,9 @@ final class Options {
       overrides.put("placement", Map.of());
     }
     return new Account(
-        side("from", flags, environment),
+        step == Step.OPEN
+            ? new Settings("from", flags, environment)
+            : side("from", flags, environment),
         side("to", flags, environment),
         new Patterns(flags, "--streams"),
         new Patterns(flags, "--importers"),
@@ -158,10 +162,10 @@ final class Options {
 
   private boolean takes(String flag) {
     return switch (flag) {
-      case "--streams", "--importers", "--timeout" -> true;
+      case "--streams", "--importers", "--timeout", "--accept-loss" -> true;
       case "--rate", "--replicas", "--no-placement", "--verify" ->
-          step != Step.ABORT && step != Step.REVERT;
-      case "--accept-loss" -> step != Step.ABORT;
+          step != Step.ABORT && step != Step.REVERT && step != Step.OPEN;
+
       case "--max-wait", "--drain" -> step == Step.SWITCH;
       default ->
           Arrays.stream(Setting.values())
@@ -209,8 +213,8 @@ final class Options {
     return List.copyOf(accounts);
   }
 
-  boolean acceptsLoss(StreamRef stream) {
-    return acceptedLoss.matches(stream.name()) || acceptedLoss.matches(stream.toString());
+  boolean acceptsLoss(String stream) {
+    return acceptedLoss.matches(stream);
   }
 
   boolean verifies() {

@@ -29,6 +29,11 @@ final class Patterns {
     return !globs.isEmpty();
   }
 
+  /** Whether a name is given in full. */
+  boolean names(String name) {
+    return globs.containsKey(name);
+  }
+
   boolean matches(String name) {
     return globs.values().stream().anyMatch(each -> each.test(name));
   }

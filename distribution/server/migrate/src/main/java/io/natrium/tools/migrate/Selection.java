@@ -6,6 +6,7 @@ import io.natrium.tools.migrate.api.Workers;
 import io.natrium.tools.migrate.check.Candidate;
 import io.natrium.tools.migrate.check.Inventory;
 import io.natrium.tools.migrate.client.MigrationException;
+import io.natrium.tools.migrate.client.Setting;
 import io.natrium.tools.migrate.copy.Migration;
 import io.natrium.tools.migrate.finding.Finding;
 import io.natrium.tools.migrate.flow.StreamRef;
@@ -27,6 +28,7 @@ import java.util.stream.Stream;
 /** The streams that a run is about in one account. It changes nothing. Owner: the main thread. */
 final class Selection {
   private static final String MQTT = "$MQTT_";
+  private static final String WILDCARD = ".*[*>?].*";
 
   private final Migration migration;
   private final Options.Account options;
@@ -55,7 +57,7 @@ final class Selection {
             switch (each.phase()) {
               case FENCED, OPENING, REVERTING -> true;
               case SWITCHED -> step == Options.Step.REVERT;
-              case COPYING, ABORTING -> false;
+              case COPYING, ABORTING, ASIDE -> false;
             };
     Set<String> runs = new HashSet<>();
     for (StreamRecord each :
@@ -100,7 +102,12 @@ final class Selection {
   }
 
   List<StreamRecord> records() {
-    return ledger.all().stream().filter(each -> includes(each.stream())).toList();
+    return ledger.all().stream()
+        .filter(
+            each ->
+                includes(each.stream())
+                    || (each.phase() == Phase.ASIDE && includes(each.formerName())))
+        .toList();
   }
 
   List<StreamRecord> records(Phase phase) {
@@ -114,13 +121,31 @@ final class Selection {
   /** The streams that are to be moved, at this moment. */
   List<String> names() {
     return migration.origin().streamNames().stream()
-        .filter(
-            name ->
-                includes(name)
-                    && !switched.contains(name)
-                    && !name.startsWith(MQTT)
-                    && !name.equals(Ledger.STREAM))
+        .filter(name -> includes(name) && !switched.contains(name) && isOfApplication(name))
         .toList();
+  }
+
+  private static boolean isOfApplication(String stream) {
+    return !stream.startsWith(MQTT) && !stream.equals(Ledger.STREAM);
+  }
+
+  /** What 'open' is about. A wildcard does not bring back what was deleted at the origin. */
+  List<StreamRef> closed() {
+    List<String> unknown = options.streams().unmatched(recorded);
+    if (unknown.stream().anyMatch(each -> !each.matches(WILDCARD))) {
+      throw new MigrationException("the target has no copy of " + String.join(", ", unknown));
+    }
+    return records().stream()
+        .filter(each -> each.phase() != Phase.SWITCHED)
+        .filter(each -> each.phase() != Phase.ASIDE || options.streams().names(each.stream()))
+        .map(each -> ref(each.stream()))
+        .toList();
+  }
+
+  /** Whether the command line names an origin, and its JetStream answers. */
+  boolean reachesOrigin() {
+    JetStream origin = migration.origin();
+    return options.from().has(Setting.URL) && origin.probe(origin.subject("INFO")).isPresent();
   }
 
   /** Describes the streams at both sides. */
@@ -129,6 +154,7 @@ final class Selection {
     Set<String> known = new TreeSet<>(migration.origin().streamNames());
     List<String> mqtt =
         known.stream().filter(name -> includes(name) && name.startsWith(MQTT)).toList();
+    boolean isEmpty = known.stream().noneMatch(Selection::isOfApplication);
     known.addAll(recorded);
     List<Finding> unmatched = new ArrayList<>();
     options
@@ -139,7 +165,7 @@ final class Selection {
         .importers()
         .unmatched(known)
         .forEach(each -> unmatched.add(unmatched(each, "--importers", known)));
-    return new Inventory(migration, candidates, switched(), mqtt, unmatched);
+    return new Inventory(migration, candidates, records(), isEmpty, switched(), mqtt, unmatched);
   }
 
   /** A wildcard may be meant for streams that only some accounts have. */
@@ -153,7 +179,7 @@ final class Selection {
             .findFirst()
             .map(name -> "write " + name)
             .orElse("correct or remove it");
-    return (pattern.matches(".*[*>?].*") ? Finding.Kind.NOTE : Finding.Kind.REFUSED)
+    return (pattern.matches(WILDCARD) ? Finding.Kind.NOTE : Finding.Kind.REFUSED)
         .of(pattern, "the origin has no stream that matches this in " + flag, remedy);
   }
 
@@ -172,6 +198,7 @@ final class Selection {
         ledger
             .find(info.name())
             .filter(known -> !known.phase().isDecided())
+            .map(known -> known.phase() == Phase.ASIDE ? known.phase(Phase.COPYING) : known)
             .orElseGet(() -> StreamRecord.of(info.name(), info.created(), origin));
     if (options.importers().isGiven()) {
       record = record.importer(options.importers().matches(info.name()));
@@ -180,7 +207,7 @@ final class Selection {
         ref(info.name()),
         info,
         migration.target().findStream(info.name()),
-        record.override(options.overrides()));
+        record.override(options.overrides()).sealed(info.config().flag("sealed")));
   }
 
   /**
@@ -200,6 +227,7 @@ final class Selection {
     Map<String, List<StreamRecord>> others =
         records().stream()
             .filter(each -> !each.phase().isDecided() && !each.origin().equals(name))
+            .filter(each -> each.phase() != Phase.ASIDE)
             .collect(Collectors.groupingBy(StreamRecord::origin));
     others.forEach(
         (other, records) -> {

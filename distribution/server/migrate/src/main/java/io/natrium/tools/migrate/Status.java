@@ -5,6 +5,7 @@ import io.natrium.tools.migrate.api.Workers;
 import io.natrium.tools.migrate.check.Candidate;
 import io.natrium.tools.migrate.check.Forecast;
 import io.natrium.tools.migrate.check.Inventory;
+import io.natrium.tools.migrate.check.OriginChange;
 import io.natrium.tools.migrate.client.MigrationException;
 import io.natrium.tools.migrate.copy.Comparison;
 import io.natrium.tools.migrate.copy.Migration;
@@ -12,13 +13,17 @@ import io.natrium.tools.migrate.copy.Progress;
 import io.natrium.tools.migrate.copy.Report;
 import io.natrium.tools.migrate.finding.Finding;
 import io.natrium.tools.migrate.finding.Findings;
+import io.natrium.tools.migrate.flow.StreamRef;
 import io.natrium.tools.migrate.read.OriginReader;
 import io.natrium.tools.migrate.state.Phase;
 import io.natrium.tools.migrate.state.StreamRecord;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
+import java.util.stream.Collectors;
 
 /** {@code natrium migrate status}, which changes nothing. Owner: the main thread. */
 record Status(List<Selection> accounts, Options options, Report report) {
@@ -27,7 +32,8 @@ record Status(List<Selection> accounts, Options options, Report report) {
     List<Candidate> candidates =
         inventories.stream().flatMap(each -> each.candidates().stream()).toList();
     table(candidates);
-    Findings findings = new Findings(report, options::acceptsLoss);
+    Findings findings = new Findings(report);
+    inventories.forEach(each -> OriginChange.find(each, findings));
     Forecast.run(inventories, findings);
     if (options.verifies()) {
       long bytes =
@@ -50,15 +56,13 @@ record Status(List<Selection> accounts, Options options, Report report) {
 
   private void table(List<Candidate> candidates) {
     Map<String, String> rows = new TreeMap<>();
+    Set<StreamRef> present = candidates.stream().map(Candidate::ref).collect(Collectors.toSet());
     for (Selection account : accounts) {
       for (StreamRecord each : account.records()) {
-        rows.put(
-            account.ref(each.stream()).toString(),
-            columns(
-                "-",
-                "-",
-                "-",
-                each.phase() == Phase.COPYING ? "deleted at the origin" : state(each.phase())));
+        StreamRef stream = account.ref(each.stream());
+        if (!present.contains(stream)) {
+          withoutOrigin(stream).ifPresent(row -> rows.put(stream.toString(), row));
+        }
       }
     }
     for (Candidate each : candidates) {
@@ -82,6 +86,16 @@ record Status(List<Selection> accounts, Options options, Report report) {
     rows.forEach(print);
   }
 
+  private static Optional<String> withoutOrigin(StreamRef stream) {
+    Phase phase = stream.record().phase();
+    Optional<String> held =
+        stream.migration().findCopy(stream.record()).map(copy -> Long.toString(copy.messages()));
+    String state = phase == Phase.COPYING ? "deleted at the origin" : state(phase);
+    return phase == Phase.ASIDE && held.isEmpty()
+        ? Optional.empty()
+        : Optional.of(columns("-", held.orElse("-"), "-", state));
+  }
+
   private static String columns(Object origin, Object target, Object lag, String state) {
     return " %11s %11s %11s  %s".formatted(origin, target, lag, state);
   }
@@ -94,6 +108,7 @@ record Status(List<Selection> accounts, Options options, Report report) {
       case SWITCHED -> "switched";
       case ABORTING -> "aborting: run abort";
       case REVERTING -> "reverting: run revert";
+      case ASIDE -> "set aside";
     };
   }
 

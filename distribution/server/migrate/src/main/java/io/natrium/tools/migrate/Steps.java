@@ -4,13 +4,17 @@ import io.natrium.tools.migrate.api.Workers;
 import io.natrium.tools.migrate.check.Candidate;
 import io.natrium.tools.migrate.check.Forecast;
 import io.natrium.tools.migrate.check.Inventory;
+import io.natrium.tools.migrate.check.OriginChange;
 import io.natrium.tools.migrate.client.MigrationException;
 import io.natrium.tools.migrate.client.RejectedException;
+import io.natrium.tools.migrate.copy.Aside;
 import io.natrium.tools.migrate.copy.CatchUp;
+import io.natrium.tools.migrate.copy.Divergence;
 import io.natrium.tools.migrate.copy.Migration;
 import io.natrium.tools.migrate.copy.Report;
 import io.natrium.tools.migrate.copy.StreamCopy;
 import io.natrium.tools.migrate.cutover.Cutover;
+import io.natrium.tools.migrate.cutover.Failover;
 import io.natrium.tools.migrate.cutover.Fence;
 import io.natrium.tools.migrate.cutover.Opening;
 import io.natrium.tools.migrate.cutover.Reversal;
@@ -22,9 +26,11 @@ import io.natrium.tools.migrate.state.Configs;
 import io.natrium.tools.migrate.state.Phase;
 import io.natrium.tools.migrate.state.StreamRecord;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -58,7 +64,7 @@ record Steps(List<Selection> accounts, Options options, Report report) {
   void switchOver() {
     if (has(Phase.OPENING)) {
       new Opening(new Flow(records(each -> each.phase() == Phase.OPENING)), report)
-          .resume(options.waits(), options::acceptsLoss);
+          .resume(options.waits());
       return;
     }
     if (has(Phase.FENCED)) {
@@ -114,7 +120,10 @@ record Steps(List<Selection> accounts, Options options, Report report) {
     requireNone(Phase.REVERTING, "a revert is unfinished; run 'revert'");
     for (int restarts = 0; ; restarts++) {
       try {
-        return catchUp(accounts.stream().map(Selection::inventory).toList());
+        boolean hadRecords = !records(any -> true).isEmpty();
+        Map<StreamRef, StreamCopy> copies = catchUp(followOrigin(), hadRecords);
+        listAside();
+        return copies;
       } catch (RejectedException e) {
         if (e.code() != RejectedException.STREAM_NOT_FOUND || restarts == MAX_RESTARTS) {
           throw e;
@@ -124,20 +133,14 @@ record Steps(List<Selection> accounts, Options options, Report report) {
     }
   }
 
-  private Map<StreamRef, StreamCopy> catchUp(List<Inventory> inventories) {
+  private Map<StreamRef, StreamCopy> catchUp(List<Inventory> inventories, boolean hadRecords) {
     boolean isSwitch = options.step() == Options.Step.SWITCH;
-    boolean hadRecords = !records(any -> true).isEmpty();
-    Set<StreamRef> present =
-        inventories.stream()
-            .flatMap(each -> each.candidates().stream())
-            .map(Candidate::ref)
-            .collect(Collectors.toSet());
-    removeDeleted(present);
+    boolean isEmpty = inventories.stream().allMatch(each -> each.candidates().isEmpty());
     Findings findings = forecast(inventories);
-    if (isSwitch || present.isEmpty()) {
+    if (isSwitch || isEmpty) {
       findings.requireNoProblem("switched");
     }
-    if (present.isEmpty()) {
+    if (isEmpty) {
       if (!hadRecords) {
         throw new MigrationException(
             "the origin has no stream "
@@ -169,7 +172,7 @@ record Steps(List<Selection> accounts, Options options, Report report) {
       all.forEach(CatchUp::verify);
       if (isSwitch && System.nanoTime() - start > FORECAST_AGE.toNanos()) {
         report.say("Checking again");
-        forecast(accounts.stream().map(Selection::inventory).toList()).requireNoProblem("switched");
+        forecast(inventories()).requireNoProblem("switched");
       }
       all.forEach(CatchUp::run);
     }
@@ -178,18 +181,63 @@ record Steps(List<Selection> accounts, Options options, Report report) {
   }
 
   private Findings forecast(List<Inventory> inventories) {
-    Findings findings = new Findings(report, options::acceptsLoss);
+    Findings findings = new Findings(report);
     Forecast.run(inventories, findings);
     findings.print();
     return findings;
   }
 
-  private void removeDeleted(Set<StreamRef> present) {
-    for (StreamRef each : records(record -> !record.phase().isDecided()).keySet()) {
-      if (!present.contains(each) && each.migration().origin().findStream(each.name()).isEmpty()) {
-        report.say(each + ": it was deleted at the origin; removing its copy");
-        remove(each);
-      }
+  private List<Inventory> inventories() {
+    return accounts.stream().map(Selection::inventory).toList();
+  }
+
+  /**
+   * Sets aside the copies that cannot follow the origin, and describes what is left. An origin that
+   * has lost one stream's data is trusted for none, so it stops before any change.
+   */
+  private List<Inventory> followOrigin() {
+    List<Inventory> inventories = inventories();
+    Findings findings = new Findings(report);
+    List<OriginChange> changes =
+        inventories.stream().flatMap(each -> OriginChange.find(each, findings).stream()).toList();
+    findings.print();
+    findings.requireNoProblem("copied");
+    changes.forEach(Steps::setAside);
+    Set<StreamRef> present =
+        inventories.stream()
+            .flatMap(each -> each.candidates().stream())
+            .map(Candidate::ref)
+            .collect(Collectors.toSet());
+    records(each -> !each.phase().isDecided())
+        .forEach(
+            (stream, record) -> {
+              Migration migration = stream.migration();
+              if (!present.contains(stream)
+                  && migration.findCopy(record).isEmpty()
+                  && migration.origin().findStream(stream.name()).isEmpty()) {
+                migration.ledger().remove(stream.name());
+              }
+            });
+    return changes.isEmpty() ? inventories : inventories();
+  }
+
+  private static void setAside(OriginChange change) {
+    Aside aside = new Aside(change.stream().migration(), change.stream().name());
+    if (!change.fits()) {
+      aside.discard();
+    } else if (change.divergence().needsName()) {
+      aside.rename();
+    } else {
+      aside.park();
+    }
+  }
+
+  private void listAside() {
+    Set<StreamRef> aside = records(each -> each.phase() == Phase.ASIDE).keySet();
+    if (!aside.isEmpty()) {
+      report.say(
+          "Set aside at the target, until you delete them or name them in 'open --streams': "
+              + aside.stream().map(StreamRef::toString).collect(Collectors.joining(", ")));
     }
   }
 
@@ -206,9 +254,54 @@ record Steps(List<Selection> accounts, Options options, Report report) {
         migration, allowed.stream().map(each -> new StreamCopy(migration, each.origin())).toList());
   }
 
-  private static void remove(StreamRef stream) {
-    stream.migration().deleteCopy(stream.record());
-    stream.migration().ledger().remove(stream.name());
+  /** Whether abort may delete a copy without asking the origin. */
+  private static boolean isDispensable(StreamRef stream) {
+    Migration migration = stream.migration();
+    return stream.acceptsLoss()
+        || migration.acceptsLoss(stream.record().formerName())
+        || migration.findCopy(stream.record()).filter(copy -> copy.messages() > 0).isEmpty();
+  }
+
+  /** False if the copy is set aside instead, because the origin no longer has its messages. */
+  private static boolean remove(StreamRef stream) {
+    Migration migration = stream.migration();
+    Optional<Divergence> divergence =
+        isDispensable(stream) ? Optional.empty() : Divergence.of(migration, stream.name());
+    if (divergence.isEmpty()) {
+      migration.remove(stream.name());
+      return true;
+    }
+    migration.report().say(stream.name(), divergence.get().cause());
+    new Aside(migration, stream.name()).park();
+    return false;
+  }
+
+  private static void requireOrigin(Migration account) {
+    try {
+      account.origin().streamNames();
+    } catch (MigrationException e) {
+      throw new MigrationException(
+          e.reason()
+              + ". The copies may be the last ones: run 'open', or delete them with --accept-loss",
+          e);
+    }
+  }
+
+  void open() {
+    requireNone(Phase.REVERTING, "a revert is unfinished; run 'revert'");
+    List<StreamRef> closed = accounts.stream().flatMap(each -> each.closed().stream()).toList();
+    if (closed.isEmpty() && has(Phase.SWITCHED)) {
+      report.say("Open already: " + switched());
+    } else {
+      Failover.requireLostOrigin(
+          accounts.stream()
+              .filter(Selection::reachesOrigin)
+              .flatMap(each -> each.closed().stream())
+              .toList(),
+          report);
+      new Failover(closed, Selection.accountNames(accounts), report).run();
+    }
+    listAside();
   }
 
   void abort() {
@@ -216,26 +309,33 @@ record Steps(List<Selection> accounts, Options options, Report report) {
         Phase.OPENING, "the switch is decided and cannot be aborted; run 'switch' to finish it");
     requireNone(Phase.REVERTING, "a revert is unfinished; run 'revert'");
     Map<StreamRef, StreamRecord> records = records(each -> !each.phase().isDecided());
+    records.keySet().removeIf(each -> each.record().phase() == Phase.ASIDE && !isDispensable(each));
     if (records.isEmpty()) {
       requireNone(
           Phase.SWITCHED, "the switch is finished and cannot be aborted; 'revert' takes it back");
     }
     Map<StreamRef, StreamRecord> fenced =
         records(each -> !each.phase().isDecided() && !each.run().isEmpty());
+    records.keySet().stream()
+        .filter(each -> !isDispensable(each))
+        .map(StreamRef::migration)
+        .distinct()
+        .forEach(Steps::requireOrigin);
     if (!fenced.isEmpty()) {
       accounts.forEach(Selection::identifyOrigin);
     }
     records.forEach(
         (stream, record) -> stream.write(record.phase(Phase.ABORTING))); // in order, as in a switch
     Fence.lift(new Flow(fenced), run -> true);
-    Workers.each(records.keySet(), Steps::remove);
+    int removed = Collections.frequency(Workers.map(records.keySet(), Steps::remove), true);
     accounts.forEach(each -> each.migration().ledger().deleteIfEmpty());
     report.say(
         records.isEmpty()
             ? "There is no migration to abort"
             : "Aborted: the origin has its configuration, and the copies of "
-                + Report.count(records.size(), "stream")
+                + Report.count(removed, "stream")
                 + " are removed");
+    listAside();
     if (!switched().isEmpty()) {
       report.say("These stay switched: " + switched());
     }
@@ -248,6 +348,6 @@ record Steps(List<Selection> accounts, Options options, Report report) {
     if (records.isEmpty()) {
       throw new MigrationException("the target records no finished switch");
     }
-    new Reversal(new Flow(records), new Findings(report, options::acceptsLoss), report).run();
+    new Reversal(new Flow(records), new Findings(report), report).run();
   }
 }

@@ -79,7 +79,8 @@ class CopyTest extends TwoSides {
     origin.stream("AGAIN", "'storage':'memory'");
     origin.fill("AGAIN", 7);
     migrate("copy").expect(0, "GONE: it was deleted", "AGAIN: it was created again");
-    assertEquals(List.of("A", "AGAIN", "B", "NATRIUM_MIGRATION"), target.streams());
+    assertEquals(
+        List.of("A", "AGAIN", aside("AGAIN"), "B", "GONE", "NATRIUM_MIGRATION"), target.streams());
     assertEquals(List.of("B.*"), target.config("A").texts("subjects"));
     assertEquals(List.of("A.*"), target.config("B").texts("subjects"));
     assertCopied("A", "B", "AGAIN");

@@ -59,6 +59,14 @@ abstract class TwoSides {
                 }));
   }
 
+  /** The one stream to which a copy has moved. */
+  String aside(String stream) {
+    List<String> names =
+        target.streams().stream().filter(each -> each.startsWith(stream + "_ASIDE_")).toList();
+    assertEquals(1, names.size(), names.toString());
+    return names.get(0);
+  }
+
   void assertCopied(String... streams) {
     for (String stream : streams) {
       assertEquals(origin.contents(stream), target.contents(stream), stream);

@@ -196,7 +196,11 @@ public final class JetStream {
   }
 
   public StreamInfo stream(String name) {
-    return findStream(name)
+    return stream(name, Map.of());
+  }
+
+  public StreamInfo stream(String name, Map<String, ?> question) {
+    return findStream(name, question)
         .orElseThrow(
             () ->
                 new RejectedException(
@@ -290,6 +294,24 @@ public final class JetStream {
   public Optional<StoredMessage> get(String stream, Map<String, ?> which) {
     return request("STREAM.MSG.GET." + stream, which, RejectedException.NO_MESSAGE)
         .map(StoredMessage::of);
+  }
+
+  /** The sequence of the last message up to another one; 0 if there is none. */
+  public long lastUpTo(StreamInfo stream, long limit) {
+    long found = 0;
+    long low = stream.first();
+    long high = limit;
+    for (long probe = high; low <= high; probe = (low + high) >>> 1) {
+      long next =
+          next(stream.name(), probe - 1).map(StoredMessage::sequence).orElse(Long.MAX_VALUE);
+      if (next > high) {
+        high = probe - 1;
+      } else {
+        found = next;
+        low = next + 1;
+      }
+    }
+    return found;
   }
 
   /** The first message behind a sequence. */

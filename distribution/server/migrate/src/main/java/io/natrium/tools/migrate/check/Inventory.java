@@ -2,12 +2,15 @@ package io.natrium.tools.migrate.check;
 
 import io.natrium.tools.migrate.copy.Migration;
 import io.natrium.tools.migrate.finding.Finding;
+import io.natrium.tools.migrate.state.StreamRecord;
 import java.util.List;
 import java.util.Set;
 
 /**
  * What a run has selected in one account.
  *
+ * @param recorded the records of the selected streams
+ * @param isOriginEmpty whether the origin has no stream of an application, selected or not
  * @param switched the streams that belong to the target
  * @param mqtt the streams of MQTT, which each server keeps in a layout of its own
  * @param unmatched what is wrong with the names on the command line
@@ -15,6 +18,8 @@ import java.util.Set;
 public record Inventory(
     Migration migration,
     List<Candidate> candidates,
+    List<StreamRecord> recorded,
+    boolean isOriginEmpty,
     Set<String> switched,
     List<String> mqtt,
     List<Finding> unmatched) {}

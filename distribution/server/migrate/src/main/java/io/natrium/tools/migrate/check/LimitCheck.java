@@ -6,19 +6,44 @@ import io.natrium.tools.migrate.api.StreamInfo;
 import io.natrium.tools.migrate.api.Workers;
 import io.natrium.tools.migrate.client.RejectedException;
 import io.natrium.tools.migrate.copy.Migration;
+import io.natrium.tools.migrate.state.Configs;
 import io.natrium.tools.migrate.state.Ledger;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
  * Checks that the copies and the ledger fit into the target's account together. Owner: the main
  * thread.
+ *
+ * @param renamed copies that will be set aside under other names
+ * @param counts which refusals of the target are reported
  */
-record LimitCheck(Migration migration) {
+record LimitCheck(
+    Migration migration, List<StreamInfo> renamed, Predicate<RejectedException> counts) {
+  LimitCheck(Migration migration) {
+    this(migration, List.of(), any -> true);
+  }
+
+  /** Why the new copies do not fit beside those that are set aside. */
+  static Optional<String> lackOfRoom(
+      Migration migration, List<Candidate> candidates, List<StreamInfo> renamed) {
+    LimitCheck check = new LimitCheck(migration, renamed, RejectedException::lacksRoom);
+    return check
+        .run(candidates)
+        .or(
+            () ->
+                Workers.map(
+                        candidates, each -> check.ask(each.standby(), 0, each.name() + " must fit"))
+                    .stream()
+                    .flatMap(Optional::stream)
+                    .findFirst());
+  }
+
   /** A stream that the target will have. */
   private record Planned(JsonObject config, long bytes) {
     long replicas() {
@@ -46,15 +71,20 @@ record LimitCheck(Migration migration) {
     candidates.forEach(
         each -> planned.put(each.name(), new Planned(each.standby(), each.origin().bytes())));
     long replicas = planned.values().stream().mapToLong(Planned::replicas).max().orElseThrow();
+    for (StreamInfo each : renamed) {
+      JsonObject config = Configs.renamed(each);
+      planned.put(config.text("name"), new Planned(config, each.bytes()));
+      // The former copy stays until all its messages have moved.
+      planned.computeIfPresent(
+          each.name(),
+          (name, next) -> new Planned(next.config(), Math.max(next.bytes(), each.bytes())));
+    }
     Workers.each(
         target.streamNames().stream().filter(name -> !planned.containsKey(name)).toList(),
         name ->
             target
                 .probe(target.subject("STREAM.INFO." + name))
                 .map(info -> new StreamInfo(info, 0))
-                .filter(
-                    info ->
-                        info.copyOf().isEmpty() || migration.origin().findStream(name).isPresent())
                 .ifPresent(info -> planned.put(name, new Planned(info.config(), info.bytes()))));
     boolean needsLedger = !planned.containsKey(Ledger.STREAM);
     JsonObject ledger =
@@ -140,6 +170,9 @@ record LimitCheck(Migration migration) {
       migration.target().request(request, Map.of("config", config.members(), "bytes", bytes));
       return Optional.empty();
     } catch (RejectedException e) {
+      if (!counts.test(e)) {
+        return Optional.empty();
+      }
       return Optional.of(
           why + ", and " + e.reason().replace(request, "that") + "; make room at the target");
     }

@@ -20,6 +20,11 @@ public class MigrationException extends RuntimeException {
     return new MigrationException("interrupted", cause);
   }
 
+  /** Whether a server or an account is full. */
+  public boolean lacksRoom() {
+    return getCause() instanceof MigrationException cause && cause.lacksRoom();
+  }
+
   public String reason() {
     return Objects.requireNonNull(getMessage());
   }

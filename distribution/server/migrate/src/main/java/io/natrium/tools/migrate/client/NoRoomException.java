@@ -7,4 +7,9 @@ public final class NoRoomException extends UnavailableException {
   public NoRoomException(String reason) {
     super(reason);
   }
+
+  @Override
+  public boolean lacksRoom() {
+    return true;
+  }
 }

@@ -1,5 +1,7 @@
 package io.natrium.tools.migrate.client;
 
+import java.util.Set;
+
 /** A server has refused a request. */
 public final class RejectedException extends MigrationException {
   /** In place of a code, for a subject that the user may not publish to. */
@@ -13,6 +15,9 @@ public final class RejectedException extends MigrationException {
   public static final int NOT_CLUSTERED = 10074;
   public static final int MAX_BYTES_REQUIRED = 10113;
 
+  /** Limits of the account, of its number of streams, of memory and of storage. */
+  private static final Set<Integer> NO_ROOM = Set.of(10002, 10027, 10028, 10047);
+
   private static final long serialVersionUID = 1L;
 
   private final int code;
@@ -24,6 +29,14 @@ public final class RejectedException extends MigrationException {
 
   public int code() {
     return code;
+  }
+
+  @Override
+  public boolean lacksRoom() {
+    // The last two share their codes with other errors.
+    return NO_ROOM.contains(code)
+        || reason().contains("exceed the storage limit")
+        || reason().contains("insufficient storage");
   }
 
   /** Throws this unless it has the code that the caller handles. */

@@ -9,6 +9,7 @@ import io.natrium.tools.migrate.client.Inbox;
 import io.natrium.tools.migrate.client.MigrationException;
 import io.natrium.tools.migrate.client.RejectedException;
 import io.natrium.tools.migrate.client.UnavailableException;
+import io.natrium.tools.migrate.read.OriginReader;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -53,7 +54,15 @@ final class BatchWriter implements AutoCloseable {
     maxPart = inbox.maxPayload() - SLACK;
   }
 
-  void add(StoredMessage message) {
+  /** Sends all that a reader has, and waits until the copy has reached a sequence. */
+  void transfer(OriginReader reader, long last) {
+    for (StoredMessage next = reader.next(); next != null; next = reader.next()) {
+      add(next);
+    }
+    finish(last);
+  }
+
+  private void add(StoredMessage message) {
     int size = ENTRY_HEADER + message.size();
     // A source's header may make a stored message a little larger than a publish can be.
     if (message.content().length > inbox.maxPayload() + SLACK) {

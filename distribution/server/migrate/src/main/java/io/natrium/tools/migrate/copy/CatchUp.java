@@ -28,7 +28,7 @@ public record CatchUp(Migration migration, List<StreamCopy> copies) {
     append();
   }
 
-  /** Compares all messages. A copy that differs is made again. */
+  /** Compares all messages. A copy that differs is set aside and made again. */
   public void verify() {
     long bytes = copies.stream().mapToLong(copy -> copy.origin().bytes()).sum();
     Progress.during(
@@ -75,6 +75,10 @@ public record CatchUp(Migration migration, List<StreamCopy> copies) {
           try {
             step.accept(copy);
           } catch (DivergedException e) {
+            if (e.divergence().isLoss() && !migration.acceptsLoss(copy.name())) {
+              throw new MigrationException(
+                  e.reason() + "; " + Divergence.REMEDY + ", or use --accept-loss", e);
+            }
             migration.report().say(e.reason() + "; copying it again");
             copy.restart();
             copy.append();

@@ -19,6 +19,7 @@ public final class Comparison {
 
   private final Migration migration;
   private final String stream;
+  private final String copy;
   private ByteBuffer page = ByteBuffer.allocate(0);
 
   // The copy's message at the cursor.
@@ -30,8 +31,10 @@ public final class Comparison {
   private long equal;
   private long raised;
   private String difference = "";
+  private boolean isForked;
 
-  private Comparison(Migration migration, String stream) {
+  private Comparison(Migration migration, String stream, String copy) {
+    this.copy = copy;
     this.migration = migration;
     this.stream = stream;
   }
@@ -39,8 +42,19 @@ public final class Comparison {
   /** Compares up to the first difference. */
   public static Comparison of(
       Migration migration, StreamInfo origin, StreamInfo copy, OriginReader.Need need) {
-    Comparison result = new Comparison(migration, origin.name());
-    try (OriginReader reader = migration.read(origin, 0, copy.last(), need)) {
+    return of(migration, origin, copy.name(), 0, copy.last(), need);
+  }
+
+  /** Likewise behind one sequence, up to another. */
+  static Comparison of(
+      Migration migration,
+      StreamInfo origin,
+      String copy,
+      long after,
+      long last,
+      OriginReader.Need need) {
+    Comparison result = new Comparison(migration, origin.name(), copy);
+    try (OriginReader reader = migration.read(origin, after, last, need)) {
       for (StoredMessage next = reader.next();
           next != null && result.isEqual();
           next = reader.next()) {
@@ -61,6 +75,10 @@ public final class Comparison {
     Optional<StoredMessage> ofLeader =
         migration.origin().get(stream, Map.of("seq", message.sequence()));
     if (ofLeader.isPresent() && !matches(ofLeader.get())) {
+      // The times of a copy never fall, so a later message of it also tells.
+      isForked =
+          (sequence == message.sequence() && checksum != message.checksum())
+              || (sequence != Long.MAX_VALUE && time < ofLeader.get().time());
       difference =
           "message "
               + message.sequence()
@@ -81,7 +99,7 @@ public final class Comparison {
     while (sequence < wanted) {
       if (!page.hasRemaining()) {
         JsonObject answer =
-            migration.target().request("STANDBY.CHECKSUMS." + stream, Map.of("seq", wanted));
+            migration.target().request("STANDBY.CHECKSUMS." + copy, Map.of("seq", wanted));
         page = ByteBuffer.wrap(Base64.getDecoder().decode(answer.text("entries")));
       }
       if (page.hasRemaining()) {
@@ -98,6 +116,11 @@ public final class Comparison {
   /** How many messages both sides have. */
   public long equal() {
     return equal;
+  }
+
+  /** Whether the origin has used a sequence for another message than the one that was copied. */
+  boolean isForked() {
+    return isForked;
   }
 
   public boolean isEqual() {

@@ -8,10 +8,54 @@ import io.natrium.tools.migrate.read.Throttle;
 import io.natrium.tools.migrate.state.Ledger;
 import io.natrium.tools.migrate.state.StreamRecord;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
 
-/** What all steps of one run share. Thread: any. */
+/**
+ * What all steps of one run share. Thread: any.
+ *
+ * @param acceptedLoss matches the names of {@code --accept-loss}
+ */
 public record Migration(
-    JetStream origin, JetStream target, Ledger ledger, Throttle throttle, Report report) {
+    JetStream origin,
+    JetStream target,
+    Ledger ledger,
+    Throttle throttle,
+    Report report,
+    Predicate<String> acceptedLoss) {
+  public boolean acceptsLoss(String stream) {
+    return acceptedLoss.test(stream) || acceptedLoss.test(report.name(stream));
+  }
+
+  /** The stream of a record at the target, if it is still the copy that the record names. */
+  public Optional<StreamInfo> findCopy(StreamRecord record) {
+    return target
+        .findStream(record.stream())
+        .filter(copy -> copy.copyOf().equals(record.created()));
+  }
+
+  /** Makes a copy go on behind a sequence that it may not have reached. */
+  public void skipTo(String stream, long last) {
+    target
+        .retry()
+        .run(
+            any -> {
+              StreamInfo copy = target.stream(stream);
+              if (copy.last() < last) {
+                try (BatchWriter writer = new BatchWriter(target, copy)) {
+                  writer.finish(last);
+                }
+              }
+              return copy;
+            });
+  }
+
+  /** Deletes a copy and its record. */
+  public void remove(String stream) {
+    deleteCopy(ledger.get(stream));
+    ledger.remove(stream);
+  }
+
   /** See {@link OriginReader}. */
   public OriginReader read(StreamInfo stream, long after, long last, OriginReader.Need need) {
     return new OriginReader(origin, throttle, stream, after, last, need);
@@ -22,10 +66,7 @@ public record Migration(
    */
   public void deleteCopy(StreamRecord record) {
     ledger.write(record); // fails if another run may be opening it
-    if (target
-        .findStream(record.stream())
-        .filter(copy -> copy.copyOf().equals(record.created()))
-        .isPresent()) {
+    if (findCopy(record).isPresent()) {
       target.request(
           "STREAM.DELETE." + record.stream(), Map.of(), RejectedException.STREAM_NOT_FOUND);
     }

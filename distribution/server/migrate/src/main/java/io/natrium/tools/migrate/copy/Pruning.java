@@ -5,7 +5,6 @@ import io.natrium.tools.migrate.api.StreamInfo;
 import io.natrium.tools.migrate.read.OriginReader;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 
 /**
  * Removes from a copy what its origin has removed, by the cheapest proof. Used once, by one thread.
@@ -28,6 +27,9 @@ final class Pruning {
 
   private final StringBuilder ranges = new StringBuilder();
   private final long maxRequest;
+
+  /** Whether the ranges are what a read has passed over, which names no stream. */
+  private boolean isInferred;
 
   Pruning(Migration migration, StreamInfo copy) {
     this.migration = migration;
@@ -70,12 +72,8 @@ final class Pruning {
 
   /** False if the server has cut the list short. */
   private boolean askForList() {
-    Optional<StreamInfo> found =
-        migration.origin().findStream(copy.name(), Map.of("deleted_details", true));
-    StreamInfo origin =
-        found
-            .filter(same -> same.created().equals(copy.copyOf()))
-            .orElseThrow(() -> new DivergedException(copy.name(), "it was deleted at the origin"));
+    StreamInfo origin = migration.origin().stream(copy.name(), Map.of("deleted_details", true));
+    DivergedException.requireSame(origin, copy.copyOf(), 0);
     List<?> deleted =
         (List<?>) origin.json().object("state").members().getOrDefault("deleted", List.of());
     long first = 1;
@@ -93,6 +91,7 @@ final class Pruning {
   }
 
   private void removeUnseen(StreamInfo origin) {
+    isInferred = true;
     long previous = 0;
     try (OriginReader reader =
         migration.read(origin, 0, copy.last(), OriginReader.Need.SEQUENCES)) {
@@ -117,6 +116,9 @@ final class Pruning {
 
   private void flush() {
     if (!ranges.isEmpty()) {
+      if (isInferred) {
+        StreamCopy.awaitOrigin(migration, copy.name(), copy.copyOf(), copy.last());
+      }
       migration
           .target()
           .request(

@@ -4,7 +4,6 @@ import io.natrium.spi.json.JsonObject;
 import io.natrium.tools.migrate.api.JetStream;
 import io.natrium.tools.migrate.api.Json;
 import io.natrium.tools.migrate.api.Retry;
-import io.natrium.tools.migrate.api.StoredMessage;
 import io.natrium.tools.migrate.api.StreamInfo;
 import io.natrium.tools.migrate.client.MigrationException;
 import io.natrium.tools.migrate.client.RejectedException;
@@ -59,17 +58,42 @@ public final class StreamCopy {
 
   /** Asks the origin for its stream, which must be the one that was copied. */
   public StreamInfo refresh() {
-    for (int attempt = 0; attempt < ATTEMPTS_WHILE_BEHIND; attempt++) {
-      origin = migration.origin().stream(name);
-      if (!origin.created().equals(record().created())) {
-        throw new DivergedException(name, "it was created again at the origin");
-      }
-      if (origin.last() >= last) {
-        return origin;
+    origin = awaitOrigin(migration, name, record().created(), last);
+    return origin;
+  }
+
+  static StreamInfo awaitOrigin(Migration migration, String name, String created, long last) {
+    for (int attempt = 1; ; attempt++) {
+      StreamInfo found = migration.origin().stream(name);
+      DivergedException.requireSame(found, created, attempt < ATTEMPTS_WHILE_BEHIND ? 0 : last);
+      if (found.last() >= last) {
+        return found;
       }
       Retry.sleep(Duration.ofMillis(250));
     }
-    throw new DivergedException(name, "the origin has lost its last messages");
+  }
+
+  /**
+   * An origin that has gone back may have grown past the copy since. Its last message within the
+   * copy's range is then a new one.
+   */
+  void requireSameHistory() {
+    copy();
+    long witness = migration.origin().lastUpTo(refresh(), last);
+    if (witness > 0) {
+      requireNoFork(
+          Comparison.of(migration, origin, name, witness - 1, witness, OriginReader.Need.LEADER));
+    }
+  }
+
+  private void requireNoFork(Comparison result) {
+    if (result.isForked()) {
+      refresh(); // it may have been created again during the comparison
+      throw new DivergedException(
+          name,
+          Divergence.Kind.OLDER,
+          "the origin has used sequences again, and " + result.summary());
+    }
   }
 
   private StreamInfo copy() {
@@ -103,6 +127,7 @@ public final class StreamCopy {
     } catch (RejectedException e) {
       e.expect(RejectedException.SUBJECT_OVERLAP);
       JsonObject config = Configs.standby(origin, record());
+      migration.ledger().update(record().parked(config));
       define(Configs.fenced(config, migration.ledger().run(), config.objects("sources")));
     }
   }
@@ -134,10 +159,7 @@ public final class StreamCopy {
     try (OriginReader reader =
             migration.read(origin, copy.last(), origin.last(), OriginReader.Need.COPIES);
         BatchWriter writer = new BatchWriter(target, copy)) {
-      for (StoredMessage next = reader.next(); next != null; next = reader.next()) {
-        writer.add(next);
-      }
-      writer.finish(origin.last());
+      writer.transfer(reader, origin.last());
     }
     last = origin.last();
   }
@@ -156,16 +178,17 @@ public final class StreamCopy {
   /** Compares all messages, and says how many. */
   String verify(OriginReader.Need need) {
     Comparison result = Comparison.of(migration, refresh(), copy(), need);
+    requireNoFork(result);
     if (!result.isEqual()) {
-      throw new DivergedException(name, result.summary());
+      throw new DivergedException(name, Divergence.Kind.REPLACED, result.summary());
     }
     return result.summary();
   }
 
-  /** Replaces the copy with an empty one. */
+  /** Sets the copy aside, and begins an empty one. */
   void restart() {
-    migration.deleteCopy(record());
     origin = migration.origin().stream(name);
+    new Aside(migration, name).rename();
     migration.ledger().update(record().created(origin.created()));
     defined = Json.EMPTY;
     last = 0;

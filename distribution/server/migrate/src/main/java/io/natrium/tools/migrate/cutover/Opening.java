@@ -22,7 +22,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Predicate;
 
 /**
  * Carries out a switch that is decided. It can be repeated, and is never undone. Owner: the main
@@ -38,12 +37,8 @@ public final class Opening {
     this.report = report;
   }
 
-  /**
-   * Finishes the switch of a former run.
-   *
-   * @param acceptsLoss whether a stream may open without its tail if that cannot be copied
-   */
-  public void resume(Waits waits, Predicate<StreamRef> acceptsLoss) {
+  /** Finishes the switch of a former run. */
+  public void resume(Waits waits) {
     requireFence();
     Set<StreamRef> emptied = ConcurrentHashMap.newKeySet();
     Workers.each(
@@ -64,7 +59,7 @@ public final class Opening {
         if (e instanceof TakenOverException || Thread.currentThread().isInterrupted()) {
           throw e;
         }
-        if (!tails.stream().allMatch(acceptsLoss)) {
+        if (!tails.stream().allMatch(StreamRef::acceptsLoss)) {
           throw new MigrationException(
               "%s. Run 'switch' again, or open %s without their last messages with --accept-loss"
                   .formatted(e.reason(), tails),
@@ -203,7 +198,7 @@ public final class Opening {
   }
 
   /** Records the end. */
-  void finish() {
+  void record() {
     Workers.each(
         flow.streams(),
         each -> {
@@ -215,6 +210,10 @@ public final class Opening {
                     .last(openedAt.getOrDefault(each, -1L)));
           }
         });
+  }
+
+  void finish() {
+    record();
     report.say("The origin still answers gets, with old values. Run 'status' before you stop it.");
     report.say(
         "Switched "

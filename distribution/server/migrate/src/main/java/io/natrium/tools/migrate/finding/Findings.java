@@ -10,7 +10,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListSet;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** The findings of a run, and whether they stop it. Any thread adds, and the main thread reads. */
@@ -26,16 +25,15 @@ public final class Findings {
   }
 
   private final Report report;
-  private final Predicate<StreamRef> acceptsLoss;
+
   private final Set<Entry> entries =
       new ConcurrentSkipListSet<>(
           Comparator.comparing(Entry::isProblem).thenComparing(Entry::line));
   private final Set<StreamRef> refused = ConcurrentHashMap.newKeySet();
   private final Set<Entry> printed = new HashSet<>();
 
-  public Findings(Report report, Predicate<StreamRef> acceptsLoss) {
+  public Findings(Report report) {
     this.report = report;
-    this.acceptsLoss = acceptsLoss;
   }
 
   public void add(Migration account, Finding finding) {
@@ -43,7 +41,7 @@ public final class Findings {
     boolean isProblem =
         switch (finding.kind()) {
           case NOTE, REPEATED, AT_RISK -> false;
-          case MISSED -> !acceptsLoss.test(stream);
+          case MISSED -> !stream.acceptsLoss();
           case BLOCKED, REFUSED -> true;
         };
     entries.add(new Entry(stream, finding, isProblem));
@@ -74,7 +72,7 @@ public final class Findings {
     return entries.stream().anyMatch(Entry::isProblem);
   }
 
-  /** Fails with the names of the streams that cannot be "switched" or "reverted". */
+  /** Fails with the names of the streams that cannot be "switched", for example. */
   public void requireNoProblem(String verb) {
     requireNone(entries.stream().filter(Entry::isProblem).map(Entry::stream), verb);
   }

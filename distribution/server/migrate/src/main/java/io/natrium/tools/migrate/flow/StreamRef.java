@@ -9,6 +9,10 @@ public record StreamRef(Migration migration, String name) {
     return migration.ledger().get(name);
   }
 
+  public boolean acceptsLoss() {
+    return migration.acceptsLoss(name);
+  }
+
   public void write(StreamRecord record) {
     migration.ledger().write(record);
   }

@@ -1,5 +1,7 @@
 package io.natrium.tools.migrate.state;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.natrium.spi.json.JsonObject;
 import io.natrium.tools.migrate.api.ConsumerInfo;
 import io.natrium.tools.migrate.api.Json;
@@ -9,6 +11,8 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
 
 /** The configurations that a stream and its consumers have at either side during a migration. */
 public final class Configs {
@@ -16,6 +20,9 @@ public final class Configs {
   public static final String FENCE_PAUSE = "2200-01-01T00:00:00Z";
 
   private static final String FENCE = "_NATRIUM.FENCE.";
+
+  /** In place of a run, in the subject of a copy that is set aside. */
+  private static final String ASIDE = "aside";
 
   private Configs() {}
 
@@ -105,6 +112,40 @@ public final class Configs {
           "mirror_direct"); // a promoted mirror keeps it, and a new stream may not have it
     }
     return withStandby(new JsonObject(fields), origin.created());
+  }
+
+  /** A copy that is set aside under its own name. A mirror has no subjects to give up. */
+  public static JsonObject parked(StreamInfo copy) {
+    return copy.config().has("mirror") ? copy.config() : fenced(copy.config(), ASIDE, List.of());
+  }
+
+  /** A copy with the subjects and sources that it has given up, if those are recorded. */
+  public static JsonObject unparked(StreamInfo copy, StreamRecord record) {
+    return record.parked().has("name")
+        ? unfenced(copy.config(), record.config(record.parked()))
+        : copy.config();
+  }
+
+  /**
+   * A stream that takes the messages of a copy under another name. Even when it is opened, it
+   * neither removes nor publishes any. The name depends on the contents, so that a run finds what a
+   * killed one has begun.
+   */
+  public static JsonObject renamed(StreamInfo copy) {
+    String contents =
+        String.join(
+            " ", copy.name(), copy.copyOf(), copy.created(), copy.last() + "/" + copy.bytes());
+    String id = UUID.nameUUIDFromBytes(contents.getBytes(UTF_8)).toString().substring(0, 8);
+    Map<String, Object> fields = new LinkedHashMap<>(copy.config().members());
+    fields.keySet().retainAll(Set.of("storage", "num_replicas", "placement", "compression"));
+    // So many characters fit into the 255 bytes of a name.
+    fields.put("name", copy.name().replaceFirst("(?s)^(.{60}).+", "$1") + "_ASIDE_" + id);
+    fields.put("description", "A copy of " + copy.name() + " that natrium migrate has set aside");
+    fields.put("max_bytes", copy.config().number("max_bytes") > 0 ? copy.bytes() : -1L);
+    Map<String, Object> metadata = new LinkedHashMap<>(copy.config().object("metadata").members());
+    metadata.keySet().removeIf(key -> !key.startsWith("natrium.archive"));
+    fields.put("metadata", metadata);
+    return withStandby(fenced(new JsonObject(fields), ASIDE, List.of()), copy.copyOf());
   }
 
   /** The update that opens a copy. */

@@ -13,17 +13,20 @@ public enum Phase {
   /** The origin is being restored, and the copy removed. */
   ABORTING,
   /** After a finished switch, the target is being fenced and the origin restored. */
-  REVERTING;
+  REVERTING,
+  /** The origin no longer has the stream. Its copy stays closed, and no switch includes it. */
+  ASIDE;
 
   /** Returns the next phase, or throws if that cannot follow. */
   Phase to(Phase next) {
     boolean isAllowed =
         switch (this) {
-          case COPYING -> next == FENCED || next == ABORTING;
-          case FENCED -> next != SWITCHED && next != REVERTING;
+          case COPYING, FENCED -> next != SWITCHED && next != REVERTING;
+          case ASIDE -> next == COPYING || next == OPENING || next == ABORTING;
           case OPENING -> next == SWITCHED;
           case SWITCHED -> next == REVERTING;
-          case ABORTING, REVERTING -> false;
+          case ABORTING -> next == ASIDE || next == OPENING;
+          case REVERTING -> false;
         };
     if (!isAllowed && next != this) {
       throw new IllegalStateException("A stream that is " + this + " cannot become " + next);

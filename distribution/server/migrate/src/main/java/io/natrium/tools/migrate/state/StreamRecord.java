@@ -42,6 +42,33 @@ public record StreamRecord(JsonObject json) {
     return json.text("stream");
   }
 
+  /** The name at the origin. A copy that was set aside may have another one. */
+  public String formerName() {
+    return json.text("former_name", stream());
+  }
+
+  public StreamRecord formerName(String name) {
+    return with("former_name", name);
+  }
+
+  /** The configuration of the copy when it last gave its subjects up. */
+  public JsonObject parked() {
+    return json.object("parked");
+  }
+
+  public StreamRecord parked(JsonObject config) {
+    return with("parked", config.members());
+  }
+
+  /** Whether the origin's stream was sealed at the last copy, which the copy cannot show. */
+  public boolean isSealed() {
+    return json.flag("sealed");
+  }
+
+  public StreamRecord sealed(boolean isSealed) {
+    return with("sealed", isSealed);
+  }
+
   /** When the origin's stream was created. */
   public String created() {
     return json.text("created");
