@@ -534,6 +534,11 @@ def extension(lab, kinds):
     until(lambda: 'error' not in up.api('STREAM.CREATE.S', name='S', placement={'cluster': 'leaf'}), 'a stream', 60)
     until(lambda: up.request('S'), 'an acknowledgement')
     same([client.api('STREAM.INFO.S')['cluster']['leader'] for client in (up, down)], ['leaf'] * 2)
+    if kinds[0] == 'N':
+        same('1 of its 3 voters' in one.log(), False)
+        lab.server('N', 'second').start(with_streams('all, extension_hint: will_extend')
+                                        + leafnodes('', remote(one.leaf), remote(one.leaf, '', 'sys:sys@', 'SYS')))
+        until(lambda: 'depends on leaf nodes, which are 2 of its 4 voters' in one.log(), 'the warning', 60)
 
 
 def loops(lab, kinds):

@@ -124,7 +124,8 @@ record ClusterHealth(
     }
     Optional<GroupStatus> status = replica.get().group().map(ConsensusGroup::status);
     if (status.filter(group -> !node.peers().isOnline(group.leader())).isPresent()) {
-      return Optional.of("group has no leader");
+      return Optional.of(
+          "group has no leader" + reconciler.failure(id).map(why -> "; " + why).orElse(""));
     }
     if (node.isBlank(assigned.get())) {
       return Optional.of(reconciler.failure(id).orElse("stream catching up"));

@@ -28,7 +28,10 @@ public enum Decision {
    * Gives the stream at {@code revision} to the {@code peer} that has the store of its only server.
    */
   CLAIM,
-  /** Ends the change of servers that the stream had at {@code revision}. */
+  /**
+   * Ends the change of servers that the stream had at {@code revision}, with its leader's {@code
+   * history}.
+   */
   SETTLE,
   /** Gives the replica of a {@code peer} to another server. */
   REPLACE_PEER,

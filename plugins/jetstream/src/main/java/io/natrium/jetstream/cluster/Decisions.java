@@ -5,6 +5,7 @@ import io.natrium.jetstream.meta.Assignment;
 import io.natrium.jetstream.meta.MetaChange;
 import io.natrium.jetstream.meta.MetaMembership;
 import io.natrium.jetstream.meta.StreamId;
+import io.natrium.jetstream.meta.Tombstone;
 import io.natrium.jetstream.peer.Deadline;
 import io.natrium.spi.json.JsonObject;
 import java.time.Duration;
@@ -95,11 +96,12 @@ final class Decisions {
       case ADOPT -> change.put(streams.adopt(id, arguments));
       case RENEW -> unchanged(id, arguments).map(streams::renew).map(change::put).orElse(change);
       case SETTLE ->
-          unchanged(id, arguments).map(Assignment::settled).map(change::put).orElse(change);
+          unchanged(id, arguments)
+              .map(stream -> change.settle(stream, arguments.text(Tombstone.HISTORY)))
+              .orElse(change);
       case CLAIM ->
           unchanged(id, arguments)
-              .map(stream -> streams.claim(stream, peer))
-              .map(change::put)
+              .map(stream -> change.settle(streams.claim(stream, peer), Tombstone.UNREPLICATED))
               .orElse(change);
       case REPLACE_PEER -> change.put(peers.replace(supported(id), peer));
       case MOVE -> change.put(peers.move(supported(id), peer, arguments.texts("tags")));

@@ -1,7 +1,6 @@
 package io.natrium.jetstream.cluster;
 
 import io.natrium.jetstream.meta.Assignment;
-import io.natrium.jetstream.meta.KnownServer;
 import io.natrium.jetstream.meta.Reconfiguration;
 import io.natrium.jetstream.meta.StreamId;
 import io.natrium.jetstream.replica.Replicas;
@@ -91,11 +90,13 @@ record Ownership(Node node) {
     // A member that has just joined has no state, and names other voters.
     boolean isOnlyReplica =
         replica.group().map(group -> Reconciler.voters(group.status()).equals(origin)).orElse(true);
+    // A learner looks like the store of a renamed server, but may lag. Only a removal accepts that
+    // loss.
+    boolean mayBeLearner = replica.group().isPresent() && stream.peers().contains(node.self());
     return origin.size() == 1
         && isOnlyReplica
         && mayBeRenamed(stream)
-        && (!stream.target().peers().contains(former)
-            || node.state().server(former).filter(KnownServer::isMember).isEmpty());
+        && (!node.isMember(former) || !mayBeLearner && !stream.target().peers().contains(former));
   }
 
   /**

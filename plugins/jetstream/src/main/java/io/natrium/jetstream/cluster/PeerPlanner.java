@@ -129,16 +129,37 @@ final class PeerPlanner {
         node.environment().epochNanos());
   }
 
+  /** Another server stands in for one of the origin that has been removed since. */
   Assignment cancel(Assignment stream) {
     Reconfiguration change =
         stream.change().orElseThrow(ErrorCode.STREAM_RECONFIGURE_NOT_IN_PROGRESS::exception);
     StreamConfig origin = change.originConfig().known();
-    return retarget(stream, change.origin())
-        .with(
-            stream.config().toBuilder()
-                .numReplicas(origin.numReplicas())
-                .placement(origin.placement())
-                .build());
+    PeerSet rest = remaining(change.origin());
+    ErrorCode.STREAM_FAILED.when(
+        rest.peers().isEmpty(),
+        "cannot cancel: the former servers of the stream have been removed");
+    Assignment back =
+        retarget(stream, rest)
+            .with(
+                stream.config().toBuilder()
+                    .numReplicas(origin.numReplicas())
+                    .placement(origin.placement())
+                    .build());
+    return rest.equals(change.origin()) || !isMeasured(back)
+        ? back
+        : replacement(back, "", new Placer(node)).orElse(back);
+  }
+
+  private PeerSet remaining(PeerSet servers) {
+    return new PeerSet(
+        servers.cluster(),
+        servers.peers().stream().filter(peer -> !node.state().isRemoved(peer)).toList());
+  }
+
+  /** A stream that is only on removed servers stays there. */
+  private Assignment withoutRemoved(Assignment stream) {
+    PeerSet rest = remaining(stream.target());
+    return rest.peers().isEmpty() || rest.equals(stream.target()) ? stream : retarget(stream, rest);
   }
 
   /** A stream for which there is no other server stays. */
@@ -205,10 +226,11 @@ final class PeerPlanner {
         || stream.peers().stream().anyMatch(node.sizes()::knows);
   }
 
-  /** Adds servers to the streams that have fewer than their configuration asks for. */
+  /** Adds servers to the streams that have fewer members than their configuration asks for. */
   MetaChange replenish(MetaChange change) {
     List<Assignment> lacking =
         node.state().streams().stream()
+            .map(this::withoutRemoved)
             .filter(stream -> stream.target().peers().size() < stream.config().numReplicas())
             .filter(stream -> stream.isSupported() && !stream.config().isRestoring())
             .filter(this::isMeasured)

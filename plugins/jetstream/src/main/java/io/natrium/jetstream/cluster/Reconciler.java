@@ -8,7 +8,6 @@ import io.natrium.jetstream.config.StreamConfig;
 import io.natrium.jetstream.consumer.info.ConsumerInfo;
 import io.natrium.jetstream.meta.AssignedConfig;
 import io.natrium.jetstream.meta.Assignment;
-import io.natrium.jetstream.meta.KnownServer;
 import io.natrium.jetstream.meta.StreamId;
 import io.natrium.jetstream.meta.Tombstone;
 import io.natrium.jetstream.replica.Replicas;
@@ -28,6 +27,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -246,15 +246,38 @@ final class Reconciler {
     return assigned.flatMap(this::adjust);
   }
 
-  /** A stream that has only left this server still needs what it has in an archive. */
+  /**
+   * A stream that has only left this server still needs what it has in an archive. Its replica goes
+   * only if the leader that ended the change had all of it.
+   */
   private CompletionStage<?> bury(StreamId id) {
-    Optional<Long> created = node.replica(id).map(Replicas.Local::created);
-    if (!node.state().stream(id).map(Assignment::created).equals(created)) {
+    Replicas.Local replica = node.replica(id).orElseThrow();
+    boolean livesOn =
+        node.state().stream(id).filter(stream -> stream.created() == replica.created()).isPresent();
+    // Read second, because a stream that begins anew revokes its tombstones.
+    Optional<String> history =
+        node.state().history(new Tombstone(node.self(), id, replica.created()));
+    if (history.isEmpty()) {
+      return done();
+    }
+    if (!livesOn) {
       return node.local().streams(id.account()).delete(id.name());
     }
-    return node.hasDiverged(id)
-        ? setAside(id, "has diverged and was moved")
-        : node.replicas().delete(id.account(), id.name());
+    return replica
+        .group()
+        .filter(group -> !node.isClosed(id) && !history.get().equals(Tombstone.UNREPLICATED))
+        .map(group -> group.isCoveredBy(history.get(), givenUp(group.status())))
+        .orElse(CompletableFuture.completedStage(false))
+        .thenComposeAsync(isCovered -> leave(id, isCovered), node.control());
+  }
+
+  private CompletionStage<?> leave(StreamId id, boolean isCovered) {
+    if (!isBuried(id)) {
+      return done();
+    }
+    return isCovered
+        ? node.replicas().delete(id.account(), id.name())
+        : setAside(id, "may have messages that its new servers lack");
   }
 
   /** As a diverged replica it is reported. */
@@ -366,18 +389,7 @@ final class Reconciler {
     if (!node.leads(id)) {
       return group
           .filter(member -> isLastVoter(stream, member.status()))
-          .map(
-              member ->
-                  () -> {
-                    return (stream.change().isEmpty()
-                            ? member.goOnAlone()
-                            : member.forceMembers(List.of(node.self())))
-                        .thenRun(
-                            () ->
-                                LOG.warn(
-                                    "JetStream stream {} goes on with the replica of this server alone",
-                                    id));
-                  });
+          .map(member -> () -> goOnAlone(stream, member));
     }
     if (!node.isConfigured(stream)) {
       return Optional.of(() -> configure(stream));
@@ -390,9 +402,42 @@ final class Reconciler {
         : settle(stream);
   }
 
+  private CompletionStage<?> goOnAlone(Assignment stream, ConsensusGroup member) {
+    if (stream.change().isEmpty()) {
+      return member
+          .goOnAlone()
+          .thenRun(
+              () ->
+                  LOG.warn(
+                      "JetStream stream {} goes on with the replica of this server alone",
+                      stream.id()));
+    }
+    return member
+        .outlive(
+            stream.peers().stream().filter(node::isMember).toList(),
+            givenUp(member.status()),
+            stream.change().get().hasKept(node.self()))
+        .thenAccept(
+            awaited ->
+                ErrorCode.STREAM_FAILED.when(
+                    !awaited.isEmpty(),
+                    "it waits for the servers "
+                        + awaited.stream().map(node::nameOf).toList()
+                        + ", which may have further messages. Start them, or give those messages up with 'nats server cluster peer-remove'"));
+  }
+
+  /** The members of a group whose servers are not in the cluster. */
+  private Set<String> givenUp(GroupStatus status) {
+    return status.members().stream()
+        .map(GroupStatus.Member::peer)
+        .filter(peer -> !node.isMember(peer))
+        .collect(Collectors.toSet());
+  }
+
   /**
-   * Whether an operator has given up all other voters. Of two voters each has every committed
-   * entry. Of more, only the removal of their servers says that a loss is accepted.
+   * Whether an operator has given up all other voters. One of two can be left out without a loss,
+   * which the group checks. Of more, only the removal of their servers says that a loss is
+   * accepted.
    */
   private boolean isLastVoter(Assignment stream, GroupStatus status) {
     List<String> target = stream.target().peers();
@@ -402,18 +447,11 @@ final class Reconciler {
     }
     return others.remove(node.self())
         && !others.isEmpty()
-        && target.contains(node.self())
         && status.leader().isEmpty()
         && (!status.isCatchingUp() || status.state() == MemberState.DIVERGED)
         && others.stream().noneMatch(peer -> target.contains(peer) || node.peers().isOnline(peer))
-        && ((others.size() == 1
-                && stream
-                    .change()
-                    .filter(change -> change.origin().peers().size() == 2)
-                    .isPresent())
-            || others.stream()
-                .noneMatch(
-                    peer -> node.state().server(peer).filter(KnownServer::isMember).isPresent()));
+        && (others.size() == 1 && stream.change().isPresent() && target.contains(node.self())
+            || others.stream().noneMatch(node::isMember));
   }
 
   private Optional<Step> migrate(Assignment stream, ConsensusGroup group) {
@@ -476,11 +514,26 @@ final class Reconciler {
   }
 
   private Optional<Step> settle(Assignment stream) {
-    return stream.change().map(change -> () -> ask(Decision.SETTLE, stream));
+    return stream
+        .change()
+        .map(
+            change ->
+                () ->
+                    node.group(stream.id())
+                        .map(ConsensusGroup::history)
+                        .orElse(CompletableFuture.completedStage(Tombstone.UNREPLICATED))
+                        .thenCompose(
+                            history ->
+                                ask(Decision.SETTLE, stream, Map.of(Tombstone.HISTORY, history))));
   }
 
   private CompletionStage<?> ask(Decision decision, Assignment stream) {
+    return ask(decision, stream, Map.of());
+  }
+
+  private CompletionStage<?> ask(Decision decision, Assignment stream, Map<String, Object> more) {
     Map<String, Object> arguments = stream.id().fields();
+    arguments.putAll(more);
     arguments.put("revision", stream.revision());
     arguments.put("peer", node.self());
     return decisions.ask(decision, arguments, node.environment().requestDeadline());

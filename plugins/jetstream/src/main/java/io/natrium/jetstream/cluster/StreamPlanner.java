@@ -89,7 +89,7 @@ final class StreamPlanner {
   }
 
   Assignment claim(Assignment stream, String peer) {
-    return stream.towards(members(List.of(peer)), false, node.environment().epochNanos()).settled();
+    return stream.towards(members(List.of(peer)), false, node.environment().epochNanos());
   }
 
   private PeerSet members(List<String> peers) {

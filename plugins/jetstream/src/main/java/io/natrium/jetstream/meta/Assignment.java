@@ -100,7 +100,8 @@ public record Assignment(
             isMove,
             target,
             change.map(Reconfiguration::origin).orElse(holders),
-            change.map(Reconfiguration::originConfig).orElse(assigned));
+            change.map(Reconfiguration::originConfig).orElse(assigned),
+            change.map(Reconfiguration::droppedSoFar).orElse(List.of()));
     return new Assignment(
         id,
         founding,
@@ -125,7 +126,8 @@ public record Assignment(
                     each.isMove(),
                     label.apply(each.target()),
                     label.apply(each.origin()),
-                    each.originConfig())));
+                    each.originConfig(),
+                    each.dropped())));
   }
 
   /** The stream at the end of its change. */

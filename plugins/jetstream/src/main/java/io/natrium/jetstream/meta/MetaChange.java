@@ -25,6 +25,13 @@ public final class MetaChange {
     return add("streams", assignment.fields());
   }
 
+  /** Ends a change of servers. Those that leave compare their replicas with the history. */
+  public MetaChange settle(Assignment assignment, String history) {
+    Map<String, Object> fields = assignment.settled().fields();
+    fields.put(Tombstone.HISTORY, history);
+    return add("streams", fields);
+  }
+
   /** Adds a server, or replaces what is known of it. */
   public MetaChange put(KnownServer server) {
     return add("servers", server.fields());

@@ -59,6 +59,7 @@ public final class MetaMembership {
   private int heard;
   private boolean isBusy;
   private boolean isRecovered;
+  private boolean dependsOnLeaves;
   private volatile String conflict = "";
 
   public MetaMembership(
@@ -224,6 +225,7 @@ public final class MetaMembership {
       return Optional.of(meta.abandon());
     }
     noteConflict(rival.filter(peer -> peer.meta().isUsed()).map(Peer::name).orElse(""));
+    noteLeaves(status);
     return status.isLeader() ? lead(group, status) : Optional.empty();
   }
 
@@ -244,6 +246,29 @@ public final class MetaMembership {
         && peers.online().stream()
             .map(Peer::meta)
             .allMatch(part -> part.isEmpty() || !part.group().equals(group));
+  }
+
+  private void noteLeaves(GroupStatus status) {
+    List<String> voters =
+        status.members().stream()
+            .filter(GroupStatus.Member::isVoter)
+            .map(GroupStatus.Member::peer)
+            .toList();
+    long leaves =
+        voters.stream()
+            .flatMap(id -> peers.get(id).stream())
+            .filter(peer -> !peer.meta().mayFound())
+            .count();
+    boolean depends = leaves > 0 && voters.size() - leaves <= voters.size() / 2;
+    if (depends && !dependsOnLeaves) {
+      LOG.warn(
+          "The majority of the JetStream meta group depends on leaf nodes, which are {} of its {} voters. While they are offline, no stream can be created or changed: add servers to the hub, or give the leaf nodes their own domain",
+          leaves,
+          voters.size());
+    } else if (dependsOnLeaves && !depends) {
+      LOG.info("The JetStream meta group has a majority without its leaf nodes");
+    }
+    dependsOnLeaves = depends;
   }
 
   private void noteConflict(String server) {

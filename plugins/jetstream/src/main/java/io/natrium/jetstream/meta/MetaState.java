@@ -33,9 +33,18 @@ public final class MetaState {
 
   private static final Logger LOG = LoggerFactory.getLogger(MetaState.class);
 
+  /** When a tombstone was set, and its {@link Tombstone#HISTORY}. */
+  private record Burial(long revision, String history) {
+    Map<String, Object> fields(Tombstone of) {
+      Map<String, Object> fields = of.fields(revision);
+      fields.put(Tombstone.HISTORY, history);
+      return fields;
+    }
+  }
+
   private final Map<String, SortedMap<String, Assignment>> accounts = new TreeMap<>();
   private final Map<String, KnownServer> servers = new TreeMap<>();
-  private final Map<Tombstone, Long> tombstones = new LinkedHashMap<>();
+  private final Map<Tombstone, Burial> tombstones = new LinkedHashMap<>();
   private final DurableCatalog durables = new DurableCatalog();
   private final Dismissals dismissals = new Dismissals();
 
@@ -86,12 +95,8 @@ public final class MetaState {
     readServers(change);
     for (JsonObject fields : change.objects("streams")) {
       Assignment assignment = Assignment.read(fields, next);
-      // A stream that begins anew orders no deletion: its former disk may come back.
-      stream(assignment.id())
-          .filter(former -> former.created() == assignment.created())
-          .ifPresent(former -> bury(former, next));
-      stream(assignment.id())
-          .ifPresent(former -> dismissals.replaced(former, Optional.of(assignment)));
+      Burial burial = new Burial(next, fields.text(Tombstone.HISTORY));
+      stream(assignment.id()).ifPresent(former -> replace(former, assignment, burial));
       put(assignment);
       assignment.peers().forEach(peer -> tombstones.remove(tombstone(peer, assignment)));
     }
@@ -104,10 +109,20 @@ public final class MetaState {
           .removeIf(
               each ->
                   each.getKey().peer().equals(done.text("peer"))
-                      && each.getValue() <= done.number("revision"));
+                      && each.getValue().revision() <= done.number("revision"));
     }
     changeDurables(change, next);
     revision = next;
+  }
+
+  private void replace(Assignment former, Assignment next, Burial burial) {
+    if (former.created() == next.created()) {
+      bury(former, burial);
+    } else {
+      // The stream was lost and begins anew, so any replica that comes back may be its last one.
+      tombstones.keySet().removeIf(each -> each.equals(tombstone(each.peer(), former)));
+    }
+    dismissals.replaced(former, Optional.of(next));
   }
 
   private void changeDurables(JsonObject change, long next) {
@@ -138,7 +153,7 @@ public final class MetaState {
   }
 
   private void delete(Assignment former, long at) {
-    bury(former, at);
+    bury(former, new Burial(at, ""));
     durables.remove(former.id());
     dismissals.replaced(former, Optional.empty());
     accounts.get(former.id().account()).remove(former.id().name());
@@ -146,8 +161,8 @@ public final class MetaState {
     listener.accept(former.id());
   }
 
-  private void bury(Assignment former, long at) {
-    former.peers().forEach(peer -> tombstones.put(tombstone(peer, former), at));
+  private void bury(Assignment former, Burial burial) {
+    former.peers().forEach(peer -> tombstones.put(tombstone(peer, former), burial));
   }
 
   private static Tombstone tombstone(String peer, Assignment of) {
@@ -164,7 +179,7 @@ public final class MetaState {
     durables.write(out);
     dismissals.write(out);
     out.name("tombstones").beginArray();
-    tombstones.forEach((tombstone, at) -> out.tree(tombstone.fields(at)));
+    tombstones.forEach((tombstone, burial) -> out.tree(burial.fields(tombstone)));
     return out.endArray().endObject().bytes();
   }
 
@@ -181,7 +196,11 @@ public final class MetaState {
           all.objects("streams")
               .forEach(each -> put(Assignment.read(each, each.number("revision"))));
           all.objects("tombstones")
-              .forEach(each -> tombstones.put(Tombstone.read(each), each.number("revision")));
+              .forEach(
+                  each ->
+                      tombstones.put(
+                          Tombstone.read(each),
+                          new Burial(each.number("revision"), each.text(Tombstone.HISTORY))));
           tombstones.keySet().forEach(tombstone -> listener.accept(tombstone.stream()));
           for (Assignment each : former) {
             if (dismissals.replaced(each, stream(each.id()))) {
@@ -308,10 +327,18 @@ public final class MetaState {
     return tombstones.containsKey(tombstone);
   }
 
+  /**
+   * The {@link Tombstone#HISTORY}, which is blank under an older release; empty without the
+   * tombstone.
+   */
+  public synchronized Optional<String> history(Tombstone tombstone) {
+    return Optional.ofNullable(tombstones.get(tombstone)).map(Burial::history);
+  }
+
   /** The tombstones for a server up to a revision. */
   public synchronized List<Tombstone> tombstones(String peer, long upTo) {
     return tombstones.entrySet().stream()
-        .filter(each -> each.getKey().peer().equals(peer) && each.getValue() <= upTo)
+        .filter(each -> each.getKey().peer().equals(peer) && each.getValue().revision() <= upTo)
         .map(Map.Entry::getKey)
         .toList();
   }

@@ -1,6 +1,7 @@
 package io.natrium.jetstream.meta;
 
 import io.natrium.spi.json.JsonObject;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -11,9 +12,30 @@ import java.util.Map;
  * @param target the servers that have the stream at the end
  * @param origin the servers to which a cancellation returns
  * @param originConfig has the replicas and the placement to which a cancellation returns
+ * @param dropped the servers of the origin that an earlier target of this change has left out
  */
 public record Reconfiguration(
-    long since, boolean isMove, PeerSet target, PeerSet origin, AssignedConfig originConfig) {
+    long since,
+    boolean isMove,
+    PeerSet target,
+    PeerSet origin,
+    AssignedConfig originConfig,
+    List<String> dropped) {
+
+  public Reconfiguration {
+    dropped = List.copyOf(dropped);
+  }
+
+  /** Whether a server has been wanted throughout, so that no leader has gone on without it. */
+  public boolean hasKept(String peer) {
+    return origin.peers().contains(peer)
+        && target.peers().contains(peer)
+        && !dropped.contains(peer);
+  }
+
+  List<String> droppedSoFar() {
+    return origin.peers().stream().filter(peer -> !hasKept(peer)).toList();
+  }
 
   Map<String, Object> fields() {
     return Map.of(
@@ -26,7 +48,9 @@ public record Reconfiguration(
         "origin",
         origin.fields(),
         "origin_config",
-        originConfig.json());
+        originConfig.json(),
+        "dropped",
+        dropped);
   }
 
   static Reconfiguration read(JsonObject fields) {
@@ -35,6 +59,7 @@ public record Reconfiguration(
         fields.flag("move"),
         PeerSet.read(fields.object("target")),
         PeerSet.read(fields.object("origin")),
-        AssignedConfig.read(fields.text("origin_config")));
+        AssignedConfig.read(fields.text("origin_config")),
+        fields.texts("dropped"));
   }
 }

@@ -12,6 +12,12 @@ import java.util.Map;
  */
 public record Tombstone(String peer, StreamId stream, long created) {
 
+  /** The field with the history of the leader that has ended a change of servers. */
+  public static final String HISTORY = "history";
+
+  /** The history of a stream without a group, which has taken over from no other replica. */
+  public static final String UNREPLICATED = "-";
+
   Map<String, Object> fields(long revision) {
     Map<String, Object> fields = stream.fields();
     fields.putAll(Map.of("peer", peer, "created", created, "revision", revision));

@@ -45,7 +45,7 @@ final class AckedMessages {
     }
   }
 
-  private void publish() {
+  void publish() {
     String payload = "m" + published++;
     clients.request(
         "s.0",

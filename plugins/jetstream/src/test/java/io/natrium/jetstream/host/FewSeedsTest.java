@@ -16,6 +16,11 @@ class FewSeedsTest {
   }
 
   @Test
+  void impatientChangesDeleteNoLastCopy() {
+    ReplicationSimulationTest.hurry(21);
+  }
+
+  @Test
   void copiesDeleteNothingThatTheOwnerNeeds() {
     OwnershipSimulationTest.runAll(41, 2);
   }

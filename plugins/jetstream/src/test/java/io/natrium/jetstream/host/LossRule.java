@@ -64,7 +64,7 @@ final class LossRule {
     before = operator.assignment().orElseThrow();
     reports.clear();
     observe();
-    // A cancelled move can return a stream to a removed server.
+    // A stream for which there is no other server stays on a removed one.
     removedBefore = removed.stream().filter(id -> !before.peers().contains(id)).toList();
     orphansBefore = Set.copyOf(orphans);
   }

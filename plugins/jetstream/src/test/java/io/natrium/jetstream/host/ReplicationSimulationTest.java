@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.natrium.jetstream.host.Coverage.Event;
 import java.io.IOException;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -22,6 +23,8 @@ class ReplicationSimulationTest {
 
   /** Enough to reach every {@link Event}. */
   private static final int DEFAULT_SEEDS = 100;
+
+  private static final int IMPATIENT_SEEDS = 20;
 
   private static final Set<Event> RARE =
       Set.of(
@@ -52,10 +55,30 @@ class ReplicationSimulationTest {
     LongStream.rangeClosed(1, 100).forEach(ReplicationSimulationTest::maintain);
   }
 
+  @Test
+  void deletesNoLastCopyUnderAnImpatientOperator() {
+    LongStream.range(FIRST, FIRST + Integer.getInteger("natrium.test.seeds", IMPATIENT_SEEDS))
+        .forEach(ReplicationSimulationTest::hurry);
+  }
+
+  @Test
+  @Tag("long")
+  void passesAThousandSeedsOfImpatience() {
+    LongStream.rangeClosed(1, 1000).forEach(ReplicationSimulationTest::hurry);
+  }
+
+  static void hurry(long seed) {
+    simulate(seed, world -> new ImpatienceScenario(world).run());
+  }
+
   static void maintain(long seed) {
+    simulate(seed, world -> new MaintenanceScenario(world).run());
+  }
+
+  static void simulate(long seed, Consumer<SimulatedWorld> scenario) {
     SimulatedWorld world = new SimulatedWorld(seed);
     try (world) {
-      new MaintenanceScenario(world).run();
+      scenario.accept(world);
     } catch (Error | RuntimeException | IOException e) {
       throw new AssertionError("seed " + seed + ": " + e + "\n" + world.history(), e);
     }

@@ -30,7 +30,11 @@ final class SimulatedOperator {
 
   /** Creates the stream. */
   void create() {
-    int replicas = Math.min(3 + removalsLeft, world.any(List.of(1, 2, 3, 3, 3, 3, 3, 5)));
+    create(world.any(List.of(1, 2, 3, 3, 3, 3, 3, 5)));
+  }
+
+  void create(int wanted) {
+    int replicas = Math.min(3 + removalsLeft, wanted);
     world.await(ask(metaLeader().orElseThrow(), Decision.CREATE, config(replicas)));
   }
 
@@ -44,7 +48,7 @@ final class SimulatedOperator {
     switch (world.random.nextInt(8)) {
       case 0 -> count(Event.STREAM_MOVED, ask(through, Decision.MOVE, peer));
       case 1 -> count(Event.PEER_REPLACED, ask(through, Decision.REPLACE_PEER, peer));
-      case 2 -> ask(through, Decision.CANCEL, Map.of());
+      case 2 -> cancel(through);
       case 3 -> cluster.running().forEach(this::stepDown);
       case 4 -> {
         if (removalsLeft > 0) {
@@ -52,14 +56,23 @@ final class SimulatedOperator {
           count(Event.SERVER_REMOVED, ask(through, Decision.REMOVE_SERVER, peer));
         }
       }
-      default ->
-          count(
-              Event.STREAM_SCALED,
-              ask(
-                  through,
-                  Decision.UPDATE,
-                  config(peers.size() == 3 ? world.any(List.of(1, 1, 2, 5)) : 3)));
+      default -> scale(through, peers.size() == 3 ? world.any(List.of(1, 1, 2, 5)) : 3);
     }
+  }
+
+  /** Removes a server from the cluster, or from the stream if the cluster cannot spare one. */
+  void giveUp(SimulatedServer through, SimulatedServer lost) {
+    Decision decision = removalsLeft > 0 ? Decision.REMOVE_SERVER : Decision.REPLACE_PEER;
+    removalsLeft = Math.max(0, removalsLeft - 1);
+    ask(through, decision, Map.of("peer", lost.name()));
+  }
+
+  CompletionStage<?> scale(SimulatedServer through, int replicas) {
+    return count(Event.STREAM_SCALED, ask(through, Decision.UPDATE, config(replicas)));
+  }
+
+  CompletionStage<?> cancel(SimulatedServer through) {
+    return ask(through, Decision.CANCEL, Map.of());
   }
 
   private void stepDown(SimulatedServer server) {
@@ -75,8 +88,7 @@ final class SimulatedOperator {
         replicas);
   }
 
-  private CompletionStage<?> ask(
-      SimulatedServer through, Decision decision, Map<String, Object> more) {
+  CompletionStage<?> ask(SimulatedServer through, Decision decision, Map<String, Object> more) {
     Map<String, Object> arguments = SimulatedHost.STREAM.fields();
     arguments.putAll(more);
     String what =
@@ -90,8 +102,8 @@ final class SimulatedOperator {
         .thenRun(() -> world.note(what + " is decided"));
   }
 
-  private void count(Event event, CompletionStage<?> decided) {
-    decided.thenRun(() -> world.coverage.add(event));
+  private CompletionStage<?> count(Event event, CompletionStage<?> decided) {
+    return decided.thenRun(() -> world.coverage.add(event));
   }
 
   Optional<SimulatedServer> metaLeader() {

@@ -69,6 +69,17 @@ class MetaStateTest {
   }
 
   @Test
+  void shouldKeepTheHistoryWithATombstoneAndRevokeThatIfTheMovedStreamIsLost() {
+    commit(
+        new MetaChange()
+            .put(stream(1, "{}", "a").towards(new PeerSet("C", List.of("b")), true, 5)));
+    commit(new MetaChange().settle(state.require(ID), "epochs"));
+    assertEquals(Optional.of("epochs"), copy().history(new Tombstone("a", ID, 1)));
+    commit(new MetaChange().put(stream(2, "{}", "b")));
+    assertFalse(state.has(new Tombstone("a", ID, 1)));
+  }
+
+  @Test
   void shouldPassOnTheStreamOfANewerReleaseUnchanged() {
     for (String config :
         List.of(

@@ -8,7 +8,9 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -39,6 +41,12 @@ final class Census {
   private List<String> holders = List.of();
   private long holdersUntil;
 
+  /** Peers that are asked although they may not be voters. */
+  private List<String> witnesses = List.of();
+
+  /** The latest report of each peer, voter or not. */
+  private final Map<String, Probe> testimony = new HashMap<>();
+
   Census(Group group) {
     this.group = group;
     host = group.host();
@@ -48,6 +56,8 @@ final class Census {
   void clear() {
     furthest = null;
     others.clear();
+    testimony.clear();
+    witnesses = List.of();
     holdersUntil = 0;
   }
 
@@ -58,6 +68,7 @@ final class Census {
     }
     if (probe.echo() >= since && probe.echo() <= host.now()) {
       others.put(sender, new Report(probe, voter));
+      testimony.put(sender, probe);
     }
   }
 
@@ -94,6 +105,42 @@ final class Census {
   void expectOnly(List<String> peers) {
     holders = peers;
     holdersUntil = host.now() + HOLDERS_VALID;
+  }
+
+  void alsoAsk(List<String> peers) {
+    witnesses = peers;
+  }
+
+  /** The peers that get probes. */
+  List<String> asked() {
+    return Stream.concat(members().voters().stream(), witnesses.stream()).distinct().toList();
+  }
+
+  private Optional<Probe> testimony(String peer) {
+    return Optional.ofNullable(testimony.get(peer))
+        .filter(probe -> probe.echo() >= host.now() - 2 * host.heartbeat());
+  }
+
+  /** Whether a learner has just shown that it has helped to commit nothing without this member. */
+  boolean addsNothing(String peer) {
+    return testimony(peer)
+        .filter(
+            probe ->
+                log.last().reaches(probe.last())
+                    || probe.members().hasSameVoters(group.members())
+                        && probe.committed() <= log.last().index())
+        .isPresent();
+  }
+
+  /** Whether a peer is silent, or is a voter with a longer log. */
+  boolean mayDoBetter(String peer) {
+    return testimony(peer)
+        .map(
+            probe ->
+                probe.canLead()
+                    && probe.members().voters().contains(peer)
+                    && !ownLast().reaches(probe.last()))
+        .orElse(true);
   }
 
   /** The members whose reports are needed. */

@@ -1,6 +1,7 @@
 package io.natrium.shared.raft;
 
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -98,6 +99,30 @@ public interface ConsensusGroup {
    * @return fails with an IllegalStateException if that is an unclean election and those are off
    */
   CompletionStage<Void> goOnAlone();
+
+  /**
+   * Makes this server the only member of a group whose other voters are offline, if it provably has
+   * every committed entry. If their servers are removed, it does so also as an unclean election.
+   * The proof may need reports of other members, so repeat the call.
+   *
+   * @param holders the servers that may have a member and are not removed
+   * @param removed the servers that an operator has given up
+   * @param wasKept whether no leader can have been told to go on without this member
+   * @return the peers that may have more, and for which it therefore waits
+   */
+  CompletionStage<List<String>> outlive(List<String> holders, Set<String> removed, boolean wasKept);
+
+  /** Describes the log of this leader, for {@link #isCoveredBy} on a member that has left. */
+  CompletionStage<String> history();
+
+  /**
+   * Whether a leader had every entry of this member that may have been acknowledged. If not, the
+   * member reports a divergence.
+   *
+   * @param history see {@link #history}; empty if an older release has recorded none
+   * @param removed the servers that an operator has given up
+   */
+  CompletionStage<Boolean> isCoveredBy(String history, Set<String> removed);
 
   /**
    * Whether the leader lets this {@linkplain MemberState#DIVERGED diverged} member be replaced now.

@@ -69,10 +69,6 @@ final class Dissolutions {
   }
 
   private static boolean isOnlyVoter(Group group) {
-    Members latest = group.log().members();
-    for (Entry entry : group.log().stored().queue()) {
-      latest = entry.members == null ? latest : entry.members;
-    }
-    return latest.voters().equals(List.of(group.host().self()));
+    return group.log().storedMembers().voters().equals(List.of(group.host().self()));
   }
 }

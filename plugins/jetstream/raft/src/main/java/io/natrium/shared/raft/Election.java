@@ -160,7 +160,7 @@ final class Election {
   void probe() {
     Probe own = census.ownProbe(host.now(), 0);
     Annex annex = census.ownAnnex();
-    for (String peer : census.members().voters()) {
+    for (String peer : census.asked()) {
       if (!peer.equals(host.self())) {
         group.sendWhenStored(peer, own, annex);
       }

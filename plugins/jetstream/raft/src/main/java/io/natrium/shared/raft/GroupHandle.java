@@ -7,6 +7,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -152,6 +153,33 @@ final class GroupHandle implements ConsensusGroup {
           group.recovery().goOnAlone();
           return whenRunning();
         });
+  }
+
+  @Override
+  public CompletionStage<List<String>> outlive(
+      List<String> holders, Set<String> removed, boolean wasKept) {
+    return onShard(
+        () -> {
+          if (!group.memberState().hasEngine() || !group.engine().leader().isEmpty()) {
+            return CompletableFuture.completedStage(List.of());
+          }
+          List<String> awaited = group.recovery().outlive(holders, removed, wasKept);
+          return awaited.isEmpty()
+              ? whenRunning().thenApply(runs -> awaited)
+              : CompletableFuture.completedStage(awaited);
+        });
+  }
+
+  @Override
+  public CompletionStage<String> history() {
+    return asLeader(
+        leadership -> CompletableFuture.completedStage(group.log().history().lineage().text()));
+  }
+
+  @Override
+  public CompletionStage<Boolean> isCoveredBy(String history, Set<String> removed) {
+    return CompletableFuture.supplyAsync(
+        () -> group.recovery().isCoveredBy(Lineage.parse(history), removed), host.owner());
   }
 
   @Override

@@ -326,6 +326,15 @@ final class GroupLog {
     reload();
   }
 
+  /** The members after the last stored entry, whether or not that is committed. */
+  Members storedMembers() {
+    Members latest = members;
+    for (Entry entry : stored.queue()) {
+      latest = entry.members == null ? latest : entry.members;
+    }
+    return latest;
+  }
+
   /** Ends a recovery. Damage or an older release may have left the lineage behind the log. */
   void recovered() {
     commit(0);

@@ -2,6 +2,7 @@ package io.natrium.shared.raft;
 
 import io.natrium.shared.log.Packed;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -39,6 +40,18 @@ record Lineage(List<Epoch> epochs) {
       epoch.first().write(to);
       to.put(epoch.id());
     }
+  }
+
+  /** Reads a {@link #text}; an empty one is {@link #UNKNOWN}. */
+  static Lineage parse(String text) {
+    byte[] bytes = Base64.getDecoder().decode(text);
+    return bytes.length == 0 ? UNKNOWN : read(new Packed(bytes, 0, bytes.length));
+  }
+
+  String text() {
+    Packed packed = new Packed();
+    write(packed);
+    return Base64.getEncoder().encodeToString(packed.toArray());
   }
 
   /** The id of the last epoch. */

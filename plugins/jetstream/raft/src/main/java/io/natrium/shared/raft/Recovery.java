@@ -2,6 +2,8 @@ package io.natrium.shared.raft;
 
 import io.natrium.shared.raft.Annex.OfVoter;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -46,6 +48,9 @@ final class Recovery {
   private @Nullable Salvage salvage;
 
   private long censusCompleteAt;
+
+  /** Whether {@link #isCoveredBy} has reported this member. */
+  private boolean isLeftBehind;
 
   Recovery(Group group, Census census) {
     this.group = group;
@@ -141,10 +146,34 @@ final class Recovery {
           "The replica of {} on this server has diverged and stops: {}", group.title(), reason);
       history.diverged(reason);
       group.wake();
-      host.uncleanElections()
-          .diverged(
-              new Divergence(group.name(), group.account(), group.state().streamName(), reason));
+      reportDivergence(reason);
     }
+  }
+
+  private void reportDivergence(String reason) {
+    host.uncleanElections()
+        .diverged(
+            new Divergence(group.name(), group.account(), group.state().streamName(), reason));
+  }
+
+  /** See {@link ConsensusGroup#isCoveredBy}. */
+  boolean isCoveredBy(Lineage ofLeader, Set<String> removed) {
+    if (history.isDiverged() || isLeftBehind) {
+      return false;
+    }
+    Members members = log.storedMembers();
+    // A majority that was given up may have committed more than this member has heard of.
+    boolean isGivenUp =
+        members.voters().stream().filter(removed::contains).count() >= members.majority();
+    LogPosition needed = isGivenUp ? log.last() : log.lastCommitted();
+    // A sole voter has handed over to nobody.
+    isLeftBehind =
+        members.voters().equals(List.of(host.self()))
+            || !ofLeader.includes(needed, history.lineage());
+    if (isLeftBehind) {
+      reportDivergence("it has " + needed + ", and the stream has gone on without this replica");
+    }
+    return !isLeftBehind;
   }
 
   /**
@@ -239,6 +268,40 @@ final class Recovery {
     long lost = members.voters().stream().filter(peer -> !survivors.contains(peer)).count();
     group.election().outwaitLease();
     force(survivors, !log.canLead() || lost >= members.majority());
+  }
+
+  /**
+   * See {@link ConsensusGroup#outlive}. Of two voters each has every committed entry, unless the
+   * other has since dropped it or promoted a learner. Neither step needs its consent.
+   */
+  List<String> outlive(List<String> holders, Set<String> removed, boolean wasKept) {
+    Members members = group.members();
+    List<String> voters = members.voters();
+    if (voters.equals(List.of(host.self()))) {
+      return List.of(); // it is about to elect itself
+    }
+    census.alsoAsk(holders);
+    boolean hasAll =
+        wasKept
+            && voters.size() == 2
+            && voters.contains(host.self())
+            && members.all().stream()
+                .allMatch(peer -> voters.contains(peer) || census.addsNothing(peer));
+    List<String> awaited =
+        hasAll
+            ? List.of()
+            : Stream.concat(
+                    voters.stream().filter(peer -> !removed.contains(peer)),
+                    holders.stream()
+                        .filter(peer -> !voters.contains(peer) && census.mayDoBetter(peer)))
+                .filter(peer -> !peer.equals(host.self()))
+                .toList();
+    if (awaited.isEmpty()) {
+      LOG.warn("The {} goes on with the replica of this server alone", group.title());
+      group.election().outwaitLease();
+      force(List.of(host.self()), !hasAll || !log.canLead());
+    }
+    return awaited;
   }
 
   /** See {@link ConsensusGroup#goOnAlone}. */

@@ -1,0 +1,172 @@
+package io.natrium.jetstream.host;
+
+import static io.natrium.jetstream.host.SimulatedWorld.MILLISECOND;
+import static io.natrium.jetstream.host.SimulatedWorld.SECOND;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.natrium.jetstream.cluster.Decision;
+import io.natrium.jetstream.config.ErrorCode;
+import io.natrium.jetstream.meta.MetaGroup;
+import io.natrium.jetstream.peer.Peer;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletionException;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+
+/** Changes of a stream's servers that are reversed or interrupted before they have settled. */
+class UnsettledChangeTest {
+
+  @AutoClose private final SimulatedWorld world = new SimulatedWorld(1);
+  private ImpatienceScenario run;
+  private SimulatedServer leader;
+  private List<SimulatedServer> followers;
+
+  private void start(int servers, int replicas) {
+    run = new ImpatienceScenario(world, servers, replicas);
+    leader = run.leader().orElseThrow();
+    followers =
+        run.cluster.servers().stream()
+            .filter(each -> each != leader && each.stream().isPresent())
+            .toList();
+  }
+
+  private SimulatedServer metaLeader() {
+    run.awaitAbsences(30 * SECOND);
+    return run.operator.metaLeader().orElseThrow();
+  }
+
+  private void ask(Decision decision, SimulatedServer about) {
+    world.await(run.operator.ask(metaLeader(), decision, Map.of("peer", about.name())));
+  }
+
+  private void retargetScaleDown() {
+    start(3, 2);
+    run.stop(followers.get(0));
+    run.operator.scale(metaLeader(), 1);
+    run.interrupt(run.awaitOtherVoters().orElseThrow());
+    world.await(run.operator.cancel(metaLeader()));
+    world.await(run.operator.scale(metaLeader(), 1));
+    world.pass(8 * SECOND);
+  }
+
+  private void awaitSettled() {
+    world.await(
+        "the end of the change",
+        () -> run.operator.assignment().filter(now -> now.change().isEmpty()).isPresent());
+  }
+
+  @Test
+  void waitsForTheServerThatHasGoneOnAlone() {
+    retargetScaleDown();
+    String follower = followers.get(0).name();
+    String health = run.cluster.server(follower).host.problem().toString();
+    run.check();
+    assertTrue(health.contains("waits for the servers [" + leader.name() + "]"), health);
+    assertEquals(follower, run.leader().orElseThrow().name());
+  }
+
+  @Test
+  void reportsTheLossAndKeepsAnOrphanIfThatServerIsRemoved() {
+    retargetScaleDown();
+    ask(Decision.REMOVE_SERVER, leader);
+    awaitSettled();
+    assertEquals(1, world.coverage.count(Coverage.Event.UNCLEAN_ELECTION));
+    run.check();
+    assertEquals(1, run.orphans().size());
+    assertEquals(1, world.coverage.count(Coverage.Event.CONFLICT_DETECTED));
+  }
+
+  @Test
+  void keepsTheMessagesOfARemovedMajorityInOrphans() {
+    start(5, 3);
+    run.stop(followers.get(0));
+    run.traffic();
+    run.stop(followers.get(1));
+    run.stop(leader);
+    run.cluster.start(followers.get(0).name(), followers.get(0).store);
+    ask(Decision.REMOVE_SERVER, leader);
+    ask(Decision.REMOVE_SERVER, followers.get(1));
+    awaitSettled();
+    run.check();
+    assertEquals(2, run.orphans().size());
+  }
+
+  @Test
+  void outlivesALeaderThatDiesWhileItsReplacementCatchesUp() {
+    start(3, 2);
+    SimulatedServer spare =
+        run.cluster.servers().stream()
+            .filter(each -> each.stream().isEmpty())
+            .findAny()
+            .orElseThrow();
+    run.operator
+        .ask(metaLeader(), Decision.REPLACE_PEER, Map.of("peer", leader.name()))
+        .thenRun(() -> spare.store.slowness = 2 * SECOND);
+    world.await(
+        "a learner",
+        () ->
+            followers.get(0).group().orElseThrow().status().members().stream()
+                .anyMatch(member -> !member.isVoter()));
+    spare.store.slowness = MILLISECOND;
+    run.stop(leader);
+    awaitSettled();
+    run.check();
+  }
+
+  @Test
+  void takesNoLearnerForTheRenamedServerOfAStream() {
+    start(3, 1);
+    run.operator.ask(metaLeader(), Decision.MOVE, Map.of("peer", leader.name()));
+    run.awaitOtherVoters().orElseThrow(); // it has founded a group
+    run.interrupt(run.awaitOtherVoters().orElseThrow());
+    world.pass(8 * SECOND);
+    run.check();
+  }
+
+  @Test
+  void cancelsOntoAnotherServerThanTheRemovedOne() {
+    start(4, 3);
+    SimulatedServer dead = followers.get(0);
+    run.stop(dead);
+    SimulatedServer through = metaLeader();
+    world.await(
+        run.operator
+            .ask(through, Decision.REMOVE_SERVER, Map.of("peer", dead.name()))
+            .thenCompose(removed -> run.operator.cancel(through)));
+    assertFalse(
+        run.operator.assignment().orElseThrow().target().peers().contains(Peer.idOf(dead.name())));
+    run.check();
+    assertEquals(3, run.operator.assignment().orElseThrow().peers().size());
+  }
+
+  @Test
+  void refusesACancelIfAllFormerServersAreRemoved() {
+    start(3, 1);
+    run.stop(leader);
+    ask(Decision.REMOVE_SERVER, leader);
+    assertTrue(
+        ErrorCode.STREAM_FAILED.isCauseOf(
+            assertThrows(
+                CompletionException.class, () -> world.await(run.operator.cancel(metaLeader())))));
+  }
+
+  @Test
+  void replacesARemovedServerToWhichAnOlderReleaseHasReturned() {
+    start(4, 3);
+    SimulatedServer dead = followers.get(0);
+    run.stop(dead);
+    MetaGroup meta = metaLeader().host.cluster.meta();
+    String id = Peer.idOf(dead.name());
+    long now = metaLeader().host.environment().epochMillis();
+    world.await(
+        meta.change(change -> change.put(meta.state().server(id).orElseThrow().removedAt(now))));
+    world.await(
+        "a replacement", () -> !meta.state().require(SimulatedHost.STREAM).peers().contains(id));
+    run.check();
+    assertEquals(3, run.operator.assignment().orElseThrow().peers().size());
+  }
+}
