@@ -44,7 +44,7 @@ public final class StreamLosses {
     return report;
   }
 
-  private static boolean isOnlyCopy(Stream stream) {
+  static boolean isOnlyCopy(Stream stream) {
     return stream.replica() == null || stream.config().numReplicas() <= 1;
   }
 

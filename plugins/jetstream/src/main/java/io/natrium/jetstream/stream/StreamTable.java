@@ -401,6 +401,9 @@ public final class StreamTable implements RecordLog.Applier {
     if (type == RecordType.STREAM) {
       consumers.configure(stream.number(), stream.config());
       if (!isRecovering) {
+        if (stream.replica() != null && StreamLosses.isOnlyCopy(stream)) {
+          log.whenCheckpointed(() -> {}); // the records of a group are stored only once
+        }
         listener.changed(stream);
       }
     } else if (type == RecordType.STREAM_DELETED) {
