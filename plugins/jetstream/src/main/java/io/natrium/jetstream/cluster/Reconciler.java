@@ -254,7 +254,7 @@ final class Reconciler {
     Replicas.Local replica = node.replica(id).orElseThrow();
     boolean livesOn =
         node.state().stream(id).filter(stream -> stream.created() == replica.created()).isPresent();
-    // Read second, because a stream that begins anew revokes its tombstones.
+    // Read second, because a stream that starts again revokes its tombstones.
     Optional<String> history =
         node.state().history(new Tombstone(node.self(), id, replica.created()));
     if (history.isEmpty()) {

@@ -119,7 +119,7 @@ public final class MetaState {
     if (former.created() == next.created()) {
       bury(former, burial);
     } else {
-      // The stream was lost and begins anew, so any replica that comes back may be its last one.
+      // The stream was lost and starts again, so any replica that returns may be its last one.
       tombstones.keySet().removeIf(each -> each.equals(tombstone(each.peer(), former)));
     }
     dismissals.replaced(former, Optional.of(next));
