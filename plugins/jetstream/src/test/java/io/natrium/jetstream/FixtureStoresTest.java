@@ -13,6 +13,8 @@ import io.natrium.jetstream.repair.Salvage;
 import io.natrium.shared.log.StoreContent;
 import io.natrium.shared.log.encryption.Encryption;
 import io.natrium.shared.log.format.BatchHeader;
+import io.natrium.shared.log.loss.LossReport;
+import io.natrium.shared.log.tool.StoreBackup;
 import io.natrium.spi.json.JsonObject;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -188,6 +190,20 @@ class FixtureStoresTest {
     Files.write(newest, new byte[4096], StandardOpenOption.WRITE);
     server.start(keys);
     assertRecorded();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void onlyWarnsOfDamageThatAFormerReleaseHasQuarantined(boolean hasQuarantine) throws IOException {
+    unpack("natrium-3");
+    Path newest = Collections.max(StoreContent.files(server.store().resolve("journal")));
+    if (hasQuarantine) {
+      Files.copy(
+          newest, Files.createDirectory(server.store().resolve("quarantine")).resolve("journal-1"));
+    }
+    StoreBackup.clear(server.store().resolve("journal"));
+    server.start("").start("").close();
+    assertEquals(hasQuarantine, new LossReport(server.store()).problems().isEmpty());
   }
 
   @ParameterizedTest

@@ -11,6 +11,7 @@ import io.natrium.shared.log.engine.JournalLog;
 import io.natrium.shared.log.files.DiskBudget;
 import io.natrium.shared.log.files.StoreShards;
 import io.natrium.shared.log.journal.StoreGuard;
+import io.natrium.shared.log.loss.LossReport;
 import io.natrium.shared.log.tool.PinnedFiles;
 import io.natrium.shared.log.tool.StoreBackup;
 import io.natrium.spi.memory.HeapCap;
@@ -182,9 +183,11 @@ final class FileShards {
     int[] missing =
         IntStream.range(0, options.fileShards()).filter(at -> !existing.contains(at)).toArray();
     sharing = existing.size() + missing.length;
+    List<Integer> lost = StoreShards.lost(store);
     for (int number : existing) {
       recover(number, journals, groups);
     }
+    reportLost(lost);
     if (!conflict.isEmpty()) {
       throw new IOException(
           conflict
@@ -288,11 +291,13 @@ final class FileShards {
    * Stores the losses that were found meanwhile, and follows what an operator has accepted. Blocks.
    */
   void updateLosses() {
-    for (Shard shard : all()) {
+    for (int number : open.keySet()) {
+      Shard shard = shard(number);
       StreamLosses losses = shard.losses().orElseThrow();
       try {
         if (shard.failure().isEmpty()) { // else the directory may be another store's
           losses.report().save();
+          markUsage(number, losses.hasOnlyCopies());
           if (losses.report().readAcceptance()) {
             LOG.info("The losses in {} are accepted", losses.report().shard());
             shard.execute(losses::accepted);
@@ -303,6 +308,27 @@ final class FileShards {
           LOG.warn("The report of losses cannot be updated: {}", FailureText.of(e));
         }
       }
+    }
+  }
+
+  private void reportLost(List<Integer> shards) throws IOException {
+    LossReport report = shard(0).losses().orElseThrow().report();
+    for (int number : shards) {
+      LOG.error(
+          "JetStream has lost {} with its streams; bring it back, or run natrium store accept-loss",
+          directory(number));
+      report.addUnknown();
+      report.save();
+      Files.delete(StoreShards.usageMark(store, number));
+    }
+  }
+
+  private void markUsage(int number, boolean isUsed) throws IOException {
+    Path mark = StoreShards.usageMark(store, number);
+    if (number > 0 && !isUsed) {
+      Files.deleteIfExists(mark);
+    } else if (number > 0 && Files.notExists(mark)) {
+      Files.write(mark, new byte[0]);
     }
   }
 

@@ -12,6 +12,13 @@ public final class LostMessages {
   private static final int MOST_LISTED = 10_000;
 
   private final Sequences ranges = new Sequences();
+
+  /**
+   * What waits for an operator to accept it. Unlike {@link #ranges}, it makes no group look for a
+   * repair.
+   */
+  private final Sequences reported = new Sequences();
+
   private BiConsumer<Long, Long> onLoss = (from, to) -> {};
 
   /** Null unless the stream is replicated. */
@@ -88,11 +95,20 @@ public final class LostMessages {
   /** Forgets a sequence that another replica has supplied. */
   public void remove(long sequence) {
     ranges.remove(sequence, sequence);
+    reported.remove(sequence, sequence);
+  }
+
+  /** Adds a range of the shard's report. */
+  public void reported(long from, long to) {
+    reported.add(from, to);
   }
 
   /** Forgets a range whose loss an operator has accepted. */
   public void accept(long from, long to) {
-    ranges.remove(from, to);
+    reported.remove(from, to);
+    if (!awaitsRepair()) {
+      ranges.remove(from, to);
+    }
   }
 
   /** Forgets all, because another replica supplies them. */
@@ -111,17 +127,24 @@ public final class LostMessages {
   }
 
   public boolean isEmpty() {
-    return ranges.isEmpty();
+    return ranges.isEmpty() && reported.isEmpty();
+  }
+
+  private Sequences all() {
+    Sequences all = new Sequences();
+    ranges.forEach(all::add);
+    reported.forEach(all::add);
+    return all;
   }
 
   /** The first sequences, ascending. */
   public List<Long> listed() {
-    return ranges.isEmpty() ? List.of() : ranges.first(MOST_LISTED);
+    return isEmpty() ? List.of() : all().first(MOST_LISTED);
   }
 
   /** The first ranges, for the log. */
   @Override
   public String toString() {
-    return ranges.toString();
+    return all().toString();
   }
 }

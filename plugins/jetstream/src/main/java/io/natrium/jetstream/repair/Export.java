@@ -24,6 +24,7 @@ final class Export implements AutoCloseable {
   private final Path folder;
   private @Nullable Path path;
   private @Nullable OutputStream file;
+  private long count;
 
   Export(Path folder) {
     this.folder = folder;
@@ -32,6 +33,10 @@ final class Export implements AutoCloseable {
   /** Empty until it has a message. */
   Optional<Path> path() {
     return Optional.ofNullable(path);
+  }
+
+  long count() {
+    return count;
   }
 
   void add(StoredStream stream, Record record) throws IOException {
@@ -63,6 +68,7 @@ final class Export implements AutoCloseable {
     file.write(
         line.name("data").value(base64.encodeToString(message.payload())).endObject().bytes());
     file.write('\n');
+    count++;
   }
 
   @Override

@@ -132,7 +132,9 @@ public final class Salvage {
       export
           .path()
           .ifPresent(
-              path -> out.println("the exported messages are in " + path + ", not encrypted"));
+              path ->
+                  out.println(
+                      export.count() + " exported messages are in " + path + ", not encrypted"));
     }
   }
 

@@ -32,6 +32,7 @@ public final class StreamLosses {
   private final StreamTable table;
   private final LossReport report;
   private final boolean isClustered;
+  private volatile boolean hasOnlyCopies;
 
   public StreamLosses(StreamTable table, LossReport report, boolean isClustered) {
     this.table = table;
@@ -44,6 +45,11 @@ public final class StreamLosses {
     return report;
   }
 
+  /** Whether the shard had a stream without other replicas when it was last idle. Thread: any. */
+  public boolean hasOnlyCopies() {
+    return hasOnlyCopies;
+  }
+
   static boolean isOnlyCopy(Stream stream) {
     return stream.replica() == null || stream.config().numReplicas() <= 1;
   }
@@ -53,7 +59,9 @@ public final class StreamLosses {
    */
   private static boolean numbersItself(Stream stream) {
     StreamConfig config = stream.config();
-    return stream.replica() == null && config.mirror().isEmpty() && !config.isBeingFilled();
+    return (stream.replica() == null || stream.replica().group().isAloneAndApplied())
+        && config.mirror().isEmpty()
+        && !config.isBeingFilled();
   }
 
   /** Has the losses of a stream reported, also those that a read or a scrub finds later. */
@@ -66,6 +74,7 @@ public final class StreamLosses {
             (from, to) -> {
               if (isOnlyCopy(stream)) {
                 report.addMessages(stream.number(), from, to);
+                stream.messages().losses().reported(from, to);
               }
             });
   }
@@ -88,14 +97,23 @@ public final class StreamLosses {
     if (!report.problems().isEmpty()) {
       table.all().forEach(stream -> report.addSurvivor(stream.number()));
     }
+    if (!damage.isEmpty() && damage.stream().allMatch(Damage::isInherited)) {
+      report
+          .problems()
+          .forEach(loss -> LOG.warn("A former release has lost {} in {}", loss, report.shard()));
+      report.excuseProblems();
+    }
     report.assessed();
+    hasOnlyCopies = !lastSequences().isEmpty();
     table.onAdded(this::watch);
     table.reserve(journal.reservedStreams());
     Set<Long> reported = report.streams();
     journal.lastSequences(
         () -> {
           report.names().retain(number -> table.find(number) != null || reported.contains(number));
-          return lastSequences();
+          Map<Long, Long> last = lastSequences();
+          hasOnlyCopies = !last.isEmpty();
+          return last;
         });
     problem().ifPresent(problem -> LOG.error("{}; {}", problem.text(), problem.remedy()));
     try {
@@ -139,9 +157,7 @@ public final class StreamLosses {
   /** Reports the sequences behind the last message that may have been acknowledged. */
   private void findEnd(Stream stream, Damage damage) {
     StreamConfig config = stream.config();
-    if (!damage.mayHaveTakenEndOf(stream.number())
-        || config.mirror().isPresent()
-        || config.isBeingFilled()) {
+    if (!damage.mayHaveTakenEndOf(stream.number())) {
       return;
     }
     long last = stream.messages().lastSequence();
@@ -149,21 +165,30 @@ public final class StreamLosses {
         damage.isExact()
             ? damage.lastSequences().getOrDefault(stream.number(), 0L)
             : last + damage.maxRecords();
+    if (config.mirror().isPresent() || config.isBeingFilled()) {
+      if (end > last) {
+        LOG.warn(
+            "Stream '{} > {}' may have lost its messages after sequence {}, and needs its origin to get them again",
+            stream.account(),
+            stream.name(),
+            last);
+      }
+      return;
+    }
     if (end > last) {
       report.addMessages(stream.number(), last + 1, end);
     }
-    if (!damage.isExact() || end > last && stream.replica() != null) {
+    if (!damage.isExact() || end > last && !numbersItself(stream)) {
       report.addUnknown();
     }
   }
 
-  /** A stream with a group shows only what it has noticed itself, or it would wait for a repair. */
   private void show(Stream stream) {
-    if (stream.replica() == null && !report.isEmpty()) {
+    if (!report.isEmpty()) {
       if (numbersItself(stream)) {
         stream.messages().skipTo(report.messages(stream.number()).last());
       }
-      report.openMessages(stream.number()).forEach(stream.messages().losses()::add);
+      report.openMessages(stream.number()).forEach(stream.messages().losses()::reported);
     }
   }
 
@@ -176,8 +201,8 @@ public final class StreamLosses {
             report.addStream(number, last);
           }
         });
-    boolean hasOnlyCopies = !isClustered || !expected.isEmpty() || !lastSequences().isEmpty();
-    if (damage.extent() == Extent.UNKNOWN && hasOnlyCopies) {
+    boolean concerns = !isClustered || !expected.isEmpty() || !lastSequences().isEmpty();
+    if (damage.extent() == Extent.UNKNOWN && concerns) {
       report.addUnknown();
     }
   }
@@ -195,11 +220,9 @@ public final class StreamLosses {
   /** Takes what an operator has accepted out of the streams' states. */
   public void accepted() {
     for (Stream stream : table.all()) {
-      if (stream.replica() == null) {
-        Sequences accepted = report.messages(stream.number());
-        report.openMessages(stream.number()).forEach(accepted::remove);
-        accepted.forEach(stream.messages().losses()::accept);
-      }
+      Sequences accepted = report.messages(stream.number());
+      report.openMessages(stream.number()).forEach(accepted::remove);
+      accepted.forEach(stream.messages().losses()::accept);
     }
   }
 

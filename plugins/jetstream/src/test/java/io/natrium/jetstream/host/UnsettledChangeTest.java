@@ -121,7 +121,7 @@ class UnsettledChangeTest {
   void takesNoLearnerForTheRenamedServerOfAStream() {
     start(3, 1);
     run.operator.ask(metaLeader(), Decision.MOVE, Map.of("peer", leader.name()));
-    run.awaitOtherVoters().orElseThrow(); // it has founded a group
+    assertTrue(run.awaitOtherVoters().isPresent(), "the stream gets a group");
     run.interrupt(run.awaitOtherVoters().orElseThrow());
     world.pass(8 * SECOND);
     run.check();

@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.natrium.jetstream.repair.Salvage;
 import io.natrium.shared.log.encryption.Encryption;
 import io.natrium.shared.log.format.RecordFormat;
+import io.natrium.shared.log.tool.StoreBackup;
 import io.natrium.spi.json.JsonObject;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -251,6 +252,23 @@ class RepairedDamageTest {
       assertFalse(server.start().isHealthy(), harm.name());
       assertTrue(server.publish("ORDERS") > LAST);
     }
+  }
+
+  @Test
+  void missesAShardOnlyIfItHadStreams() throws Exception {
+    key = "";
+    server = new DamagedServer(directory, "file, file_shards: 3", key).start();
+    server.stream("CREATE", "FIRST", "");
+    server.stream("CREATE", "SECOND", "");
+    server.close();
+    StoreBackup.clear(server.store.resolve("shard-2"));
+    assertTrue(server.start().isHealthy());
+    server.close();
+    StoreBackup.clear(server.store.resolve("shard-1"));
+    assertTrue(command(1, "check").contains("shard-1, which had streams"));
+    assertFalse(server.start().start().isHealthy());
+    command(0, "accept-loss");
+    assertTrue(server.start().isHealthy());
   }
 
   /** A former release has left a quarantine but no report, and sequences are used again. */

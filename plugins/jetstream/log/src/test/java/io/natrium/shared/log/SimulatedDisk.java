@@ -1,5 +1,6 @@
 package io.natrium.shared.log;
 
+import io.natrium.shared.log.files.Segment;
 import io.natrium.shared.log.journal.AdoptingJournal;
 import io.natrium.spi.store.Journal;
 import io.natrium.spi.store.JournalProvider;
@@ -144,6 +145,16 @@ public final class SimulatedDisk implements JournalProvider {
       String content = text(file);
       for (int at = content.indexOf(text); at >= 0; at = content.indexOf(text, at + 1)) {
         file.bytes[at] ^= 1;
+      }
+    }
+  }
+
+  /** Zeroes some bytes up to each place where a text ends. */
+  public synchronized void zeroBefore(String text, int length) {
+    for (File file : files()) {
+      String content = text(file);
+      for (int at = content.indexOf(text); at >= 0; at = content.indexOf(text, at + 1)) {
+        Arrays.fill(file.bytes, Math.max(0, at - length), at + text.length(), (byte) 0);
       }
     }
   }

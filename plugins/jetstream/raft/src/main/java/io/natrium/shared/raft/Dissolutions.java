@@ -69,6 +69,6 @@ final class Dissolutions {
   }
 
   private static boolean isOnlyVoter(Group group) {
-    return group.log().storedMembers().voters().equals(List.of(group.host().self()));
+    return group.log().isOnlyVoter();
   }
 }

@@ -162,6 +162,11 @@ public final class Group {
     }
   }
 
+  /** Whether it is the only voter, and has applied all that it has stored. */
+  public boolean isAloneAndApplied() {
+    return log.isOnlyVoter() && log.stored().queue().isEmpty();
+  }
+
   /** Whether the state lacks something that the member has yet to fetch. */
   public boolean isDamaged() {
     return log.isPartial();

@@ -96,6 +96,9 @@ final class GroupJournal {
   /** Whether the recovery has met damage since the last record of the group. */
   private boolean isSuspect;
 
+  /** Whether the recovery has passed damage, be it in the records of this group or not. */
+  private boolean hasMetDamage;
+
   /** Whether the recovery has missed records of the group that no snapshot has made up for. */
   private boolean hasMissed;
 
@@ -323,6 +326,7 @@ final class GroupJournal {
     if (isFounded && record.time() != landed + 1) {
       hasMissed = true;
       log.lost();
+      keepIfAlone();
     }
     isSuspect = false;
     landed = record.time();
@@ -394,7 +398,11 @@ final class GroupJournal {
     boolean isMessage = record.type() == RecordType.MESSAGE;
     Arrival to = arrival;
     if (to == null || !to.has(record)) { // damage has taken its head
-      if (isMessage) {
+      if (hasMetDamage && log.isOnlyVoter()) {
+        endArrival();
+        log.commitStored();
+        group.state().apply(log.committed(), record, position);
+      } else if (isMessage) {
         journal.release(position);
       }
       return;
@@ -451,14 +459,24 @@ final class GroupJournal {
       log.lost();
       landed++; // the next recovery must see a gap here too
     }
+    keepIfAlone();
     written = landed;
     hasMissed = false;
+    hasMetDamage = false;
     log.recovered();
+  }
+
+  /** Other members drop what lies next to damage, and fetch it again. */
+  private void keepIfAlone() {
+    if (hasMetDamage && log.isOnlyVoter()) {
+      log.commitStored();
+    }
   }
 
   /** Damage has taken records of unknown streams at this point of the recovery. */
   void lost() {
     isSuspect = true;
+    hasMetDamage = true;
     if (arrival != null) {
       arrival.isBroken = true;
     }

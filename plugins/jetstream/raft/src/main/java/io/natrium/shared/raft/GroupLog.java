@@ -4,6 +4,7 @@ import io.natrium.shared.log.ApplyError;
 import io.natrium.shared.log.Packed;
 import io.natrium.shared.log.RecordLog;
 import java.util.Iterator;
+import java.util.List;
 
 /**
  * The durable state of a member: term, vote, entries, and how far they are applied. It changes by
@@ -333,6 +334,21 @@ final class GroupLog {
       latest = entry.members == null ? latest : entry.members;
     }
     return latest;
+  }
+
+  /**
+   * Whether this member of a stream's group commits by itself, so that no peer can repair or
+   * overrule it.
+   */
+  boolean isOnlyVoter() {
+    return group.number() != ReplicatedLog.META
+        && storedMembers().voters().equals(List.of(group.host().self()));
+  }
+
+  /** Applies all that the only voter has stored, also behind a gap. */
+  void commitStored() {
+    stored.queue().forEach(entry -> entry.isDoubtful = false);
+    commit(stored.queue().isEmpty() ? 0 : stored.queue().peekLast().index());
   }
 
   /** Ends a recovery. Damage or an older release may have left the lineage behind the log. */

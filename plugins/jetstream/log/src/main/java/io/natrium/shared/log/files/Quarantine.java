@@ -2,6 +2,7 @@ package io.natrium.shared.log.files;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.natrium.shared.log.loss.LossReport;
 import io.natrium.spi.store.SegmentFiles;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -86,6 +87,13 @@ public final class Quarantine {
 
   public boolean isEmpty() throws IOException {
     return all().isEmpty();
+  }
+
+  /** Whether it has files, although no release that reports losses has run on the store. */
+  public boolean isOfFormerRelease() throws IOException {
+    return !isEmpty()
+        && directory.lastSequences().isEmpty()
+        && Files.notExists(directory.path().resolve(LossReport.FILES.get(0)));
   }
 
   /** The files that may have messages which the store lacks. */

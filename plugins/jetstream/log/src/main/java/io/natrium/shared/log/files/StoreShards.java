@@ -17,6 +17,7 @@ import java.util.TreeSet;
 public final class StoreShards {
 
   private static final String PREFIX = "shard-";
+  private static final int MAX_NUMBER = 9;
 
   private StoreShards() {}
 
@@ -52,6 +53,25 @@ public final class StoreShards {
     all.add(meta(store));
     all.removeIf(shard -> !shard.equals(store) && isBlank(shard));
     return all;
+  }
+
+  /**
+   * An empty file beside a shard's directory, which says that the shard has the only copy of a
+   * stream.
+   */
+  public static Path usageMark(Path store, int shard) {
+    return store.resolve("USES-" + shard);
+  }
+
+  /** The shards that are absent or blank in spite of that mark. Blocks. */
+  public static List<Integer> lost(Path store) {
+    List<Integer> lost = new ArrayList<>();
+    for (int shard = 1; shard <= MAX_NUMBER; shard++) {
+      if (Files.exists(usageMark(store, shard)) && isBlank(of(store, shard))) {
+        lost.add(shard);
+      }
+    }
+    return lost;
   }
 
   /** Whether a shard is absent, or its server ended while creating it. */

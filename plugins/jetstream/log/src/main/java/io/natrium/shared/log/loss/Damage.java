@@ -13,13 +13,16 @@ import java.util.Map;
  * @param lastSequences of the streams that should be there
  * @param isExact whether those were {@linkplain LastSequences noted} after the damaged records were
  *     written. Otherwise they are those of the messages that are left
+ * @param isInherited whether a release without reports has filled the quarantine, and was the last
+ *     to run
  */
 public record Damage(
     Extent extent,
     long maxRecords,
     Map<Long, Sequences> gaps,
     Map<Long, Long> lastSequences,
-    boolean isExact) {
+    boolean isExact,
+    boolean isInherited) {
 
   /** What is lost at worst, in ascending order. The order is part of the file format. */
   public enum Extent {
@@ -57,7 +60,7 @@ public record Damage(
     to.put(extent.ordinal()).put(maxRecords);
     CheckedFile.putSequences(to, gaps);
     CheckedFile.putNumbers(to, lastSequences);
-    to.put(isExact ? 1 : 0);
+    to.put(isExact ? 1 : 0).put(isInherited ? 1 : 0);
   }
 
   static Damage read(Bytes from) {
@@ -66,6 +69,7 @@ public record Damage(
         from.get(),
         CheckedFile.getSequences(from),
         CheckedFile.getNumbers(from),
+        from.get() == 1,
         from.get() == 1);
   }
 }

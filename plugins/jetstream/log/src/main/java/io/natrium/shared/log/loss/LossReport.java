@@ -119,6 +119,12 @@ public final class LossReport {
     all.unknown = Math.max(0, Math.max(all.unknown, accepted.unknown)) + 1;
   }
 
+  /** Drops the {@link #problems}, with which a former release has already gone on. */
+  public synchronized void excuseProblems() {
+    all.streams.clear();
+    all.unknown = 0;
+  }
+
   /** Notes that a repair has brought back a stream, or messages of it. */
   public synchronized void repaired(long stream, Sequences messages) {
     all.streams.remove(stream);

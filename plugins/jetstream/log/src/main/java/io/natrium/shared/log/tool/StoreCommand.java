@@ -176,6 +176,10 @@ public final class StoreCommand implements OfflineCommand {
       throws IOException {
     Totals all = new Totals();
     int status = each(store, out, shard -> check(shard, access, all, out));
+    for (int lost : StoreShards.lost(store)) {
+      out.println("LOST " + StoreShards.of(store, lost) + ", which had streams");
+      status = FAILED;
+    }
     if (all.shards > 1) {
       out.printf(
           "total: %d messages in %d streams, %d damaged segments%n",
@@ -249,7 +253,9 @@ public final class StoreCommand implements OfflineCommand {
         StoreRewrite.repair(files);
       }
       out.println(
-          "repaired; what was left of damaged segments is in " + shard.resolve("quarantine"));
+          Files.exists(shard.resolve("quarantine"))
+              ? "repaired; what was left of damaged segments is in " + shard.resolve("quarantine")
+              : "repaired");
     }
     if (found.quarantined > 0) {
       salvage.run(store, shard, access.apply(new ReadOnlyJournals()), isDryRun);

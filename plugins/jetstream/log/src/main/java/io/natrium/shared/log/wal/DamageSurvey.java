@@ -169,7 +169,7 @@ public final class DamageSurvey {
     return places == 0 && maxRecords == 0;
   }
 
-  Damage result(Optional<LastSequences> noted) {
+  Damage result(Optional<LastSequences> noted, boolean isInherited) {
     Map<Long, Sequences> gaps = new TreeMap<>();
     Map<Long, Long> highest = new TreeMap<>();
     traces.forEach(
@@ -185,6 +185,6 @@ public final class DamageSurvey {
     Optional<LastSequences> exact = noted.filter(note -> note.batch() >= lastBatch);
     Map<Long, Long> expected = exact.map(LastSequences::byStream).orElse(highest);
     expected.keySet().removeIf(stream -> extent == Extent.MESSAGES || deleted.contains(stream));
-    return new Damage(extent, maxRecords, gaps, expected, exact.isPresent());
+    return new Damage(extent, maxRecords, gaps, expected, exact.isPresent(), isInherited);
   }
 }

@@ -89,6 +89,7 @@ public final class Recovery {
   private long last;
 
   private boolean isForeign;
+  private boolean isInherited;
   private boolean lacksSegments;
 
   public Recovery(StoreFiles files, Segments segments, Chunks chunks) {
@@ -127,7 +128,7 @@ public final class Recovery {
   public Optional<Damage> damage() throws IOException {
     return survey.isClean()
         ? Optional.empty()
-        : Optional.of(survey.result(files.directory().lastSequences()));
+        : Optional.of(survey.result(files.directory().lastSequences(), isInherited));
   }
 
   /**
@@ -145,6 +146,9 @@ public final class Recovery {
     durable = files.directory().noted();
     highest = durable;
     checkpoint = findCheckpoint();
+    isInherited =
+        files.quarantine().isOfFormerRelease()
+            && batches.stream().noneMatch(batch -> batch.hasSpacedCopies);
     if (checkpoint != null) {
       checkpoint.includeLostCopy(batches, durable);
       last = checkpoint.last;
