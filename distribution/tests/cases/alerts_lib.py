@@ -10,8 +10,6 @@ import sys
 import tempfile
 import time
 from collections.abc import Iterable, Mapping
-from contextlib import closing
-from http.client import HTTPConnection
 from pathlib import Path
 from typing import Any
 from urllib.parse import urlencode
@@ -19,6 +17,7 @@ from urllib.parse import urlencode
 import peer
 from cluster_lib import Worker, port, problem, until
 from peer import check, done
+from rig import http_get
 
 SHIPPED = Path(sys.argv[1]).resolve().parent.parent / "monitoring"
 PATIENCE = 90
@@ -33,10 +32,11 @@ def must(answer: dict[str, Any]) -> None:
         raise RuntimeError(problem(answer))
 
 
-def hastened(rules: str, minute: int) -> str:
+def hastened(rules: str, minute: int, election: int) -> str:
     """The rules with waits of at most `minute` seconds and short windows. Thresholds stay as they are."""
     rules = re.sub(r"for: (\d+)s", lambda found: f"for: {int(found[1]) * minute * 1000 // 60}ms", rules)
     rules = rules.replace("time() - 3600", "time() - 30")
+    rules = re.sub(r"(unclean_election.*time\(\)) - 30", rf"\1 - {election}", rules)
     # A consumer counts as at risk for a minute after a loss, and this window must still outlast that.
     rules = re.sub(r"(missed_messages.*)\[\d+m]", r"\1[70s]", rules)
     return re.sub(r"\[\d+m]", "[8s]", re.sub(r"for: \d+m\b", f"for: {minute}s", rules))
@@ -59,16 +59,17 @@ class Single(peer.Server):
 class Prometheus(peer.ServerProcess):
     """Scrapes monitoring ports as the job nats.
 
+    election: the seconds for which an unclean election is an alert.
     strict: no other alert may fire even for a moment, which with shortened waits needs a machine that does not stall.
     own_disk: the stores are not on the machine's disk, whose free space is not the business of a case.
     """
 
-    def __init__(self, ports: Iterable[int], *, minute: int = 2, strict: bool = True, own_disk: bool = False) -> None:
+    def __init__(self, ports: Iterable[int], *, minute: int = 2, election: int = 30, strict: bool = True, own_disk: bool = False) -> None:
         self.folder, self.port = Path(tempfile.mkdtemp(prefix="prometheus-")), port()
         self.strict, self.ignored = strict, "" if own_disk else "NatriumDiskFilling"
         self.expected: list[str] = []
         super().__init__(str(self.folder / "log"))
-        (self.folder / "alerts.yml").write_text(hastened((SHIPPED / "alerts.yml").read_text(), minute))
+        self.write_rules(minute, election)
         self.configure(ports)
         self.launch([tool("prometheus"), f"--config.file={self.folder}/prometheus.yml", f"--storage.tsdb.path={self.folder}/data",
                      f"--web.listen-address=127.0.0.1:{self.port}"])
@@ -76,6 +77,9 @@ class Prometheus(peer.ServerProcess):
         self.await_start(PATIENCE)
         self.await_targets()
         self.clear("at the start")
+
+    def write_rules(self, minute: int, election: int) -> None:
+        (self.folder / "alerts.yml").write_text(hastened((SHIPPED / "alerts.yml").read_text(), minute, election))
 
     def configure(self, ports: Iterable[int]) -> None:
         self.targets = [f"127.0.0.1:{each}" for each in ports]
@@ -86,13 +90,13 @@ class Prometheus(peer.ServerProcess):
             "scrape_configs": [{"job_name": "nats", "static_configs": [{"targets": self.targets}]}]}))
 
     def await_targets(self) -> None:
-        if not until(lambda: len(self.query("instance:natrium_server:info and on (instance) up == 1")) == len(self.targets), True, PATIENCE):
+        # A cold server can miss its first scrapes, and the alert on that lasts until the next evaluation.
+        scraped = 'instance:natrium_server:info and on (instance) up == 1 unless on (instance) ALERTS{alertname="NatriumServerDown"}'
+        if not until(lambda: len(self.query(scraped)) == len(self.targets), True, PATIENCE):
             raise RuntimeError(f"not all servers are scraped: {self.get('targets')}")
 
     def get(self, path: str, parameters: Mapping[str, object] | None = None) -> Any:
-        with closing(HTTPConnection("127.0.0.1", self.port, timeout=PATIENCE)) as connection:
-            connection.request("GET", f"/api/v1/{path}?{urlencode(parameters or {})}")
-            answer = json.load(connection.getresponse())
+        answer = json.loads(http_get(self.port, f"/api/v1/{path}?{urlencode(parameters or {})}", PATIENCE)[1])
         if answer["status"] != "success":
             raise RuntimeError(f"{parameters}: {answer}")
         return answer["data"]

@@ -10,7 +10,8 @@ from divergence_lib import five_messages, fork, orphans, put
 from peer import done
 
 cluster = Cluster(jetstream="unclean_leader_election: false")
-prometheus = Prometheus([place["http"] for place in cluster.places.values()], minute=16, strict=False)
+# The alert on the election must outlast those on the recovery, however long that takes.
+prometheus = Prometheus([place["http"] for place in cluster.places.values()], minute=16, election=3600, strict=False)
 five_messages(cluster, "S")
 fork(cluster, lambda js: put(js, "S", "old"))
 cluster.start("a")
@@ -28,5 +29,7 @@ for name, server in cluster.running.items():
     config.write_text(config.read_text().replace("election: false", "election: true"))
     server.send_signal(signal.SIGHUP)
 prometheus.fires("the election is allowed", "NatriumUncleanElection")
+prometheus.write_rules(minute=16, election=30)
+prometheus.send_signal(signal.SIGHUP)
 prometheus.clear("time has passed")
 done()

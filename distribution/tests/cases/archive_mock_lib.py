@@ -12,14 +12,13 @@ import subprocess
 import tempfile
 import time
 from collections.abc import Iterable
-from contextlib import closing
-from http.client import HTTPConnection
 from typing import Any
 
 import peer
 from archive_lib import HOME, SECRET, plugins
 from cluster_lib import NUMBERS, Worker, port, problem, status, until
 from s3_mock_lib import S3Mock
+from rig import http_get
 
 EVERYTHING = {"natrium.archive": "cold", "natrium.local_bytes": "0"}
 
@@ -98,9 +97,7 @@ class Single:
         return bool(self.server.reload())
 
     def page(self, path: str) -> dict[str, Any]:
-        with closing(HTTPConnection("127.0.0.1", self.http, timeout=20)) as connection:
-            connection.request("GET", path)
-            return dict(json.load(connection.getresponse()))
+        return dict(json.loads(http_get(self.http, path, 20)[1]))
 
     def health(self) -> str:
         answer = self.page("/healthz?archives=true")

@@ -3,12 +3,12 @@
 
 import json
 from collections import Counter
-from urllib.request import urlopen
 
 from edge_lib import Mqtt, client
 from identity_lib import Provider, answer, answers, with_oidc
 from parity_lib import until
 from peer import Server, check, done, free_port
+from rig import http_text
 
 HTTP, LEAF = free_port(), free_port()
 CONFIG = f"""listen: "127.0.0.1:@PORT@", http: "127.0.0.1:{HTTP}", server_name: broker
@@ -34,8 +34,7 @@ def mqtt_codes(password: str, user: str = "any") -> list[int]:
 
 
 def page(path: str) -> str:
-    with urlopen(f"http://127.0.0.1:{HTTP}/{path}", timeout=20) as response:
-        return response.read().decode()
+    return http_text(HTTP, "/" + path, 20)
 
 
 with with_oidc(CONFIG + provider.block("{ account: APP, allowed_connection_types: [STANDARD, MQTT] }", 'min_refresh_interval: "1s"')) as server:

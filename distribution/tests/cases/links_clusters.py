@@ -8,7 +8,6 @@ import os
 import resource
 import signal
 import socket
-import subprocess
 import threading
 import time
 import unittest.mock
@@ -82,13 +81,7 @@ def stapling(lab, kinds):
     """A nats-server with OCSP stapling takes only the routes that it opens to a Natrium itself."""
     port = free_port()
     fields = f'tls {{ {lab.certificate("one", f"authorityInfoAccess=OCSP;URI:http://127.0.0.1:{port}")} }}'
-    serial = subprocess.check_output('openssl x509 -noout -serial -in one.pem'.split(), cwd=lab.folder, text=True)
-    with open(lab.folder + '/index', 'w') as index:
-        index.write(f'V\t491231000000Z\t\t{serial[7:-1]}\tunknown\t/CN=one\n')
-    responder = subprocess.Popen(f'openssl ocsp -index index -port {port} -rsigner ca.pem -rkey ca.key -CA ca.pem -ndays 1'.split(),
-                                 cwd=lab.folder, stdout=subprocess.PIPE, stderr=subprocess.DEVNULL)
-    lab.callback(responder.kill)
-    responder.stdout.readline()
+    lab.answer_ocsp(port, ['one'])
     servers = [lab.server(kind, f's{n}') for n, kind in enumerate(kinds)]
     for server in servers:
         server.start(block(server, [other.route for other in servers], fields, 'localhost') + 'ocsp { mode: always }')

@@ -214,7 +214,7 @@ def streams_moved(lab, kinds):
         until(lambda: client.api('STREAM.INFO.NEAR').get('alternates', [{}])[0].get('name') == nearest, 'alternates')
     stored = 1 + sum('"seq"' in (west.request('NEAR', 'x' * 1000) or '') for _ in range(200))
     config = west.api('STREAM.INFO.NEAR')['config'] | {'placement': {'cluster': 'A'}}
-    same(west.api('STREAM.UPDATE.NEAR', **config).get('error'), None)
+    same(west.api('STREAM.UPDATE.NEAR', 20, **config).get('error'), None)
     start = time.monotonic()
     while holders('NEAR') != 'AAA':
         assert time.monotonic() - start < 60, 'not moved: ' + holders('NEAR')
@@ -259,7 +259,7 @@ def interrupted_moves(lab, kinds):
                    'meta leader killed': [servers[home[0].get('jsz')['meta_cluster']['leader']]],
                    'old cluster paused': home, 'new cluster killed': away}[fault]
         config['placement'], goal = {'cluster': away[0].name[0]}, [server.name for server in away]
-        until(lambda: time.sleep(.1) or 'error' not in client.api('STREAM.UPDATE.S', name='S', subjects=['S'], **config), 'a move')
+        until(lambda: time.sleep(.1) or 'error' not in client.api('STREAM.UPDATE.S', 20, name='S', subjects=['S'], **config), 'a move')
         until(lambda: len(holders()) > 3, f'{fault}: the middle of the move')
         for server in victims:
             server.process.send_signal(signal.SIGSTOP if 'paused' in fault else signal.SIGKILL)

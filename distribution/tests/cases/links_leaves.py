@@ -14,18 +14,17 @@ import contextlib
 import itertools
 import json
 import os
-import pathlib
 import select
 import signal
 import socket
 import ssl
 import subprocess
 import time
-import urllib.error
 
 import links_checks_lib as checks
 from links_lib import Cable, background, cluster_block, free_port, hang_up, main, numbers, same, settle, until
 from peer import Key
+from rig import http_get
 
 USERS = '''accounts { A { users: [{user: a, password: a} %s], %s }, B { users: [{user: b, password: b}], %s }
   SYS { users: [{user: sys, password: sys}] } }
@@ -132,8 +131,7 @@ def core(lab, kinds):
         settle(hub.client(), leaf.client())
     hub.stop()
     linked(leaf, 0)
-    with contextlib.suppress(urllib.error.HTTPError):
-        same(leaf.get('healthz?leaf-remotes-connected=1'), 'status 503')
+    same(http_get(leaf.http, '/healthz?leaf-remotes-connected=1')[0], 503)
     settle(hub.start().client(), leaf.client())
     leaf.stop()
     linked(hub, 0)
@@ -352,16 +350,9 @@ def callout(lab, kinds):
 
 def ocsp(lab, kinds):
     """With `ocsp_peer`, each side refuses a revoked certificate of the other. A Natrium hub staples its status."""
-    port, index = free_port(), ''
+    port = free_port()
     tls = {name: lab.certificate(name, f'authorityInfoAccess=OCSP;URI:http://127.0.0.1:{port}') for name in ('good', 'revoked')}
-    for name, state, since in (('good', 'V', ''), ('revoked', 'R', '200101000000Z')):
-        serial = subprocess.check_output(f'openssl x509 -noout -serial -in {name}.pem'.split(), cwd=lab.folder, text=True)
-        index += f'{state}\t491231000000Z\t{since}\t{serial[7:-1]}\tunknown\t/CN={name}\n'
-    pathlib.Path(lab.folder, 'index').write_text(index)
-    responder = subprocess.Popen(f'openssl ocsp -index index -port {port} -rsigner ca.pem -rkey ca.key -CA ca.pem -ndays 1'.split(),
-                                 cwd=lab.folder, stdout=subprocess.PIPE, stderr=subprocess.DEVNULL)
-    lab.callback(responder.kill)
-    responder.stdout.readline()
+    lab.answer_ocsp(port, ['good'], ['revoked'])
     hub, leaf = servers(lab, kinds)
     common, asks = PLAIN + 'ocsp_cache: false\n', 'ocsp_peer { verify: true, ca_timeout: 10 }'
     for at_hub, at_leaf, refuses in (('good', 'good', None), ('good', 'revoked', hub), ('revoked', 'good', leaf)):

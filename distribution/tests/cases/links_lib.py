@@ -13,11 +13,10 @@ import tempfile
 import threading
 import time
 import traceback
-import urllib.request
 
 import peer  # noqa: F401 (puts the rig on the path)
 from cluster_rig import cluster_block, lasting_port as free_port
-from rig import READY, Connection, Delivery, ServerProcess, publication, wait_until
+from rig import READY, Connection, Delivery, ServerProcess, http_text, publication, wait_until
 
 Message = collections.namedtuple('Message', 'subject reply headers data')
 numbers = itertools.count(1)
@@ -74,8 +73,7 @@ class Server(ServerProcess):
         super().stop(how)
 
     def get(self, page):
-        direct = urllib.request.build_opener(urllib.request.ProxyHandler({}))
-        return json.load(direct.open(f'http://127.0.0.1:{self.http}/{page}', timeout=20))
+        return json.loads(http_text(self.http, '/' + page, 20))
 
     def client(self, user='a'):
         client = Client(self.port, user)
@@ -144,9 +142,9 @@ class Client(Connection):
         self.send(f'UNSUB {sid}\r\n')
         return answers[0] if answers else None
 
-    def api(self, path, **body):
-        """A request to JetStream."""
-        return json.loads(self.request('$JS.API.' + path, json.dumps(body) if body else '', 3) or '{"error":"silence"}')
+    def api(self, path, seconds=3, **body):
+        """A request to JetStream. One that cannot be repeated, such as a move, needs more seconds."""
+        return json.loads(self.request('$JS.API.' + path, json.dumps(body) if body else '', seconds) or '{"error":"silence"}')
 
     def close(self):
         hang_up(self.sock)
@@ -231,6 +229,18 @@ class Lab(contextlib.ExitStack):
         make(own, '-CA', authority + '.pem', '-CAkey', authority + '.key', '-addext', 'subjectAltName=DNS:localhost',
              *(word for extension in extensions for word in ('-addext', extension)))
         return f'cert_file: "{own}.pem", key_file: "{own}.key", ca_file: "{authority}.pem", timeout: 10'
+
+    def answer_ocsp(self, port, good, revoked=()):
+        """Starts a responder that knows the certificates with these names."""
+        with open(self.folder + '/index', 'w') as index:
+            for name in (*good, *revoked):
+                state, since = ('V', '') if name in good else ('R', '200101000000Z')
+                serial = subprocess.check_output(f'openssl x509 -noout -serial -in {name}.pem'.split(), cwd=self.folder, text=True)
+                index.write(f'{state}\t491231000000Z\t{since}\t{serial[7:-1]}\tunknown\t/CN={name}\n')
+        responder = subprocess.Popen(f'openssl ocsp -index index -port {port} -rsigner ca.pem -rkey ca.key -CA ca.pem -ndays 1'.split(),
+                                     cwd=self.folder, stdout=subprocess.PIPE, stderr=subprocess.DEVNULL)
+        self.callback(responder.kill)
+        responder.stdout.readline()
 
 
 def main(description, scenarios, kinds):

@@ -1,13 +1,13 @@
 #!/usr/bin/env python3
 """Compares the monitoring values of two NATS servers, each as a supercluster with a leaf node, after the same traffic.
 
-  monitoring_values.py EXE REFERENCE_EXE [--tools DIRECTORY]
+  monitoring_values.py EXE REFERENCE_EXE [--tools]
 
-With --tools it also compares what nats-surveyor, prometheus-nats-exporter and nats-top from that directory show, and the
+With --tools it also compares what nats-surveyor, prometheus-nats-exporter and nats-top from PATH show, and the
 server's own /metrics with the exporter's. monitoring_differences.txt lists what may differ; anything else is printed,
 and makes the exit status 1. Python 3.9, standard library only.
 """
-# case: gate=campaign seconds=142 cpu=45 needs=reference args=NATS_REFERENCE
+# case: gate=campaign seconds=142 cpu=45 needs=idle,reference,nats-surveyor,prometheus-nats-exporter,nats-top args="NATS_REFERENCE --tools"
 
 from __future__ import annotations
 
@@ -19,13 +19,12 @@ import subprocess
 import sys
 import tempfile
 import time
-import urllib.request
 from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
 from monitoring_lib import SERVERS, Supercluster, lasting_port
-from rig import ServerProcess, wait_until
+from rig import ServerProcess, http_text, wait_until
 
 Values = dict[str, Any]
 
@@ -64,8 +63,7 @@ def documents(servers: Supercluster) -> Values:
 
 def scrape(servers: Supercluster, port: int, source: str, query: str = "") -> Values:
     """Series that differ only in random labels are summed."""
-    with urllib.request.urlopen(f"http://127.0.0.1:{port}/metrics{query}", timeout=60) as answer:
-        text = servers.masked(answer.read().decode())
+    text = servers.masked(http_text(port, "/metrics" + query))
     values: Values = {}
     for name, labels, value in re.findall(r"^((?:nats|gnatsd|jetstream)_\w+)(?:\{(.*)\})? (\S+)$", text, re.MULTILINE):
         ignored = RANDOM_LABELS | ({"name", "version"} if 'kind="Leafnode"' in labels else set())
@@ -75,26 +73,26 @@ def scrape(servers: Supercluster, port: int, source: str, query: str = "") -> Va
     return values
 
 
-def start_tool(stack: contextlib.ExitStack, folder: Path, program: Path, arguments: list[str]) -> int:
-    port, process = lasting_port(), ServerProcess(str(folder / f"{program.name}.log"))
+def start_tool(stack: contextlib.ExitStack, folder: Path, program: str, arguments: list[str]) -> int:
+    port, process = lasting_port(), ServerProcess(str(folder / f"{program}.log"))
     stack.callback(process.kill)
-    process.launch([str(program), "-a", "127.0.0.1", "-p", str(port), *arguments])
+    process.launch([program, "-a", "127.0.0.1", "-p", str(port), *arguments])
     process.await_start(sign="xporter listening")
     return port
 
 
-def start_surveyor(stack: contextlib.ExitStack, servers: Supercluster, folder: Path, tools: Path) -> int:
+def start_surveyor(stack: contextlib.ExitStack, servers: Supercluster, folder: Path) -> int:
     advisories = folder / "advisories"
     advisories.mkdir()
     (advisories / "app.json").write_text(json.dumps({"name": "APP", "username": "app", "password": "p"}))
     flags = f"-s nats://127.0.0.1:{servers.places['b']['port']} --user sys --password p -c {len(SERVERS)} --accounts --accounts-detailed --gatewayz --raftz"
-    port = start_tool(stack, folder, tools / "nats-surveyor", [*flags.split(), "--jsz", "all", "--jetstream", str(advisories)])
+    port = start_tool(stack, folder, "nats-surveyor", [*flags.split(), "--jsz", "all", "--jetstream", str(advisories)])
     wait_until(lambda: servers.http("b", "/connz?acc=APP")["total"], "the surveyor listens to advisories", 90, 0.2)
     return port
 
 
-def top(servers: Supercluster, tools: Path, name: str) -> Iterator[tuple[str, Any]]:
-    command = [str(tools / "nats-top"), "-s", "127.0.0.1", "-m", str(servers.places[name]["http"]), "-b", "-l", ",", "-o", "-"]
+def top(servers: Supercluster, name: str) -> Iterator[tuple[str, Any]]:
+    command = ["nats-top", "-s", "127.0.0.1", "-m", str(servers.places[name]["http"]), "-b", "-l", ",", "-o", "-"]
     text = subprocess.run(command, capture_output=True, text=True, timeout=60, check=True).stdout
     head, *rows = ([cell.strip() for cell in line.split(",")] for line in text[text.index("HOST"):].strip().splitlines())
     names = {str(each["cid"]): identity(each) for each in servers.http(name, "/connz?auth=1")["connections"]}
@@ -104,23 +102,23 @@ def top(servers: Supercluster, tools: Path, name: str) -> Iterator[tuple[str, An
             yield f"top {name} [{names[row['CID']]}].{column}", row[column]
 
 
-def observe(program: str, tools: Path | None, *, has_metrics: bool) -> Values:
+def observe(program: str, *, has_tools: bool, has_metrics: bool) -> Values:
     with contextlib.ExitStack() as stack:
         folder = Path(stack.enter_context(tempfile.TemporaryDirectory(prefix="compare-monitoring-")))
         servers = Supercluster(program, str(folder))
         stack.callback(servers.end)
         servers.form()
-        surveyor = start_surveyor(stack, servers, folder, tools) if tools else 0
+        surveyor = start_surveyor(stack, servers, folder) if has_tools else 0
         servers.load()
         time.sleep(5)  # both servers exchange the usage of accounts, and ping new connections, on timers
         values = documents(servers)
-        if tools:
+        if has_tools:
             urls = [f"{name},http://127.0.0.1:{servers.places[name]['http']}" for name in SERVERS]
-            exporter = start_tool(stack, folder, tools / "prometheus-nats-exporter", [*EXPORTER_FLAGS.split(), *urls])
+            exporter = start_tool(stack, folder, "prometheus-nats-exporter", [*EXPORTER_FLAGS.split(), *urls])
             values.update(scrape(servers, surveyor, "surveyor"))
             values.update(scrape(servers, exporter, "exporter"))
             for name in SERVERS:
-                values.update(top(servers, tools, name))
+                values.update(top(servers, name))
                 if has_metrics:
                     values.update(scrape(servers, servers.places[name]["http"], "metrics", "?connz_detailed=1&accountz=1"))
         return values
@@ -149,10 +147,10 @@ def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("server")
     parser.add_argument("reference")
-    parser.add_argument("--tools", type=Path)
+    parser.add_argument("--tools", action="store_true")
     arguments = parser.parse_args()
-    reference = observe(arguments.reference, arguments.tools, has_metrics=False)
-    own = observe(arguments.server, arguments.tools, has_metrics=True)
+    reference = observe(arguments.reference, has_tools=arguments.tools, has_metrics=False)
+    own = observe(arguments.server, has_tools=arguments.tools, has_metrics=True)
     found = list(differences(reference, own))
     left = unexpected(found)
     equal = sum(own.get(key) == value for key, value in reference.items())

@@ -51,7 +51,7 @@ class Server(ServerProcess):
         super().__init__(os.path.join(self.dir, "log"))
         self.launch([exe or sys.argv[1], "-c", self.conf, *args], env=env, keep_log=True)
         if ready:
-            self.await_start(20)
+            self.await_start()
 
     def write(self, name, text):
         path = os.path.join(self.dir, name)

@@ -10,13 +10,13 @@ import sys
 import tempfile
 import threading
 import time
-from contextlib import closing, suppress
-from http.client import HTTPConnection
+from contextlib import suppress
 from pathlib import Path
 from typing import Any
 
 import peer
 from cluster_lib import port
+from rig import http_get
 
 
 class Pod(peer.Server):
@@ -30,10 +30,7 @@ class Pod(peer.Server):
         self.is_up = self.wait_for(until, 60)
 
     def page(self, path: str) -> tuple[int, str]:
-        with closing(HTTPConnection("127.0.0.1", self.http, timeout=30)) as connection:
-            connection.request("GET", path)
-            response = connection.getresponse()
-            return response.status, response.read().decode()
+        return http_get(self.http, path, 30)
 
 
 def unshare(*kinds: str) -> None:

@@ -3,11 +3,10 @@
 import subprocess
 import sys
 import tempfile
-import urllib.error
-import urllib.request
 from pathlib import Path
 
 from peer import Client
+from rig import http_get
 
 HOME = Path(sys.argv[1]).resolve().parent.parent
 SABOTEUR = (Path(__file__).resolve().parent.parent / "churn" / "Saboteur.java").read_text()
@@ -36,9 +35,6 @@ def fail(server, plugin):
 def page(server, path):
     """The status and the text; 0 if there is no answer."""
     try:
-        with urllib.request.urlopen(f"http://127.0.0.1:{server.ws}{path}", timeout=30) as answer:
-            return answer.status, answer.read().decode()
-    except urllib.error.HTTPError as error:
-        return error.code, error.read().decode()
+        return http_get(server.ws, path, 30)
     except OSError as error:
         return 0, str(error)

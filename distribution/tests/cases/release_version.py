@@ -4,17 +4,17 @@
 import json
 import subprocess
 import sys
-import urllib.request
 from pathlib import Path
 
 import peer
+from rig import http_text
 
 home = Path(sys.argv[1]).resolve().parent.parent
 http = peer.free_port()
 with peer.Server(f'listen: "127.0.0.1:@PORT@"\nhttp: "127.0.0.1:{http}"\n') as server:
     info = peer.Client(server.port, timeout=20).info
     version, commit = info["natrium"], info.get("git_commit")
-    varz = json.load(urllib.request.build_opener(urllib.request.ProxyHandler({})).open(f"http://127.0.0.1:{http}/varz"))
+    varz = json.loads(http_text(http, "/varz"))
     peer.check("the file names have the version of INFO", (home / "lib" / f"natrium-kernel-{version}.jar").exists(), version)
     peer.check("/varz agrees", (varz["natrium"], varz.get("git_commit")) == (version, commit))
     peer.check("the log agrees", f"Natrium:  {version}" in server.log() and f"[{commit or 'not set'}]" in server.log())

@@ -150,7 +150,7 @@ def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("server", type=os.path.abspath)
     parser.add_argument("patterns", nargs="*", default=["*"], help="names of cases, with wildcards, or of gates (default: all)")
-    parser.add_argument("--without", default="", metavar="PATTERN", help="leave these out")
+    parser.add_argument("--without", action="append", default=[], metavar="PATTERN", help="leave these out; may be repeated")
     parser.add_argument("--share", nargs=2, type=int, default=(0, 1), metavar=("TURN", "SHARES"), help="only one of so many shares of similar length")
     parser.add_argument("--jobs", type=int, help="the most cases at a time (default: one more than cores, or 1 without network namespaces)")
     parser.add_argument("--list", action="store_true", help="print the names, and run nothing")
@@ -161,7 +161,7 @@ def main() -> int:
     for pattern in options.patterns:
         if not any(case.matches(pattern) for case in known):
             parser.error(f"no case matches {pattern}")
-    cases = [case for case in known if any(map(case.matches, options.patterns)) and not case.matches(options.without)][turn % shares::shares]
+    cases = [case for case in known if any(map(case.matches, options.patterns)) and not any(map(case.matches, options.without))][turn % shares::shares]
     if options.list:
         print(*(case.name for case in cases), sep="\n")
         return 0

@@ -10,10 +10,10 @@ import threading
 import time
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
-from urllib.request import urlopen
 
 from parity_lib import Js, until
 from peer import Server, check, done, free_port
+from rig import http_text
 
 PARENT = {"traceparent": "00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01"}
 requests: list[tuple[float, str]] = []
@@ -46,8 +46,7 @@ class Collector(BaseHTTPRequestHandler):
 
 
 def count(name: str) -> int:
-    with urlopen(f"http://127.0.0.1:{HTTP}/varz") as page:
-        return int(json.load(page)["opentelemetry"][name])
+    return int(json.loads(http_text(HTTP, "/varz"))["opentelemetry"][name])
 
 
 web = ThreadingHTTPServer(("127.0.0.1", 0), Collector)

@@ -7,8 +7,7 @@ from topology_lib import Sites, problem
 sites = Sites({"east": "ab", "west": "xy"}, jetstream=lambda name: "domain: " + ("east" if name in "ab" else "west"), start=False)
 for name in "abxy":
     sites.launch(name)
-sites.healthy("a", 45)
-check("all are healthy", all([sites.healthy(name, 5) for name in "abxy"]), [sites.health(name) for name in "abxy"])
+check("all are healthy", all([sites.healthy(name, 60) for name in "abxy"]), [sites.health(name) for name in "abxy"])
 note("meta groups", [(sites.meta(name).get("leader"), sites.meta(name).get("cluster_size")) for name in "abxy"])
 for name in "ax":
     made = sites.client(name).api("STREAM.CREATE.S" + name, {"name": "S" + name, "num_replicas": 2}, 5)

@@ -3,20 +3,16 @@
 
 import json
 import time
-import urllib.error
-import urllib.request
 from typing import Any
 
 from parity_lib import until
 from peer import Key, Server, check, done
+from rig import http_get
 
 
 def get(server: Server, path: str) -> Any:
-    try:
-        with urllib.request.build_opener(urllib.request.ProxyHandler({})).open(f"http://127.0.0.1:{server.ws}/{path}", timeout=10) as answer:
-            return json.load(answer)
-    except urllib.error.HTTPError as error:
-        return {**json.load(error), "code": error.code}
+    status, text = http_get(server.ws, "/" + path, 10)
+    return json.loads(text) if status == 200 else {**json.loads(text), "code": status}
 
 
 def shown(server: Server) -> list[Any]:

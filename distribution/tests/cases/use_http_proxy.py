@@ -10,12 +10,12 @@ import sys
 import tempfile
 import threading
 from contextlib import closing, suppress
-from http.client import HTTPConnection
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
 
 from archive_lib import eventually
 from peer import Client, Key, Server, check, done
+from rig import http_get
 
 PASSWORD = "never-in-a-log"
 FEATURES = {"oidc", "s3", "sts", "otel", "ocsp"}
@@ -120,9 +120,7 @@ def use(running: Server) -> None:
 
 
 def page(running: Server, path: str) -> str:
-    with closing(HTTPConnection("127.0.0.1", running.ws, timeout=20)) as connection:
-        connection.request("GET", path)
-        return connection.getresponse().read().decode()
+    return http_get(running.ws, path, 20)[1]
 
 
 def names_variable(running: Server, words: str) -> bool:

@@ -3,15 +3,15 @@
 
 import json
 import time
-import urllib.request
 
 from parity_lib import Js, single
 from peer import check, done
+from rig import http_text
 
 
 def troubled(port: int) -> list[str]:
-    with urllib.request.urlopen(f"http://127.0.0.1:{port}/streamz?sort=attention", timeout=20) as answer:
-        return [consumer["name"] for stream in json.load(answer)["streams"] for consumer in stream["consumers"]]
+    page = json.loads(http_text(port, "/streamz?sort=attention", 20))
+    return [consumer["name"] for stream in page["streams"] for consumer in stream["consumers"]]
 
 
 with single('http: "127.0.0.1:@WS@"\n') as server:

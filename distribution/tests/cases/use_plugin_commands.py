@@ -11,21 +11,20 @@ import sys
 import tempfile
 import threading
 import time
-import urllib.error
-import urllib.request
 import zipfile
 from collections.abc import Callable
 from pathlib import Path
 
 import peer
+from rig import http_get, http_text
 
 GUIDES = Path(__file__).resolve().parents[2] / "docs/guides"
 HOME = Path(sys.argv[1]).resolve().parent.parent
 FOLDER = Path(tempfile.mkdtemp())
 PLUGINS = FOLDER / "plugins"
 ENV = {**os.environ, "NATRIUM": str(HOME), "NATRIUM_CACHE": "off", "NATRIUM_JAVA_OPTS": f"-Dnatrium.plugins={PLUGINS}"}
-HTTP = f"127.0.0.1:{peer.free_port()}"
-WEB = urllib.request.build_opener(urllib.request.ProxyHandler({}))
+MONITOR = peer.free_port()
+HTTP = f"127.0.0.1:{MONITOR}"
 MORE = """
 public final class More {
   public static final class Broken implements ServerPlugin {
@@ -68,14 +67,11 @@ def command(status: int, says: str, *arguments: str, monitor: bool = True) -> No
 
 
 def ready() -> int:
-    try:
-        return int(WEB.open(f"http://{HTTP}/readyz").status)
-    except urllib.error.HTTPError as refusal:
-        return refusal.code
+    return http_get(MONITOR, "/readyz")[0]
 
 
 def running() -> list[tuple[str, str]]:
-    plugins = json.load(WEB.open(f"http://{HTTP}/pluginz"))["plugins"]
+    plugins = json.loads(http_text(MONITOR, "/pluginz"))["plugins"]
     return [(each["version"], Path(each["source"]).name) for each in plugins if each["id"] == "door" and each["state"] == "active"]
 
 

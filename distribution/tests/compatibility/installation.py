@@ -4,19 +4,18 @@ from __future__ import annotations
 
 import json
 import os
-import random
 import shutil
 import socket
 import subprocess
 import sys
 import time
-import urllib.request
 from collections.abc import Callable, Iterable
 from pathlib import Path
 from typing import Any
 
 sys.path.append(str(Path(__file__).resolve().parent.parent / "rig"))
-from rig import Connection, Delivery, ServerProcess
+from cluster_rig import lasting_port
+from rig import Connection, Delivery, ServerProcess, http_text
 
 CLI = os.environ.get("NATS_CLI", "nats")
 TIMEOUT = 90  # seconds for a start, an election or a copy
@@ -47,16 +46,7 @@ def until(what: str, attempt: Callable[[], object]) -> None:
 
 
 def free_ports(count: int) -> list[int]:
-    """Ports below those of outgoing connections, which could take a port while its server is away."""
-    found: set[int] = set()
-    while len(found) < count:
-        with socket.socket() as probe:
-            try:
-                probe.bind(("127.0.0.1", random.randrange(12000, 31000)))
-                found.add(probe.getsockname()[1])
-            except OSError:
-                continue
-    return list(found)
+    return [lasting_port() for _ in range(count)]
 
 
 def home_of(executable: str) -> Path:
@@ -89,9 +79,7 @@ class Server(ServerProcess):
         self.launch([executable, "-c", str(self.config)], env={"NATRIUM_CACHE": "off", "NATRIUM_JAVA_OPTS": options}, keep_log=True)
 
     def document(self, name: str) -> Json:
-        without_proxy = urllib.request.build_opener(urllib.request.ProxyHandler({}))
-        with without_proxy.open(f"http://127.0.0.1:{self.http}/{name}", timeout=20) as answer:
-            return dict(json.load(answer))
+        return dict(json.loads(http_text(self.http, "/" + name, 20)))
 
     def await_health(self) -> None:
         until(f"the health of {self.name}", lambda: not self.is_running() or self.document("healthz"))

@@ -8,17 +8,16 @@ import os
 import pathlib
 import re
 import sys
-import urllib.request
 
 sys.path.append(str(pathlib.Path(__file__).resolve().parents[1] / 'rig'))
 from cluster_rig import cluster_block, lasting_port as free_port
-from rig import ServerProcess, wait_until
+from rig import ServerProcess, http_get, wait_until
 
 
 def is_healthy(config):
-    address = re.search(r'http: "(.*)"', config)[1]
+    port = int(re.search(r'http: ".*:(\d+)"', config)[1])
     try:
-        return urllib.request.build_opener(urllib.request.ProxyHandler({})).open(f'http://{address}/healthz').status == 200
+        return http_get(port, '/healthz')[0] == 200
     except OSError:
         return False
 

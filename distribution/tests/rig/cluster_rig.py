@@ -14,7 +14,7 @@ import time
 from collections.abc import Iterable
 from typing import Any, TypedDict
 
-from rig import ServerProcess
+from rig import ServerProcess, http_get
 
 _taken: set[int] = set()
 # Scripts seed the shared generator, and two runs with one seed must not choose the same ports.
@@ -98,14 +98,10 @@ class Cluster:
                 raise RuntimeError(f"{name} is not healthy: {self.health(name)}")
 
     def http(self, name: str, path: str) -> Any:
-        connection = http.client.HTTPConnection("127.0.0.1", self.places[name]["http"], timeout=10)
         try:
-            connection.request("GET", path)
-            return json.loads(connection.getresponse().read())
+            return json.loads(http_get(self.places[name]["http"], path, 10)[1])
         except (OSError, ValueError, http.client.HTTPException):
             return {"error": "no answer"}
-        finally:
-            connection.close()
 
     def health(self, name: str, query: str = "") -> Any:
         answer = self.http(name, "/healthz" + query)

@@ -10,6 +10,8 @@ import socket
 import subprocess
 import time
 from collections.abc import Callable, Iterable, Mapping, Sequence
+from contextlib import closing
+from http.client import HTTPConnection
 from typing import Any, NamedTuple
 
 READY = "Server is ready"
@@ -36,6 +38,22 @@ def wait_until(condition: Callable[[], object], what: str, seconds: float = 60, 
     start = time.monotonic()
     assert eventually(condition, seconds, pause), f"not within {seconds} s: {what}"
     return round(time.monotonic() - start, 2)
+
+
+def http_get(port: int, path: str, seconds: float = 60) -> tuple[int, str]:
+    """The status and the text of a page on 127.0.0.1. Unlike urllib, it ignores the proxy of the environment."""
+    with closing(HTTPConnection("127.0.0.1", port, timeout=seconds)) as connection:
+        connection.request("GET", path)
+        answer = connection.getresponse()
+        return answer.status, answer.read().decode()
+
+
+def http_text(port: int, path: str, seconds: float = 60) -> str:
+    """The text of a page. Any status but 200 is an OSError."""
+    status, text = http_get(port, path, seconds)
+    if status != 200:
+        raise OSError(f"{path} has the status {status}: {text}")
+    return text
 
 
 class ServerProcess:
