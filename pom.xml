@@ -970,6 +970,7 @@
         <tests.excludesFile/>
         <surefire.includesFile>${tests.slow}</surefire.includesFile>
         <skipITs>true</skipITs>
+        <japicmp.skip>true</japicmp.skip>
       </properties>
     </profile>
     <profile>

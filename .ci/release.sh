@@ -3,7 +3,8 @@
 
 records=${CI_RECORDS:-${XDG_CACHE_HOME:-$HOME/.cache}/natrium-release}
 ledger=.ci/campaigns.txt
-campaigns=(cases large-cases links upgrades dashboard faults planted long-simulations long-integration long-modules soak)
+campaigns=(cases large-cases links upgrades dashboard faults fault-table churn-{single,cluster,supercluster,clients} differential migration new-seeds
+  planted long-simulations long-integration long-modules packages containers speed soak)
 fault_rows=(crash planned-stops kill-sole kill-all pause partition bad-network stuck-client plugins)
 case_shares=7
 
@@ -20,6 +21,11 @@ long_tests() {
   done
 }
 
+# The rows of churn's fault table that fault_rows lacks.
+other_fault_rows() {
+  sed -n '/^var faultTable/,/^}/s/^\t"\([^"]*\)":.*/\1/p' distribution/tests/churn/faults_rows.go | grep -vxFf <(printf '%s\n' "${fault_rows[@]}")
+}
+
 gate_steps() {
   printf '%s\n' tools campaigns quick compatibility faults:{crash,partition} damage dashboard:tasks.mjs startup soak:short
   basename -s .txt distribution/tests/conformance/*.txt | sed 's/^/conformance:/'
@@ -30,10 +36,19 @@ campaign_steps() { # campaign
   case $1 in
     cases) seq -f cases:%g $case_shares ;;
     large-cases) echo case-tools && seq -f large-cases:%g $case_shares ;;
-    links) printf '%s\n' links:{clusters,gateways,leaves} ;;
+    links) printf '%s\n' links:{clusters,gateways,leaves} three-servers ;;
     upgrades) echo compatibility:all ;;
     dashboard) basename -a plugins/monitoring/src/test/browser/*.test.mjs | sed 's/^/dashboard:/' ;;
     faults) printf '%s\n' "${fault_rows[@]/#/faults:}" churn:{topology,crash,qos,order,replicas,http} ;;
+    fault-table) other_fault_rows | sed 's/^/faults:/' ;;
+    churn-single | churn-cluster | churn-supercluster) echo "${1/-/:}" ;;
+    churn-clients) printf '%s\n' churn:{logins,fleet} ;;
+    differential) echo differential:all ;;
+    migration) printf '%s\n' migration:{flows,faults} ;;
+    new-seeds) printf '%s\n' {churn,differential}:new ;;
+    packages) printf '%s\n' trial:{single-file,start-ratio} archetype site ;;
+    containers) printf '%s\n' kubernetes-tools kubernetes trial:{service,statefulset,testcontainers,quarkus,micronaut} ;;
+    speed) printf '%s\n' ratios migration:speed ;;
     planted) basename -s .patch distribution/tests/planted/*.patch | sed 's/^/planted:/' ;;
     long-simulations) long_tests | awk '$2 == "plugins/jetstream" { print "long:" $1 }' ;;
     long-integration) long_tests | awk '$2 == "distribution/tests/integration" { print "long:" $1 }' ;;
@@ -87,7 +102,7 @@ read_sources() {
 # The manual gets the results of a release, so a change to it repeats only the steps that read it.
 record_of() { # step
   local sources=$code_sources
-  case ${1%%:*} in quick | *cases) sources=$all_sources ;; esac
+  case ${1%%:*} in quick | site | archetype | *cases) sources=$all_sources ;; esac
   echo "$records/$sources/${1//\//-}"
 }
 
@@ -102,6 +117,16 @@ build_if_stale() { # installation
   within 15 mvn -B -q clean package -DskipTests
   within 8 "$1/bin/natrium" cache
   echo "$code_sources $(jars_checksum "$1")" >"$stamp"
+}
+
+package_if_stale() {
+  local out=distribution/server/packages/target
+  [ "$(cat $out/sources 2>/dev/null)" != "$code_sources" ] || return 0
+  rm -rf $out
+  from_debian jq:jq rpmbuild:rpm zip:zip
+  within 20 mvn -B -q package -Prelease -Dmaven.test.skip -pl distribution/full,distribution/edge -am
+  NATRIUM_JDK=$JAVA_HOME within 20 distribution/server/packages/make-packages.sh
+  echo "$code_sources" >$out/sources
 }
 
 jars_checksum() { cat "$1"/{lib,plugins,optional-plugins}/*.jar 2>/dev/null | cksum; }

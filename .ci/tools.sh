@@ -50,9 +50,9 @@ from_go() { # program package
   command -v "$1" >/dev/null || GOBIN=$tools/bin GOTOOLCHAIN=auto go install "$2"
 }
 
-install_tools() {
-  local pair release packages=()
-  for pair in mvn:maven python3:python3-venv strace:strace cc:build-essential ip:iproute2 curl:curl unzip:unzip openssl:openssl "${CHROMIUM:-chromium}:chromium"; do
+from_debian() { # program:package...
+  local pair packages=()
+  for pair in "$@"; do
     command -v "${pair%:*}" >/dev/null || packages+=("${pair##*:}")
   done
   if [ ${#packages[@]} -gt 0 ]; then
@@ -60,6 +60,11 @@ install_tools() {
     apt-get update -qq
     DEBIAN_FRONTEND=noninteractive apt-get install -qq --no-install-recommends "${packages[@]}" >/dev/null
   fi
+}
+
+install_tools() {
+  local release
+  from_debian mvn:maven python3:python3-venv strace:strace cc:build-essential ip:iproute2 curl:curl unzip:unzip openssl:openssl "${CHROMIUM:-chromium}:chromium"
   for release in 17 25; do
     jdk_home $release >/dev/null 2>&1 || from_conda_forge "jdk-$release" "openjdk=$release"
     jdk_home $release
@@ -83,7 +88,6 @@ install_tools() {
 # The large tools of the cases that only a campaign runs.
 install_case_tools() {
   command -v weed >/dev/null || from_conda_forge seaweedfs seaweedfs
-  command -v kube-apiserver >/dev/null || from_conda_forge kubernetes kubernetes-{server,client,helm} etcd
   if ! command -v schemathesis >/dev/null; then
     python3 -m venv "$tools/schemathesis"
     "$tools/schemathesis/bin/pip" install --quiet --disable-pip-version-check 'schemathesis==4.*'
@@ -92,11 +96,15 @@ install_case_tools() {
     (cd "$tools" && mvn -B -q dependency:copy "-Dartifact=org.keycloak:keycloak-quarkus-dist:$keycloak_version:tar.gz" -DoutputDirectory=.)
     tar -C "$tools" -xf "$tools/keycloak-quarkus-dist-$keycloak_version.tar.gz"
   fi
-  if ! command -v wrk >/dev/null; then
-    apt-get update -qq
-    apt-get install -qq --no-install-recommends wrk >/dev/null
-  fi
+  from_debian wrk:wrk
   from_go nsc "github.com/nats-io/nsc/v2@$nsc_version"
+  from_go nats-surveyor github.com/nats-io/nats-surveyor@v0.9.11
+  from_go prometheus-nats-exporter github.com/nats-io/prometheus-nats-exporter@v0.20.2
+  from_go nats-top github.com/nats-io/nats-top@v0.6.4
+}
+
+install_kubernetes_tools() {
+  command -v kube-apiserver >/dev/null || from_conda_forge kubernetes kubernetes-{server,client,helm} etcd
   from_go jetstream-controller "github.com/nats-io/nack/cmd/jetstream-controller@$nack_version"
 }
 

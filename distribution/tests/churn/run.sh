@@ -3,7 +3,7 @@
 set -euo pipefail
 
 usage() {
-  echo "usage: $0 INSTALLATION/bin/nats-server ci|topology|fleet|faults|crash|replicas|order|qos|http|all|new|one [flags of churn]" >&2
+  echo "usage: $0 INSTALLATION/bin/nats-server ci|topology|single|cluster|supercluster|logins|fleet|faults|crash|replicas|order|qos|http|all|new|one [flags of churn]" >&2
   exit 2
 }
 
@@ -11,6 +11,35 @@ if [ $# -lt 2 ] || [ ! -f "$1" ] || [ ! -x "$1" ]; then
   usage
 fi
 server=$1 campaign=$2 flags=("${@:3}")
+
+clocks=clock-step,freeze,crash,consumer-pause,mqtt-session,message-erase
+single=(
+  "-servers 1 -alone -turns 10"
+  "-servers 1 -seed 1 -seeds 10 -sample 8"
+  "-servers 1 -seed 11 -seeds 10 -sample 8 -shards 3"
+  "-servers 1 -seeds 10 -sample 8 -turns 30 -ops $clocks"
+  "-servers 1 -queues -seeds 5 -sample 6"
+  "-servers 1 -shards 8 -upload -streams FILE,ARCHIVE -seeds 10 -turns 6 -operators 2"
+)
+cluster=(
+  "-servers 3 -seed 1 -seeds 10 -sample 6 -turns 10"
+  "-servers 3 -seed 11 -seeds 6 -sample 6 -turns 10 -shards 3"
+  "-servers 3 -seed 17 -seeds 4 -sample 6 -turns 10 -replicas 1"
+  "-servers 3 -seeds 10 -sample 6 -turns 30 -ops $clocks,stepdown"
+  "-servers 3 -replicas 1 -seeds 4 -sample 6 -ops balance,delete,restore,purge"
+  "-servers 3 -queues -seeds 5 -sample 4 -turns 10"
+  "-servers 3 -alone -sample 4 -turns 4"
+  "-servers 3 -shards 8 -upload -streams FILE -seeds 4 -turns 4 -operators 1"
+)
+supercluster=("-servers 5 -seeds 20 -sample 3 -turns 4")
+logins=(
+  "-logins oidc -servers 1 -seeds 2 -turns 50"
+  "-logins oidc -servers 3 -seeds 2 -turns 50"
+  "-logins pf4j -servers 3 -turns 30"
+  "-logins operator -servers 1 -seeds 2 -turns 50"
+  "-logins operator -servers 3 -seeds 2 -turns 50"
+)
+fleet=("-fleet 200 -servers 3 -seeds 10 -turns 5")
 
 case $campaign in
   ci)
@@ -31,41 +60,18 @@ case $campaign in
   topology)
     runs=("-servers 5 -alone -ops move-cluster,gateway-cut,server-return -streams QUEUE -turns 1 -operators 1")
     ;;
-  fleet)
-    runs=("-fleet 200 -servers 3 -seeds 10 -turns 5")
-    ;;
   faults | replicas) runs=("-workload $campaign") ;;
   crash) runs=("-workload crash -ops -clock-back -turns 24" "-workload crash -ops kill,clock-back -turns 8") ;;
   order) runs=("-workload order -turns 5" "-workload order -order-by none -ops kill-leader") ;;
   qos) runs=("-workload qos -turns 10" "-workload qos -servers 3 -turns 6") ;;
   http) runs=("-workload http -seeds 3 -turns 27" "-workload http -servers 1 -ops -stepdown -turns 24") ;;
   one) runs=("") ;;
-  all)
-    clocks=clock-step,freeze,crash,consumer-pause,mqtt-session,message-erase
-    runs=(
-      "-servers 1 -alone -turns 10"
-      "-servers 1 -seed 1 -seeds 10 -sample 8"
-      "-servers 1 -seed 11 -seeds 10 -sample 8 -shards 3"
-      "-servers 3 -seed 1 -seeds 10 -sample 6 -turns 10"
-      "-servers 3 -seed 11 -seeds 6 -sample 6 -turns 10 -shards 3"
-      "-servers 3 -seed 17 -seeds 4 -sample 6 -turns 10 -replicas 1"
-      "-servers 1 -seeds 10 -sample 8 -turns 30 -ops $clocks"
-      "-servers 3 -seeds 10 -sample 6 -turns 30 -ops $clocks,stepdown"
-      "-servers 3 -replicas 1 -seeds 4 -sample 6 -ops balance,delete,restore,purge"
-      "-servers 1 -queues -seeds 5 -sample 6"
-      "-servers 3 -queues -seeds 5 -sample 4 -turns 10"
-      "-servers 5 -seeds 20 -sample 3 -turns 4"
-      "-servers 3 -alone -sample 4 -turns 4"
-      "-servers 1 -shards 8 -upload -streams FILE,ARCHIVE -seeds 10 -turns 6 -operators 2"
-      "-servers 3 -shards 8 -upload -streams FILE -seeds 4 -turns 4 -operators 1"
-      "-logins oidc -servers 1 -seeds 2 -turns 50"
-      "-logins oidc -servers 3 -seeds 2 -turns 50"
-      "-logins pf4j -servers 3 -turns 30"
-      "-logins operator -servers 1 -seeds 2 -turns 50"
-      "-logins operator -servers 3 -seeds 2 -turns 50"
-      "-fleet 200 -servers 3 -seeds 10 -turns 5"
-    )
-    ;;
+  single) runs=("${single[@]}") ;;
+  cluster) runs=("${cluster[@]}") ;;
+  supercluster) runs=("${supercluster[@]}") ;;
+  logins) runs=("${logins[@]}") ;;
+  fleet) runs=("${fleet[@]}") ;;
+  all) runs=("${single[@]}" "${cluster[@]}" "${supercluster[@]}" "${logins[@]}" "${fleet[@]}") ;;
   new)
     seed=$(date +%s)
     runs=(

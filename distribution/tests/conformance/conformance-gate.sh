@@ -12,6 +12,7 @@
 #   GATE_SECONDS  time for all suites together (default 300; 0: no limit), without what has to be built or fetched once
 #   GATE_SEED     what the slice depends on in place of the commit, to repeat one
 #   GATE_SUITES   the suites in question (default: all)
+#   GATE_EXCEPT   file with listed tests that need not pass
 #   GATE_WORK     folder for sources, builds and results (default distribution/tests/conformance/target)
 #   CI_SUITES     folder with run-nats-py.sh and run-nats-js.sh; see README.md
 set -u
@@ -70,7 +71,7 @@ run_suite() { # suite seconds
     ?*) say "$suite: cannot be prepared: $error"; return 1 ;;
   esac
   RAN=$((RAN + 1))
-  python3 "$HERE/conformance-slice.py" "$HERE/$suite.txt" $((limit * 4 / 5)) "$SEED" | sort -u >"$names"
+  python3 "$HERE/conformance-slice.py" "$HERE/$suite.txt" $((limit * 4 / 5)) "$SEED" | grep -vxFf "${GATE_EXCEPT:-/dev/null}" | sort -u >"$names"
   run_tests "$suite" "$runner" "$names" "$limit" && return
   # The runners retry a test while other files run. In a whole suite, some timing test then meets a busy moment twice.
   [[ $limit -eq 0 && $CONF_JOBS -gt 1 && $suite != smoke-cli ]] || return
