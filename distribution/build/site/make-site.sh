@@ -8,5 +8,5 @@ rm -rf "$pages"
 mkdir -p "$pages"
 # The pages keep their paths, so the same links work in the repository and on the site.
 cd "$here/../../.."
-git ls-files LICENSE '*README.md' distribution/docs ':!*/src/*' | tar -cf - -T - | tar -C "$pages" -xf -
+git ls-files LICENSE '*README.md' 'distribution/tests/*.md' distribution/docs ':!*/src/*' | tar -cf - -T - | tar -C "$pages" -xf -
 PYTHONDONTWRITEBYTECODE=1 exec mkdocs build --strict --config-file "$here/mkdocs.yml"
