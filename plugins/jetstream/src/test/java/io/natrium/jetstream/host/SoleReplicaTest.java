@@ -1,11 +1,12 @@
 package io.natrium.jetstream.host;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.natrium.spi.session.Message;
 import java.util.List;
 import java.util.TreeMap;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -13,6 +14,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A stream that keeps its group although it has no other replica, so that no peer repairs it. */
 class SoleReplicaTest {
+
+  private static final String PADDING = "x".repeat(200);
 
   @AutoClose private final SimulatedWorld world = new SimulatedWorld(1);
 
@@ -25,12 +28,12 @@ class SoleReplicaTest {
     ImpatienceScenario run = new ImpatienceScenario(world, 3, 2);
     world.await(run.operator.scale(run.operator.metaLeader().orElseThrow(), 1));
     world.pass(10 * SimulatedWorld.SECOND);
-    SimulatedClients clients = new SimulatedClients(world);
-    IntStream.range(0, 9)
-        .forEach(
-            i -> clients.request("s.a", "Nats-Msg-Id: sole" + i, ("m" + i).repeat(100), ack -> {}));
-    world.pass(SimulatedWorld.SECOND);
     SimulatedServer server = run.leader().orElseThrow();
+    for (int i = 0; i < 9; i++) {
+      world.publish(
+          server, "s.a", Message.of("s.a", null, null, ("sole" + i + PADDING).getBytes(UTF_8)));
+    }
+    world.pass(SimulatedWorld.SECOND);
     TreeMap<Long, String> missing = new TreeMap<>(server.messages());
     long last = missing.lastKey();
     run.stop(server);
@@ -41,7 +44,7 @@ class SoleReplicaTest {
     SimulatedServer restarted = run.leader().orElseThrow();
     missing.keySet().removeAll(restarted.messages().keySet());
     assertTrue(
-        missing.containsValue(("m" + hit).repeat(100)) && missing.size() <= 2, missing::toString);
+        missing.containsValue("sole" + hit + PADDING) && missing.size() <= 2, missing::toString);
     var messages = restarted.stream().orElseThrow().messages();
     assertEquals(List.copyOf(missing.keySet()), messages.losses().listed());
     assertEquals(last, messages.lastSequence());
