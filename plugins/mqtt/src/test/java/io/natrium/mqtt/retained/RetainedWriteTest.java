@@ -39,7 +39,8 @@ class RetainedWriteTest {
             new Requests(client, "inbox", ForkJoinPool.commonPool()),
             "",
             () -> Duration.ofSeconds(30));
-    new MqttStreams(api, 1).open().toCompletableFuture().join();
+    // No session is stored, so none has to be rebuilt.
+    new MqttStreams(api, 1, null).open(false).toCompletableFuture().join();
   }
 
   @AfterAll
