@@ -19,7 +19,7 @@ while js.fetch("HUGE", "c", 2000):
 cluster.stop("c")
 cluster.wipe("c")
 cluster.launch("c")
-healthy = cluster.healthy("c", 90)
+healthy = cluster.healthy("c", 40)
 check("a server with an empty store becomes healthy", healthy, cluster.health("c"))
 if not healthy:
     done()

@@ -397,6 +397,7 @@ class PagedReadTest {
     cluster.found(3);
     server = cluster.leader().orElseThrow();
     await(server.streams.create(StreamConfig.builder().name("T").subjects(List.of("t")).build()));
+    server.checkpointNow(); // or the gap would fall into a chunk that is too small for paging
     fill();
     String wiped =
         cluster.members().stream()

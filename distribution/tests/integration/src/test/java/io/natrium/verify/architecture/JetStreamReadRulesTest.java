@@ -31,6 +31,7 @@ class JetStreamReadRulesTest {
           "StreamTable.restore",
           "StreamTable.restored",
           "StreamTable.recovered",
+          "StreamLosses.recovered",
           "StreamReplica.apply",
           "StreamReplica.install",
           "StreamReplica.installed",
