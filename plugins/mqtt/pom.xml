@@ -31,7 +31,7 @@
             <manifestEntries>
               <Plugin-Id>mqtt</Plugin-Id>
               <Plugin-Class>io.natrium.mqtt.MqttPlugin</Plugin-Class>
-              <Plugin-Dependencies>tcp, jetstream?</Plugin-Dependencies>
+              <Plugin-Dependencies>tcp</Plugin-Dependencies>
               <Natrium-Start>configured</Natrium-Start>
               <Natrium-Prepared>true</Natrium-Prepared>
             </manifestEntries>

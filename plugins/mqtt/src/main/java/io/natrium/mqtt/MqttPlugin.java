@@ -6,10 +6,12 @@ import io.natrium.mqtt.options.MqttOptions;
 import io.natrium.mqtt.options.MqttSection;
 import io.natrium.spi.account.UserDirectory;
 import io.natrium.spi.config.ReloadPlan;
+import io.natrium.spi.link.LeaderHandover;
 import io.natrium.spi.plugin.ConfigHandle;
 import io.natrium.spi.plugin.Declaration;
 import io.natrium.spi.plugin.DrainReason;
 import io.natrium.spi.plugin.PluginContext;
+import io.natrium.spi.plugin.PluginReloads;
 import io.natrium.spi.plugin.ServerPlugin;
 import io.natrium.spi.transport.TlsPolicy;
 import io.natrium.spi.transport.TransportProvider;
@@ -39,6 +41,9 @@ public final class MqttPlugin implements ServerPlugin {
   public void declare(Declaration declaration) {
     options = declaration.section(new MqttSection(this::plan));
     declaration.uses(UserDirectory.class, false).uses(TlsPolicy.class, false).drainsFirst();
+    // This service of jetstream only orders the start and the stop. A dependency in the manifest
+    // would close all devices whenever jetstream is reloaded.
+    declaration.uses(LeaderHandover.class, false).uses(PluginReloads.class, false);
   }
 
   @Override

@@ -4,10 +4,12 @@ import io.natrium.kernel.plugin.PluginState;
 import io.natrium.kernel.plugin.context.RegistrationLedger.Kind;
 import io.natrium.spi.monitor.HealthCheck;
 import io.natrium.spi.monitor.MonitorRequest;
-import java.util.ArrayList;
-import java.util.List;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
@@ -24,11 +26,16 @@ final class PluginHealth implements HealthCheck {
     RECOVERING
   }
 
+  /** A probe that fails during so short a reload would restart or unlist a server that works. */
+  private static final Duration BRIEF_RELOAD = Duration.ofSeconds(10);
+
   private final PluginTable table;
+  private final RunningReloads reloads;
   private final PluginTurn turn;
   private final Map<String, Expectation> expected = new ConcurrentHashMap<>();
 
-  PluginHealth(PluginTable table, PluginTurn turn) {
+  PluginHealth(PluginTable table, PluginTurn turn, RunningReloads reloads) {
+    this.reloads = reloads;
     this.table = table;
     this.turn = turn;
   }
@@ -69,29 +76,34 @@ final class PluginHealth implements HealthCheck {
     if (request.flag("js-enabled-only") || request.flag("js-server-only")) {
       return Optional.empty();
     }
-    List<String> causes = new ArrayList<>();
-    List<String> effects = new ArrayList<>();
+    // Asked before and after the plugins, because a reload may end or begin in between.
+    Set<String> excused = new HashSet<>(reloads.shorterThan(BRIEF_RELOAD));
+    Map<String, String> causes = new LinkedHashMap<>();
+    Map<String, String> effects = new LinkedHashMap<>();
     for (HostedPlugin plugin : table.all()) {
       Optional<String> failure = plugin.failure();
       if (failure.isPresent()) {
-        causes.add(plugin.id() + " failed: " + failure.get());
+        causes.put(plugin.id(), "failed: " + failure.get());
       } else if (plugin.logins().isBroken()) {
-        causes.add(plugin.id() + " is broken: " + plugin.logins().fault());
+        causes.put(plugin.id(), "is broken: " + plugin.logins().fault());
       } else if (expected.containsKey(plugin.id()) && !plugin.is(PluginState.ACTIVE)) {
         String reason = plugin.reason();
-        effects.add(plugin.id() + " is not running" + (reason.isEmpty() ? "" : ": " + reason));
+        effects.put(plugin.id(), "is not running" + (reason.isEmpty() ? "" : ": " + reason));
       }
     }
     for (String id : expected.keySet()) {
       if (table.find(id).isEmpty()) {
-        causes.add(id + " is configured but not loaded");
+        causes.put(id, "is configured but not loaded");
       }
     }
-    causes.addAll(effects);
+    causes.putAll(effects);
+    excused.addAll(reloads.shorterThan(BRIEF_RELOAD));
+    causes.keySet().removeAll(excused);
+    causes.replaceAll((id, what) -> id + ' ' + what);
     return causes.isEmpty()
         ? Optional.empty()
         : Optional.of(
-            new Problem(String.join("; ", causes))
+            new Problem(String.join("; ", causes.values()))
                 .remedy(
                     "unless the log announces a restart, fix the cause and reload the plugin, or"
                         + " remove it and its keys"));

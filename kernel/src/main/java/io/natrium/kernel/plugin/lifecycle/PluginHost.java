@@ -14,6 +14,7 @@ import io.natrium.kernel.plugin.source.PluginSource;
 import io.natrium.spi.config.ConfigSection;
 import io.natrium.spi.monitor.HealthCheck;
 import io.natrium.spi.plugin.DrainReason;
+import io.natrium.spi.plugin.PluginReloads;
 import io.natrium.spi.plugin.ServerReady;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -76,6 +77,7 @@ public final class PluginHost implements AutoCloseable {
   private final ThreadPoolExecutor operations;
   private final ScheduledExecutorService timer =
       spawner.timer("natrium-plugin-restarts", Thread.NORM_PRIORITY);
+  private final RunningReloads reloading;
   private final PluginHealth health;
   private final TransportLoss transportLoss;
   private Supervisor supervisor; // with the turn only; null unless the server is in service
@@ -103,7 +105,9 @@ public final class PluginHost implements AutoCloseable {
     this.demanded = new DemandedPlugins(table, phases, environment);
     this.discovery = new Discovery(table, environment, this.sources);
     this.hot = new HotOperations(table, phases, environment, demanded, discovery, this.sources);
-    this.health = new PluginHealth(table, turn);
+    this.reloading = new RunningReloads(table);
+    offer(PluginReloads.class, reloading);
+    this.health = new PluginHealth(table, turn, reloading);
     this.transportLoss = new TransportLoss(table, this::schedule);
     this.operations =
         new ThreadPoolExecutor(
@@ -349,11 +353,11 @@ public final class PluginHost implements AutoCloseable {
 
   /** Replaces a plugin by what its jar holds now, with the same options. */
   public CompletableFuture<PluginResult> reload(String id, Duration grace) {
-    return change(id, () -> hot.reload(id, Optional.empty(), grace));
+    return change(id, () -> reloading.run(id, () -> hot.reload(id, Optional.empty(), grace)));
   }
 
   CompletableFuture<PluginResult> replace(String id, Path jar, Duration grace) {
-    return change(id, () -> hot.reload(id, Optional.of(jar), grace));
+    return change(id, () -> reloading.run(id, () -> hot.reload(id, Optional.of(jar), grace)));
   }
 
   Optional<String> pluginIn(Path file) {

@@ -81,9 +81,21 @@ final class PluginTable {
     return find(id).flatMap(HostedPlugin::loader);
   }
 
+  /** Those that use its services and have kept running must still stop before it. */
   void markStarted(HostedPlugin plugin) {
     started.remove(plugin);
-    started.add(plugin);
+    List<HostedPlugin> last = new ArrayList<>(List.of(plugin));
+    for (HostedPlugin other : started) {
+      if (last.stream().anyMatch(moved -> isTiedTo(other, moved))) {
+        last.add(other);
+      }
+    }
+    if (last.stream().skip(1).anyMatch(user -> isTiedTo(plugin, user))) { // a circle
+      started.add(plugin);
+    } else {
+      started.removeAll(last);
+      started.addAll(last);
+    }
   }
 
   /** Those of the plugins that run, the latest started first. */

@@ -21,7 +21,7 @@ class MqttPluginContractTest extends PluginContractTest {
   @Override
   protected Path jar() throws IOException {
     return PluginJar.of("mqtt", MqttPlugin.class)
-        .manifest("Plugin-Dependencies", "tcp, jetstream?")
+        .manifest("Plugin-Dependencies", "tcp")
         .libraries("caffeine-")
         .write(folder(), "mqtt.jar");
   }
