@@ -3,6 +3,7 @@ package io.natrium.kernel.plugin.lifecycle;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import io.natrium.spi.link.LeaderHandover;
 import io.natrium.spi.monitor.MonitorRequest;
 import io.natrium.spi.plugin.PluginReloads;
 import java.util.List;
@@ -15,10 +16,10 @@ class RunningReloadsTest {
 
   private final List<String> calls = new CopyOnWriteArrayList<>();
   private final ScriptedPlugin store =
-      new ScriptedPlugin("store", calls).declaring(it -> it.provides(Runnable.class));
+      new ScriptedPlugin("store", calls).declaring(it -> it.provides(LeaderHandover.class));
   private final ScriptedPlugin user =
       new ScriptedPlugin("user", calls)
-          .declaring(it -> it.uses(Runnable.class, false).uses(PluginReloads.class, false));
+          .declaring(it -> it.uses(LeaderHandover.class, false).uses(PluginReloads.class, false));
   private final HostKit kit = new HostKit().add("user", user).add("store", store);
   private volatile PluginReloads reloads;
 
