@@ -1,6 +1,7 @@
 package io.natrium.kernel.conductor;
 
 import io.natrium.kernel.plugin.context.Departures;
+import io.natrium.kernel.protocol.ClientProtocol;
 import io.natrium.kernel.session.Connections;
 import io.natrium.kernel.session.Session;
 import io.natrium.spi.session.CloseReason;
@@ -35,20 +36,36 @@ record LeavingSessions(Connections connections) implements Departures {
         leaving.add(session);
       }
     }
+    List<String> names = new ArrayList<>(schemes);
+    names.addAll(protocols);
+    close(leaving, names, grace);
+    return () -> endForgotten(schemes);
+  }
+
+  @Override
+  public Duration sendClientsAway(String scheme, Duration grace) {
+    List<Session> leaving = new ArrayList<>(connections.all());
+    leaving.removeIf(
+        session ->
+            !session.channel().peer().scheme().equals(scheme)
+                || !session.protocol().equals(ClientProtocol.NAME));
+    return close(leaving, List.of(scheme), grace);
+  }
+
+  /** Gives the time until the last close. */
+  private static Duration close(List<Session> leaving, List<String> names, Duration grace) {
     if (!leaving.isEmpty()) {
-      List<String> names = new ArrayList<>(schemes);
-      names.addAll(protocols);
       LOG.info("Closing {} connections of {}", leaving.size(), names);
       try {
-        close(leaving, grace);
+        return spread(leaving, grace);
       } catch (RuntimeException e) { // of a transport whose loops have ended already
         LOG.warn("Connections of {} cannot be closed: {}", names, e.toString());
       }
     }
-    return () -> endForgotten(schemes);
+    return Duration.ZERO;
   }
 
-  private static void close(List<Session> leaving, Duration grace) {
+  private static Duration spread(List<Session> leaving, Duration grace) {
     leaving.forEach(session -> session.announcements().tellLeaving());
     Collections.shuffle(leaving, ThreadLocalRandom.current());
     long edge = Math.min(grace.toNanos() / EDGE, LONGEST_EDGE.toNanos());
@@ -60,6 +77,7 @@ record LeavingSessions(Connections connections) implements Departures {
           .closeAfter(
               Duration.ofNanos(edge + spread / leaving.size() * i), CloseReason.SERVER_SHUTDOWN);
     }
+    return Duration.ofNanos(edge + spread / leaving.size() * (leaving.size() - 1));
   }
 
   /** Ends the sessions of transports that stopped without closing their channels. */

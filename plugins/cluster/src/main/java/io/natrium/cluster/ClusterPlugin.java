@@ -183,6 +183,9 @@ public final class ClusterPlugin implements ServerPlugin {
     }
     ownInfo.leaves();
     mesh.tellAll();
+    if (reason == DrainReason.RELOAD) {
+      mesh.announceReload();
+    }
     return listener.stopAccepting();
   }
 

@@ -5,6 +5,7 @@ import io.natrium.gateway.config.GatewaySection;
 import io.natrium.gateway.link.Supercluster;
 import io.natrium.gateway.monitor.GatewayDescription;
 import io.natrium.gateway.monitor.GatewayzDocument;
+import io.natrium.shared.link.LinkConnection;
 import io.natrium.shared.link.LinkListener;
 import io.natrium.shared.link.OtherServers;
 import io.natrium.shared.link.StreamsElsewhere;
@@ -121,6 +122,9 @@ public final class GatewayPlugin implements ServerPlugin {
       return CompletableFuture.completedFuture(null);
     }
     running.supercluster().leave();
+    if (reason == DrainReason.RELOAD) {
+      running.supercluster().inbound().forEach(LinkConnection::announceReload);
+    }
     return running.listener().stopAccepting();
   }
 

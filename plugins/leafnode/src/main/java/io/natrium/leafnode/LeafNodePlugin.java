@@ -64,6 +64,13 @@ public final class LeafNodePlugin implements ServerPlugin {
   }
 
   @Override
+  public void beforeDrain(DrainReason reason, Duration grace) {
+    if (running != null && reason == DrainReason.RELOAD) {
+      running.announceReload();
+    }
+  }
+
+  @Override
   public CompletionStage<Void> drain(DrainReason reason, Duration grace) {
     return running == null ? CompletableFuture.completedStage(null) : running.drain(reason);
   }

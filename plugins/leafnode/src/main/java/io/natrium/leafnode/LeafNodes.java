@@ -7,6 +7,7 @@ import io.natrium.leafnode.link.LeafTable;
 import io.natrium.leafnode.link.LocalServer;
 import io.natrium.leafnode.monitor.LeafDescription;
 import io.natrium.leafnode.solicit.Remotes;
+import io.natrium.shared.link.LinkConnection;
 import io.natrium.spi.account.AccountChanges;
 import io.natrium.spi.account.UserCheck;
 import io.natrium.spi.config.ReloadPlan;
@@ -106,6 +107,11 @@ final class LeafNodes {
           listener.ifPresent(LeafListener::review);
           remotes.follow();
         });
+  }
+
+  /** Has leaf nodes dial again as soon as their connections close. */
+  void announceReload() {
+    server.table().established().forEach(LinkConnection::announceReload);
   }
 
   /** In lame duck mode and at a shutdown, the server closes the connections with its clients. */

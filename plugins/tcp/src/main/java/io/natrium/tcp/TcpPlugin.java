@@ -41,6 +41,9 @@ public final class TcpPlugin implements ServerPlugin {
   private static final Logger LOG = LoggerFactory.getLogger(TcpPlugin.class);
   private static final Duration STOP_LIMIT = Duration.ofSeconds(5);
 
+  /** In a reload, a peer that does not read must not keep the ports closed. */
+  private static final Duration LAST_FLUSH = Duration.ofMillis(150);
+
   private final LoopOptions options;
   private ConfigHandle<StaplingOptions> stapling;
   private ConfigHandle<CacheOptions> cache;
@@ -164,6 +167,9 @@ public final class TcpPlugin implements ServerPlugin {
   @Override
   public CompletionStage<Void> drain(DrainReason reason, Duration grace) {
     LOG.debug("Draining because of {}", reason);
+    if (transport != null && reason == DrainReason.RELOAD) {
+      transport.cutOffAfter(grace.plus(LAST_FLUSH));
+    }
     return transport == null ? CompletableFuture.completedFuture(null) : transport.drain(grace);
   }
 

@@ -176,6 +176,11 @@ final class TcpTransport implements NettyTransport {
     }
   }
 
+  /** See {@link Loops#cutOffAfter}. */
+  void cutOffAfter(Duration delay) {
+    loops.cutOffAfter(delay);
+  }
+
   /** Closes what is open and ends the loops. Blocks. */
   boolean stop(Duration limit) throws InterruptedException {
     stapling.stop();

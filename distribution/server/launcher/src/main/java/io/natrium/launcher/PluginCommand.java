@@ -26,13 +26,14 @@ final class PluginCommand {
       """
       usage: natrium plugin list [DIRECTORY]
              natrium plugin verify [DIRECTORY | JAR...]
-             natrium plugin install JAR | ID [--monitor URL]
-             natrium plugin reload ID [--monitor URL]
-             natrium plugin remove ID [--monitor URL]
+             natrium plugin install JAR | ID [--monitor URL] [--dry-run]
+             natrium plugin reload ID [--monitor URL] [--dry-run]
+             natrium plugin remove ID [--monitor URL] [--dry-run]
       list shows what the manifests of the jars say. verify also reads every byte, loads each
       plugin as -t does, and lists its extensions, configuration keys and services.
       install, reload and remove change the plugins directory, which a running server follows.
       With --monitor, the URL of its monitoring port, they wait for the result.
+      They first print which plugins restart and what closes; --dry-run prints only that.
       """;
 
   private final Path standard;
@@ -52,18 +53,19 @@ final class PluginCommand {
    */
   int run(List<String> arguments) {
     String verb = arguments.isEmpty() ? "" : arguments.get(0);
-    List<String> names = arguments.isEmpty() ? List.of() : arguments.subList(1, arguments.size());
+    List<String> names = new ArrayList<>(arguments.stream().skip(1).toList());
     boolean verify = verb.equals("verify");
+    boolean isChange = Set.of("install", "reload", "remove").contains(verb);
+    boolean dryRun = isChange && names.remove("--dry-run");
     boolean changes =
-        Set.of("install", "reload", "remove").contains(verb)
-            && (names.size() == 1 || (names.size() == 3 && names.get(1).equals("--monitor")));
+        isChange && (names.size() == 1 || (names.size() == 3 && names.get(1).equals("--monitor")));
     if (!verify && !changes && (!verb.equals("list") || names.size() > 1)) {
       err.print(USAGE);
       return MISUSED;
     }
     try {
       if (changes) {
-        out.println(change(verb, names));
+        change(verb, names, dryRun).lines().forEach(out::println);
         return 0;
       }
       return print(inspect(names, verify));
@@ -77,7 +79,7 @@ final class PluginCommand {
     return FAILED;
   }
 
-  private String change(String verb, List<String> arguments) throws IOException {
+  private String change(String verb, List<String> arguments, boolean dryRun) throws IOException {
     if (standard == null || !Files.isDirectory(standard)) {
       throw new IOException("there is no plugins directory " + standard);
     }
@@ -86,6 +88,10 @@ final class PluginCommand {
             standard,
             BuiltInPlugins.beside(standard),
             arguments.size() > 1 ? new MonitoredServer(arguments.get(2)) : PluginChanges.UNSEEN);
+    changes.announcingTo(out::println);
+    if (dryRun) {
+      changes.dryRun();
+    }
     return switch (verb) {
       case "install" -> changes.install(arguments.get(0));
       case "reload" -> changes.reload(arguments.get(0));

@@ -5,7 +5,7 @@ import java.util.Set;
 
 /**
  * Told when a plugin goes that network peers reach the server through. Thread: the control thread
- * of the plugin; must not block.
+ * of the plugin, or that of the operation; must not block.
  */
 @FunctionalInterface
 public interface Departures {
@@ -21,4 +21,13 @@ public interface Departures {
    * @return to be run once the plugin and its threads have stopped: ends what a transport forgot
    */
   Runnable leave(Set<String> schemes, Set<String> protocols, Duration grace);
+
+  /**
+   * Asks for the NATS clients of a transport that still accepts connections to be closed.
+   *
+   * @return the time until the last one is closed, within the grace
+   */
+  default Duration sendClientsAway(String scheme, Duration grace) {
+    return Duration.ZERO;
+  }
 }

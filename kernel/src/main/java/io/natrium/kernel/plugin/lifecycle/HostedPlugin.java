@@ -71,7 +71,8 @@ final class HostedPlugin {
   private volatile ClassLoader loader;
   private ControlThread control;
   private volatile ServerPlugin entry;
-  private HostedDeclaration declaration;
+  private volatile HostedDeclaration declaration;
+  private volatile boolean usesTransport;
   private volatile StartScope scope;
   private Departures departures = Departures.NONE;
   private final List<Runnable> remainders = new CopyOnWriteArrayList<>(); // added to by its code
@@ -112,11 +113,11 @@ final class HostedPlugin {
   }
 
   Set<Class<?>> provided() {
-    return declaration == null ? Set.of() : declaration.provided();
+    return Optional.ofNullable(declaration).map(HostedDeclaration::provided).orElse(Set.of());
   }
 
   Map<Class<?>, Boolean> used() {
-    return declaration == null ? Map.of() : declaration.used();
+    return Optional.ofNullable(declaration).map(HostedDeclaration::used).orElse(Map.of());
   }
 
   /** Whether it is to start even if no other plugin needs it. */
@@ -365,7 +366,7 @@ final class HostedPlugin {
             control,
             environment.services(),
             scope,
-            schemeCheck);
+            schemeCheck.andThen(scheme -> usesTransport = true));
     long began = System.nanoTime();
     try {
       await(
@@ -405,6 +406,11 @@ final class HostedPlugin {
         .anyMatch(kind -> !registered(kind).isEmpty());
   }
 
+  /** Whether connections may close with it, also those that it dials. Thread: any. */
+  boolean hasConnections() {
+    return isRunning() && (usesTransport || carriesPeers() || !registered(Kind.LINK).isEmpty());
+  }
+
   /** The names of its registrations of one kind. Thread: any. */
   Set<String> registered(Kind kind) {
     StartScope running = scope;
@@ -417,6 +423,11 @@ final class HostedPlugin {
 
   /** Asks it to finish; the answer is waited for with {@link Drain#await}. */
   Drain beginDrain(DrainReason why, Duration grace) {
+    return beginDrain(why, grace, grace);
+  }
+
+  /** The same where its peers may stay for only a part of the grace. */
+  Drain beginDrain(DrainReason why, Duration grace, Duration stay) {
     boolean leaves = why == DrainReason.UNLOAD || why == DrainReason.RELOAD;
     if (state != PluginState.FAILED) {
       state = PluginState.DRAINING;
@@ -433,11 +444,11 @@ final class HostedPlugin {
                 scope.ledger().quiet();
               }
               if (leaves) {
-                closeEntrances(scope.ledger(), grace);
+                closeEntrances(scope.ledger(), stay);
               } else if (why == DrainReason.SHUTDOWN) {
                 scope.ledger().close(PEER_ENTRANCES, leave);
               }
-              return entry.drain(why, grace);
+              return entry.drain(why, stay);
             }));
   }
 

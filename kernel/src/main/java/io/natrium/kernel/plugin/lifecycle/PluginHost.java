@@ -497,6 +497,19 @@ public final class PluginHost implements AutoCloseable {
     return table.find(id).flatMap(plugin -> plugin.unit().checksum());
   }
 
+  /** The other running plugins that stop when a plugin is reloaded or unloaded. */
+  List<String> dependents(String id) {
+    return table.find(id).map(table::affectedBy).orElse(Set.of()).stream()
+        .filter(other -> other.isRunning() && !other.id().equals(id))
+        .map(HostedPlugin::id)
+        .sorted()
+        .toList();
+  }
+
+  boolean hasConnections(String id) {
+    return table.find(id).filter(HostedPlugin::hasConnections).isPresent();
+  }
+
   /** How many unloaded plugins left something behind that holds their classes. */
   public long uncollected() {
     return loaders.uncollected();

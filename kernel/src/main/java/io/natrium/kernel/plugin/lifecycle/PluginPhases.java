@@ -4,6 +4,8 @@ import io.natrium.kernel.auth.AuthenticatorSlots;
 import io.natrium.kernel.intercept.InterceptorSlots;
 import io.natrium.kernel.plugin.PluginState;
 import io.natrium.kernel.plugin.context.KernelServices;
+import io.natrium.kernel.plugin.context.RegistrationLedger.Kind;
+import io.natrium.spi.link.LinkRole;
 import io.natrium.spi.plugin.DrainReason;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -13,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -26,6 +29,10 @@ final class PluginPhases {
 
   private static final Logger LOG = LoggerFactory.getLogger(PluginPhases.class);
   private static final Duration SETTLE = Duration.ofSeconds(2);
+  private static final String TCP = "tcp";
+
+  /** How long peers stay in a reload of {@code tcp} once their port is closed. */
+  private static final Duration BRIEF_STAY = Duration.ofMillis(50);
 
   private final PluginTable table;
   private final HostEnvironment environment;
@@ -163,12 +170,28 @@ final class PluginPhases {
   void drain(Predicate<HostedPlugin> which, DrainReason why, Duration grace) {
     List<HostedPlugin> running = table.stopOrder(plugin -> which.test(plugin) && mayDrain(plugin));
     long end = System.nanoTime() + grace.toNanos();
+    boolean closesAllPorts =
+        why == DrainReason.RELOAD
+            && running.stream().anyMatch(plugin -> plugin.registered(Kind.TRANSPORT).contains(TCP));
+    if (closesAllPorts && running.stream().anyMatch(PluginPhases::hasRoutes)) {
+      // Clients move to the other servers one by one, while the ports and routes still work.
+      Duration moving = kernel.departures().sendClientsAway(TCP, grace.dividedBy(2));
+      environment.turn().await(new CompletableFuture<>(), moving, null);
+    }
     for (List<HostedPlugin> level : levels(running)) {
       Duration left = Duration.ofNanos(Math.max(0, end - System.nanoTime()));
       List<Drain> drains = new ArrayList<>();
-      level.forEach(plugin -> drains.add(plugin.beginDrain(why, left)));
+      for (HostedPlugin plugin : level) {
+        boolean hurries = closesAllPorts && plugin.carriesPeers() && left.compareTo(BRIEF_STAY) > 0;
+        drains.add(plugin.beginDrain(why, left, hurries ? BRIEF_STAY : left));
+      }
       drains.forEach(Drain::await);
     }
+  }
+
+  private static boolean hasRoutes(HostedPlugin plugin) {
+    return plugin.registered(Kind.LINK).stream()
+        .anyMatch(name -> name.startsWith(LinkRole.ROUTE.name()));
   }
 
   private static boolean mayDrain(HostedPlugin plugin) {

@@ -19,7 +19,8 @@ import java.util.stream.Collectors;
 
 /**
  * The plugins of a host, what they need of each other, and in which order they started. Owner: the
- * thread that runs the host's operations; {@link #all} may be called from any.
+ * thread that runs the host's operations; {@link #all} and {@link #affectedBy} may be called from
+ * any.
  */
 final class PluginTable {
 

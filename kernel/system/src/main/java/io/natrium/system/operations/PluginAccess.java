@@ -24,7 +24,7 @@ public final class PluginAccess {
   /** Begins to answer and to watch. */
   public PluginAccess(SystemPort port, ServerHeader header, PluginExecutors executors) {
     PluginControl host = port.plugins();
-    service = PluginService.open(host, header, port.client(), executors.serial("plugins"));
+    service = PluginService.open(host, header, port.client(), executors.pool("plugins", 1));
     if (host.watchesDirectories()) {
       for (Path directory : host.directories()) {
         PluginDirectoryWatcher watcher =

@@ -3,6 +3,7 @@ package io.natrium.system.operations;
 import io.natrium.spi.session.InternalClient;
 import io.natrium.spi.session.Message;
 import io.natrium.spi.session.MessageSink;
+import io.natrium.spi.session.PublishResult;
 import io.natrium.spi.system.PluginControl;
 import io.natrium.spi.system.PluginControl.Result;
 import io.natrium.system.monitor.ServerHeader;
@@ -10,7 +11,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -19,20 +21,24 @@ import org.slf4j.LoggerFactory;
  * Answers {@code $SYS.REQ.SERVER.<id>.PLUGIN.LIST}, {@code LOAD}, {@code UNLOAD} and {@code RELOAD}
  * in the system account. A jar is loaded by its name from a plugins directory, never by a path.
  *
- * <p>Thread: one of its own, which exists while there are requests and never waits for the host: an
- * operation answers when it is over, and {@code LIST} answers meanwhile.
+ * <p>Thread: one of its own, which never waits for the host: an operation answers when it is over,
+ * and {@code LIST} answers meanwhile.
  */
 final class PluginService implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(PluginService.class);
   private static final String JAR = ".jar";
   private static final String ZIP = ".zip";
+  private static final long RETRY_MILLIS = 100;
+
+  /** So an answer waits half a minute for the way back to the requester. */
+  private static final int MAX_RETRIES = 300;
 
   private final PluginControl host;
   private final List<Path> directories;
   private final PluginAnswers answers;
   private final InternalClient client;
-  private final Executor thread;
+  private final ScheduledExecutorService thread;
 
   /** One verb of the service. */
   private interface Verb {
@@ -40,7 +46,10 @@ final class PluginService implements AutoCloseable {
   }
 
   private PluginService(
-      PluginControl host, PluginAnswers answers, InternalClient client, Executor thread) {
+      PluginControl host,
+      PluginAnswers answers,
+      InternalClient client,
+      ScheduledExecutorService thread) {
     this.host = host;
     this.directories = host.directories();
     this.answers = answers;
@@ -54,7 +63,10 @@ final class PluginService implements AutoCloseable {
    * @param client of the system account; closed with the service
    */
   static PluginService open(
-      PluginControl host, ServerHeader header, InternalClient client, Executor thread) {
+      PluginControl host,
+      ServerHeader header,
+      InternalClient client,
+      ScheduledExecutorService thread) {
     PluginService service = new PluginService(host, new PluginAnswers(header), client, thread);
     String prefix = "$SYS.REQ.SERVER." + header.identity().id() + ".PLUGIN.";
     service.serve(prefix + "LIST", service::list);
@@ -82,9 +94,16 @@ final class PluginService implements AutoCloseable {
                 return answers.error(
                     PluginAnswers.FAILED, "the request has failed; see the log of the server");
               })
-          .thenAccept(answer -> client.publish(reply, answer));
+          .thenAccept(answer -> send(reply, answer, MAX_RETRIES));
     } catch (BadPluginRequest bad) {
       client.publish(reply, answers.error(PluginAnswers.BAD_REQUEST, bad.getMessage()));
+    }
+  }
+
+  /** The operation may have closed the link that the request came by. */
+  private void send(String reply, byte[] answer, int retries) {
+    if (client.publish(reply, answer) == PublishResult.NO_INTEREST && retries > 0) {
+      thread.schedule(() -> send(reply, answer, retries - 1), RETRY_MILLIS, TimeUnit.MILLISECONDS);
     }
   }
 

@@ -208,6 +208,11 @@ public final class ClusterMesh implements Mesh {
     gossip.tell(ownInfo.get().fields());
   }
 
+  /** Has the other servers dial again as soon as the routes close. */
+  public void announceReload() {
+    table.all().forEach(RouteConnection::announceReload);
+  }
+
   /** Closes the connections to servers that are not in the cluster of that name. */
   public void keepOnly(String cluster) {
     table.all().stream()

@@ -218,6 +218,10 @@ final class RouteDialer {
   private void failed(Goal goal, String why) {
     goal.address = null;
     attempted(goal);
+    if (goal.backoff.awaitsReload()) {
+      later(goal, Backoff.reloadPauseMillis());
+      return;
+    }
     goal.backoff.failed();
     boolean wanted =
         goal.explicit || goal.backoff.failures() <= 1 + options.get().timing().connectRetries();
@@ -298,7 +302,8 @@ final class RouteDialer {
         goal.address = null;
         goal.backoff.failed();
       }
-      boolean soon = refused && goal.backoff.failures() <= QUICK_TRIES;
+      goal.backoff.lost(route);
+      boolean soon = refused ? goal.backoff.failures() <= QUICK_TRIES : goal.backoff.awaitsReload();
       later(goal, soon ? Backoff.spreadMillis() : Backoff.afterLossOf(route));
     }
   }

@@ -180,7 +180,10 @@ public final class RouteConnection extends LinkConnection implements LinkHeads {
         require(target != null || state != State.GREETING, verb); // strangers write no log
         refused(buffer, start, end);
       }
-      case OK -> require(state == State.ESTABLISHED, verb);
+      case OK -> {
+        require(state == State.ESTABLISHED, verb);
+        noted(buffer, start, end);
+      }
       default -> require(false, verb);
     }
   }

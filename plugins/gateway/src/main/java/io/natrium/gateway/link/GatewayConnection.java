@@ -139,7 +139,8 @@ public abstract sealed class GatewayConnection extends LinkConnection
       case PING -> pinged();
       case PONG -> ponged();
       case ERROR -> refused(buffer, start, end);
-      default -> require(verb == Verb.OK, verb);
+      case OK -> noted(buffer, start, end);
+      default -> require(false, verb);
     }
   }
 

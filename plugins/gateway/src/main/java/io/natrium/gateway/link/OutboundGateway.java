@@ -167,6 +167,6 @@ final class OutboundGateway extends GatewayConnection {
   protected void closed(String why) {
     super.closed(why);
     rules.close();
-    supercluster.thread().run(() -> remote.lost(why));
+    supercluster.thread().run(() -> remote.closed(this, why));
   }
 }

@@ -95,7 +95,9 @@ public final class RemoteCluster {
     untried.clear();
     untried.addAll(urls());
     Collections.shuffle(untried);
-    backoff.failed(); // counts the round, until a connection shows that it did not fail
+    if (!backoff.awaitsReload()) {
+      backoff.failed(); // counts the round, until a connection shows that it did not fail
+    }
     dialNext();
   }
 
@@ -113,6 +115,8 @@ public final class RemoteCluster {
               tried.dialSpec(urls()),
               new OutboundGateway(supercluster, this, withCredentials(tried)),
               this::lost);
+    } else if (backoff.awaitsReload()) {
+      supercluster.thread().after(Backoff.reloadPauseMillis(), this::dial);
     } else if (isWanted() || backoff.isPatient()) {
       supercluster
           .thread()
@@ -150,10 +154,18 @@ public final class RemoteCluster {
     }
   }
 
+  /** A connection has ended, in its handshake or later. */
+  void closed(OutboundGateway over, String why) {
+    backoff.lost(over);
+    lost(why);
+  }
+
   /** The connection, or the attempt at one, is over. */
-  void lost(String why) {
+  private void lost(String why) {
     if (connection != null) {
-      supercluster.thread().after(Backoff.afterLossOf(connection), this::dial);
+      long pause =
+          backoff.awaitsReload() ? Backoff.reloadPauseMillis() : Backoff.afterLossOf(connection);
+      supercluster.thread().after(pause, this::dial);
       connection = null;
       return;
     }
@@ -163,7 +175,7 @@ public final class RemoteCluster {
     String error =
         "Error connecting to %s gateway \"%s\" at %s (attempt %d): %s"
             .formatted(kind, name, tried, backoff.failures(), why);
-    if (reported) {
+    if (reported && !backoff.awaitsReload()) {
       LOG.error("{}", error);
     } else {
       LOG.debug("{}", error);

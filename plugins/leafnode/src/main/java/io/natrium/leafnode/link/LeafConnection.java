@@ -245,7 +245,8 @@ public abstract class LeafConnection extends LinkConnection {
         port.measured(roundTrip());
       }
       case ERROR -> error(Quoted.escaped(buffer, start, Math.min(end - start, 512)));
-      default -> require(verb == Verb.OK, verb);
+      case OK -> noted(buffer, start, end);
+      default -> require(false, verb);
     }
   }
 

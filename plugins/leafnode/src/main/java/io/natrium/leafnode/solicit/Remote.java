@@ -177,6 +177,10 @@ final class Remote {
   }
 
   private void failed(RemoteUrl url, String why) {
+    if (attempts.awaitsReload()) {
+      thread.after(Backoff.reloadPauseMillis(), this::dial);
+      return;
+    }
     attempts.failed();
     migrateIfDue();
     boolean reported = !stopped && attempts.isReported(Optional.of(server.profile()));
@@ -222,12 +226,20 @@ final class Remote {
     }
   }
 
-  void ended(Duration penalty) {
+  void ended(SolicitedConnection over, Duration penalty) {
     connection = null;
     if (!penalty.isZero()) {
       LOG.error("Delaying attempt to reconnect for {}", GoDuration.format(penalty));
     }
-    thread.after(server.options().reconnect().plus(penalty).toMillis(), this::dial);
+    thread.run(
+        () -> {
+          attempts.lost(over);
+          long pause =
+              attempts.awaitsReload()
+                  ? Backoff.reloadPauseMillis()
+                  : server.options().reconnect().toMillis();
+          thread.after(pause + penalty.toMillis(), this::dial);
+        });
   }
 
   /** Dials no more, and leaves the connection alone. */

@@ -226,6 +226,6 @@ final class SolicitedConnection extends LeafConnection {
 
   @Override
   protected void ended(Duration wait) {
-    remote.ended(wait);
+    remote.ended(this, wait);
   }
 }

@@ -155,6 +155,13 @@ public final class Loops {
     return sockets.newClient();
   }
 
+  /** Drops the channels that are still open after a delay, with what they have not sent. */
+  public void cutOffAfter(Duration delay) {
+    for (TcpLoop loop : loops) {
+      loop.cutOffAfter(delay);
+    }
+  }
+
   /**
    * Closes every channel, each after a last flush, ends the threads and waits for them, but not for
    * those that something holds. Blocks; never called on a loop.

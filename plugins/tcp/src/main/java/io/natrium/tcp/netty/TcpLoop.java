@@ -13,8 +13,10 @@ import io.netty.util.concurrent.ScheduledFuture;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.IdentityHashMap;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -216,6 +218,15 @@ public final class TcpLoop implements IoLoop {
           }
         });
     return done;
+  }
+
+  /** Closes every channel without a flush. Thread: any. */
+  void cutOffAfter(Duration delay) {
+    events()
+        .schedule(
+            () -> List.copyOf(channels).forEach(Channel::close),
+            delay.toNanos(),
+            TimeUnit.NANOSECONDS);
   }
 
   /** Queues a channel for a flush at the end of the turn. Thread: any. */

@@ -91,6 +91,11 @@ public final class MonitoredServer implements PluginChanges.Follower {
   }
 
   @Override
+  public Optional<List<JsonObject>> plugins() {
+    return Optional.of(before.objects("plugins"));
+  }
+
+  @Override
   public Optional<String> fileOf(String id) throws IOException {
     JsonObject plugin = entry(before, "plugins", "id", id);
     if (!plugin.has("id")) {

@@ -51,6 +51,13 @@ public final class PluginCatalog implements AutoCloseable {
     return JarPluginSource.idOf(jar);
   }
 
+  /** Reads only the manifests, which is much quicker than {@link #read}. */
+  static List<Entry> manifests(List<Path> jars) {
+    List<Entry> entries = jars.stream().map(Entry::new).toList();
+    entries.forEach(entry -> entry.open(false));
+    return entries;
+  }
+
   /**
    * Looks at jars that are meant to run together.
    *
@@ -199,6 +206,10 @@ public final class PluginCatalog implements AutoCloseable {
       } catch (IOException failure) {
         problems.add("it cannot be read: " + failure);
       }
+      open(verify);
+    }
+
+    private void open(boolean verify) {
       try (JarFile file = new JarFile(jar.toFile(), false)) {
         manifest = Descriptors.read(file);
         for (JarEntry entry : verify ? Collections.list(file.entries()) : List.<JarEntry>of()) {

@@ -1,6 +1,7 @@
 package io.natrium.launcher.plugins;
 
 import io.natrium.kernel.plugin.pf4j.JarPluginSource;
+import io.natrium.spi.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -14,6 +15,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
@@ -28,6 +30,9 @@ public final class PluginChanges {
 
     /** Called first. Throws if the server would not notice a change of the directory. */
     void requireWatching(Path directory) throws IOException;
+
+    /** Its plugins before the change, as {@code /pluginz} has them; empty if it is not asked. */
+    Optional<List<JsonObject>> plugins();
 
     /** The name of the jar from which it has a plugin. Throws if it has it from elsewhere. */
     Optional<String> fileOf(String id) throws IOException;
@@ -51,6 +56,8 @@ public final class PluginChanges {
   private final Path directory;
   private final BuiltInPlugins builtIn;
   private final Follower server;
+  private Consumer<String> announcements = line -> {};
+  private boolean isDryRun;
 
   public PluginChanges(Path directory, Follower server) throws IOException {
     this(directory, BuiltInPlugins.NONE, server);
@@ -61,6 +68,24 @@ public final class PluginChanges {
     this.builtIn = builtIn;
     this.server = server;
     server.requireWatching(this.directory);
+  }
+
+  /** Sets who is told what restarts and closes, after a change is checked and before it is made. */
+  public PluginChanges announcingTo(Consumer<String> listener) {
+    announcements = listener;
+    return this;
+  }
+
+  /** Has changes end after their announcement, with an empty line as their result. */
+  public PluginChanges dryRun() {
+    isDryRun = true;
+    return this;
+  }
+
+  private Forecast forecast() throws IOException {
+    List<Path> jars = new ArrayList<>(builtIn.jars());
+    jars.addAll(JarPluginSource.jars(directory));
+    return new Forecast(PluginCatalog.manifests(jars), server.plugins());
   }
 
   /**
@@ -79,12 +104,18 @@ public final class PluginChanges {
     if (former.isEmpty() && Files.exists(target)) {
       throw new IOException(target + " holds something else; rename it");
     }
+    if (isDryRun) {
+      verifyElsewhere(id, source, former);
+      forecast().ofLoading(id).forEach(announcements);
+      return "";
+    }
     List<Path> duplicates = former.stream().skip(1).toList();
     Path next = aside("new");
     Map<Path, Path> kept = new LinkedHashMap<>();
     try {
       Files.write(next, Files.readAllBytes(source)); // a copy would keep the source's permissions
       String checksum = verify(id, next, former);
+      forecast().ofLoading(id).forEach(announcements);
       for (Path jar : former) {
         Path copy = aside("former" + kept.size());
         kept.put(jar, copy);
@@ -114,6 +145,18 @@ public final class PluginChanges {
       for (Path copy : kept.values()) {
         Files.deleteIfExists(copy);
       }
+    }
+  }
+
+  /** Checks a copy, because a jar in a directory such as {@code /tmp} would be refused. */
+  private void verifyElsewhere(String id, Path source, List<Path> replaced) throws IOException {
+    Path folder = Files.createTempDirectory("natrium-plugin");
+    Path copy = folder.resolve(source.getFileName());
+    try {
+      verify(id, Files.write(copy, Files.readAllBytes(source)), replaced);
+    } finally {
+      Files.deleteIfExists(copy);
+      Files.delete(folder);
     }
   }
 
@@ -176,6 +219,10 @@ public final class PluginChanges {
     }
     Path jar = jars.get(0);
     String checksum = verify(id, jar, jars);
+    forecast().ofLoading(id).forEach(announcements);
+    if (isDryRun) {
+      return "";
+    }
     touch(jar, jar);
     String done = server instanceof UnaskedServer ? " is marked for a reload; " : " is reloaded; ";
     return id + done + server.awaitLoaded(id, jar, checksum) + warning();
@@ -191,6 +238,10 @@ public final class PluginChanges {
               other.attribute("Plugin-Id") + " needs " + id + "; remove it first");
         }
       }
+    }
+    forecast().ofRemoving(id).forEach(announcements);
+    if (isDryRun) {
+      return "";
     }
     // The one in use goes last, or the server might turn to a duplicate that cannot be deleted.
     for (int at = jars.size() - 1; at >= 0; at--) {

@@ -1,5 +1,6 @@
 package io.natrium.launcher.plugins;
 
+import io.natrium.spi.json.JsonObject;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -10,6 +11,11 @@ final class UnaskedServer implements PluginChanges.Follower {
   @Override
   public void requireWatching(Path directory) {
     // The change may be meant for the next start.
+  }
+
+  @Override
+  public Optional<List<JsonObject>> plugins() {
+    return Optional.empty();
   }
 
   @Override

@@ -37,6 +37,7 @@ import java.security.KeyPairGenerator;
 import java.security.cert.CertificateFactory;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Date;
 import java.util.List;
 import java.util.zip.ZipFile;
@@ -108,6 +109,56 @@ class InstallTest {
       assertTrue(changes().remove("a").contains("unloaded"));
       assertEquals(0, plugins.toFile().list().length);
     }
+  }
+
+  @Test
+  void announcesWhatRestartsAndClosesBeforeItChangesAnything() throws IOException {
+    Path base = SourceJar.of("base", "").write(plugins, "base.jar");
+    SourceJar.of("door", "context.transports().announce(\"door\", \"door://here\");")
+        .manifest("Plugin-Dependencies", "base?")
+        .write(plugins, "door.jar");
+    String update = write(SourceJar.of("base", "").file("new", new byte[1]));
+    var time = Files.getLastModifiedTime(base);
+    List<String> expected = List.of("Restarts: base, door", "Closes: the connections of door");
+    List<String> said = new ArrayList<>();
+    try (EmbeddedServer server = start()) {
+      PluginChanges dry = changes().announcingTo(said::add).dryRun();
+      assertEquals("", dry.reload("base") + dry.install(update) + dry.remove("base"));
+      assertEquals(expected, said.subList(0, 2));
+      assertEquals(expected, said.subList(2, 4));
+      assertEquals(
+          List.of("Stops: base", "Restarts: door (if able to run without it)", expected.get(1)),
+          said.subList(4, 7));
+      assertEquals(time, Files.getLastModifiedTime(base));
+      assertEquals(2, plugins.toFile().list().length);
+
+      said.clear();
+      var started = server.server().pluginHost().plugin("door").orElseThrow().startedAt();
+      changes()
+          .announcingTo(
+              line -> {
+                assertEquals(time.toMillis(), base.toFile().lastModified());
+                said.add(line);
+              })
+          .install(update);
+      assertEquals(expected, said);
+      assertNotEquals(
+          started, server.server().pluginHost().plugin("door").orElseThrow().startedAt());
+    }
+  }
+
+  @Test
+  void announcesByTheManifestsWithoutAServer() throws IOException {
+    SourceJar.of("tcp", "").write(plugins, "tcp.jar");
+    SourceJar.of("b", "").manifest("Plugin-Dependencies", "tcp").write(plugins, "b.jar");
+    SourceJar.of("a", "").manifest("Plugin-Dependencies", "b?").write(plugins, "a.jar");
+    List<String> said = new ArrayList<>();
+    new PluginChanges(plugins, PluginChanges.UNSEEN).announcingTo(said::add).reload("tcp");
+    assertEquals(
+        List.of(
+            "Restarts: tcp, a, b",
+            "Closes: NATS client connections, any connections of a, any connections of b"),
+        said.subList(0, 2));
   }
 
   /** Follows the directory as a server does, but without its pauses of a second. */

@@ -158,6 +158,19 @@ class LeavingTransportTest {
   }
 
   @Test
+  void shouldNotKeepItsPortClosedForTheGraceOfAReload() throws Exception {
+    try (NatsServer server = start("")) {
+      String url = server.ports().nats().get(0);
+      List<RawClient> clients = connectAll(url);
+      server.reloadPlugin("tcp", Duration.ofMinutes(10)).get(1, TimeUnit.MINUTES);
+      reconnect(url).close();
+      for (RawClient client : clients) {
+        assertWarnedThenClosed(client);
+      }
+    }
+  }
+
+  @Test
   void shouldDoSoWithEncryptedClients() throws Exception {
     for (String file : new String[] {"ec-cert.pem", "ec-key.pem"}) {
       try (InputStream in = LeavingTransportTest.class.getResourceAsStream("/tls/" + file)) {

@@ -15,6 +15,12 @@ public final class Backoff {
   private static final int SPREAD_MILLIS = 100;
   private static final long PATIENCE_NANOS = TimeUnit.MINUTES.toNanos(10);
 
+  /** For how long a server that has announced a reload is dialed in quick succession. */
+  private static final long RELOAD_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+  private static final long RELOAD_PAUSE_MILLIS = 25;
+
+  private long reloadEnds = System.nanoTime();
   private int failures;
   private long since;
   private boolean reached;
@@ -30,6 +36,25 @@ public final class Backoff {
   public static long afterLossOf(LinkConnection lost) {
     long lasted = Duration.between(lost.started(), Instant.now()).abs().toMillis();
     return Math.max(0, PAUSE_MILLIS - lasted) + spreadMillis();
+  }
+
+  /** Notes the end of a connection. One that failed for a reason ends the wait for a reload. */
+  public void lost(LinkConnection connection) {
+    if (connection.peerReloads()) {
+      reloadEnds = System.nanoTime() + RELOAD_NANOS;
+    } else if (!connection.reason().isEmpty()) {
+      reloadEnds = System.nanoTime();
+    }
+  }
+
+  /** Whether the server is away for a reload, so that an attempt in vain is no failure. */
+  public boolean awaitsReload() {
+    return System.nanoTime() - reloadEnds < 0;
+  }
+
+  /** The pause while {@link #awaitsReload}. */
+  public static long reloadPauseMillis() {
+    return RELOAD_PAUSE_MILLIS + spreadMillis();
   }
 
   /** Counts a failure. */

@@ -50,6 +50,10 @@ public abstract class LinkConnection implements StreamHandler, FrameParser.Frame
   private static final Logger LOG = LoggerFactory.getLogger(LinkConnection.class);
   private static final byte[] PONG = "PONG\r\n".getBytes(UTF_8);
   private static final byte[] NOTHING = {};
+
+  /** After {@code +OK}, where nats-server and earlier releases ignore any text. */
+  private static final String RELOAD = "reload";
+
   private static final int MOST_HELD = 4 << 20;
   private static final int MOST_OF_STRANGER = 128 << 10;
 
@@ -76,6 +80,7 @@ public abstract class LinkConnection implements StreamHandler, FrameParser.Frame
   private volatile long lastActivity = started.toEpochMilli();
   private volatile CompressionMode compression = CompressionMode.OFF;
   private volatile String reason = "";
+  private volatile boolean peerReloads;
 
   /**
    * Makes the handler of a connection.
@@ -415,6 +420,18 @@ public abstract class LinkConnection implements StreamHandler, FrameParser.Frame
     return first;
   }
 
+  /** Takes the text of a {@code +OK}. */
+  protected final void noted(byte[] buffer, int start, int end) {
+    if (pings != null && RELOAD.equals(new String(buffer, start, end - start, UTF_8))) {
+      peerReloads = true;
+    }
+  }
+
+  /** Whether the other server has said that it closes the connection, and will be right back. */
+  final boolean peerReloads() {
+    return peerReloads;
+  }
+
   /** Takes the text of a {@code -ERR}, and closes the connection. */
   protected final void refused(byte[] buffer, int start, int end) {
     String told = new String(buffer, start, end - start, UTF_8);
@@ -437,6 +454,13 @@ public abstract class LinkConnection implements StreamHandler, FrameParser.Frame
   }
 
   // ---- the end
+
+  /** Tells the other server that a reload is about to close the connection. Thread: any. */
+  public final void announceReload() {
+    if (pings != null) {
+      send((Verb.OK + " " + RELOAD + "\r\n").getBytes(UTF_8));
+    }
+  }
 
   /** Closes the connection once what is pending was sent. */
   public final void close(String why) {
