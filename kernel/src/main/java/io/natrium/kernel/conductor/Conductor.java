@@ -28,6 +28,7 @@ import io.natrium.kernel.plugin.lifecycle.PluginHost;
 import io.natrium.kernel.plugin.source.PluginSource;
 import io.natrium.kernel.protocol.ClientProtocol;
 import io.natrium.kernel.route.LoopContexts;
+import io.natrium.kernel.session.AnswerThreads;
 import io.natrium.kernel.session.Connections;
 import io.natrium.kernel.session.InputBudget;
 import io.natrium.kernel.session.PendingLogins;
@@ -104,6 +105,7 @@ public final class Conductor {
   private final AccountControl accountControl;
   private final BlockPool blocks;
   private final LoopContexts loops;
+  private final AnswerThreads answers = new AnswerThreads();
   private final PluginHost plugins;
   private final KernelPort system;
   private final LoginReport logins;
@@ -151,6 +153,7 @@ public final class Conductor {
             blocks,
             traffic,
             loops,
+            answers,
             () -> current.identity().name(),
             this::events);
     this.protocol = new ClientProtocol(environment, current::info);
@@ -496,6 +499,7 @@ public final class Conductor {
     plugins.stopAll();
     plugins.close();
     accountControl.close();
+    answers.close();
     state = ServerState.CLOSED;
     try {
       lifecycle.closed();

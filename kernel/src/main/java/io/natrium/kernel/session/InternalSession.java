@@ -27,7 +27,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
-import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -226,8 +225,7 @@ final class InternalSession implements InternalClient, SubscriptionOwner {
     CompletableFuture<Message> answer = waiting.remove(message.subject());
     if (answer != null) {
       Message copy = message.copy();
-      // With two processors, completeAsync of JDK 17 starts a thread for each answer.
-      ForkJoinPool.commonPool().execute(() -> answer.complete(copy));
+      environment.answers().execute(() -> answer.complete(copy));
     }
   }
 

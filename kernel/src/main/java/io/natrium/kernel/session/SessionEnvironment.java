@@ -5,6 +5,7 @@ import io.natrium.kernel.account.Traffic;
 import io.natrium.kernel.auth.AuthCoordinator;
 import io.natrium.kernel.outbound.BlockPool;
 import io.natrium.kernel.route.LoopContexts;
+import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
 /** The parts of the server that every session uses. */
@@ -18,6 +19,7 @@ public record SessionEnvironment(
     BlockPool blocks,
     Traffic traffic,
     LoopContexts loops,
+    Executor answers,
     Supplier<String> serverName,
     Supplier<SessionEvents> observer) {
 
