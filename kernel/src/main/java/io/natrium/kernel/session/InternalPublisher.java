@@ -183,6 +183,11 @@ final class InternalPublisher implements MessagePublisher, Publisher {
     return cache.hasSubscriber(subject, queue);
   }
 
+  int receivers(byte[] subject) {
+    MatchResult match = cache.match(subject, 0, subject.length);
+    return match.plain().length + match.groups().length;
+  }
+
   boolean hasLiteralInterest(byte[] subject) {
     for (MatchResult.Target each : cache.match(subject, 0, subject.length).plain()) {
       if (Arrays.equals(each.entry().subjectBytes(), subject)) {

@@ -3,7 +3,9 @@ package io.natrium.kernel.session;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.natrium.kernel.account.Account;
+import io.natrium.kernel.interest.LocalClient;
 import io.natrium.kernel.interest.SubscriptionEntry;
+import io.natrium.kernel.interest.SubscriptionIndex;
 import io.natrium.kernel.interest.SubscriptionOwner;
 import io.natrium.kernel.outbound.OutboundBuffer;
 import io.natrium.kernel.subject.Origin;
@@ -36,7 +38,7 @@ import java.util.function.Function;
  * A client inside the server. Thread: any. Publishes take one lock, which is held while outbound
  * buffers are appended to and inline sinks run.
  */
-final class InternalSession implements InternalClient, SubscriptionOwner {
+final class InternalSession implements LocalClient, SubscriptionOwner {
 
   private final SessionEnvironment environment;
   private final Account account;
@@ -95,6 +97,21 @@ final class InternalSession implements InternalClient, SubscriptionOwner {
   @Override
   public synchronized boolean hasLiteralInterest(String subject) {
     return own().hasLiteralInterest(subject.getBytes(UTF_8));
+  }
+
+  @Override
+  public SubscriptionIndex index() {
+    return account.index();
+  }
+
+  @Override
+  public InternalClient twin() {
+    return new InternalSession(environment, account, peer == null ? null : peer.name(), origins);
+  }
+
+  @Override
+  public synchronized int receivers(String subject) {
+    return own().receivers(subject.getBytes(UTF_8));
   }
 
   private InternalPublisher own() {

@@ -97,6 +97,7 @@ public final class JetStreamPlugin implements ServerPlugin {
     declaration.provides(LeaderHandover.class);
     KernelServices.declare(declaration);
     declaration.startWithin(LONGEST_START);
+    declaration.delaysReloadBy(RunningJetStream.MAX_DELAY);
   }
 
   @Override
@@ -296,9 +297,16 @@ public final class JetStreamPlugin implements ServerPlugin {
         ForeignStore.admit(store, options, isTemporary, claim.isPresent());
     MachineLimits bounded =
         new MachineLimits(() -> options, store, context.executors().memory().total());
-    running =
+    RunningJetStream made =
         new RunningJetStream(
             context, () -> profile.orElseThrow(), bounded, store, journals, this::archive, kernel);
+    try {
+      made.open(context, store, bounded.get(), context.executors().serial("resume"));
+    } catch (IOException | RuntimeException | Error e) {
+      await(made.abort());
+      throw e;
+    }
+    running = made;
     if (foreign.isPresent()) {
       running.compareWith(foreign.get(), context);
     }
@@ -360,7 +368,10 @@ public final class JetStreamPlugin implements ServerPlugin {
   /** A transfer of leadership needs the answers of the other servers (CORE-39). */
   @Override
   public synchronized void beforeDrain(DrainReason reason, Duration grace) {
-    if (running != null) {
+    if (running != null && reason == DrainReason.RELOAD) {
+      isEnding = true;
+      running.pause();
+    } else if (running != null) {
       running
           .leave()
           .toCompletableFuture()
@@ -378,7 +389,7 @@ public final class JetStreamPlugin implements ServerPlugin {
     if (running == null) {
       return CompletableFuture.completedStage(null);
     }
-    return reason == DrainReason.SHUTDOWN ? running.close() : running.handOver(kernel.handover());
+    return reason == DrainReason.SHUTDOWN ? running.close() : running.handOver();
   }
 
   @Override
@@ -389,7 +400,7 @@ public final class JetStreamPlugin implements ServerPlugin {
     running = null;
     if (open != null) {
       // A failed start is followed by no drain, and a drain may get no time.
-      await(open.handOver(kernel.handover()));
+      await(open.handOver());
       new StoppedStore(kernel.handover()).expect(options.storeDir(), open.guard().directories());
     }
     releaseStore();

@@ -5,6 +5,7 @@ import io.natrium.jetstream.api.JetStreamApi;
 import io.natrium.jetstream.api.StoreDisk;
 import io.natrium.jetstream.backup.BackupWorkers;
 import io.natrium.jetstream.cluster.JetStreamCluster;
+import io.natrium.jetstream.cluster.ReloadTurn;
 import io.natrium.jetstream.config.Feature;
 import io.natrium.jetstream.consumer.ConsumerDirectory;
 import io.natrium.jetstream.consumer.HostedConsumers;
@@ -29,18 +30,23 @@ import io.natrium.spi.memory.HeapCap;
 import io.natrium.spi.memory.MemoryBudget;
 import io.natrium.spi.monitor.Monitoring;
 import io.natrium.spi.plugin.FeatureFlags;
-import io.natrium.spi.plugin.Handover;
 import io.natrium.spi.plugin.PluginContext;
 import io.natrium.spi.plugin.ServerProfile;
+import io.natrium.spi.session.Pause;
 import io.natrium.spi.store.Archives;
 import io.natrium.spi.store.JournalProvider;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -55,8 +61,15 @@ final class RunningJetStream {
   /** Backups and restores of streams at the same time; others wait. */
   private static final int BACKUPS = 4;
 
+  private static final Duration MAX_STEP = Duration.ofSeconds(6);
+
+  /** More than all steps of {@link #pause} together. */
+  static final Duration MAX_DELAY = ReloadTurn.MAX_WAIT.plus(MAX_STEP.multipliedBy(9));
+
   private final MemoryBudget memory;
   private final StreamHost streams;
+  private final StoreDisk disk;
+  private final Pause pause;
   private final JetStreamApi api;
   private final Optional<JetStreamCluster> cluster;
   private final List<Registration> services = new ArrayList<>();
@@ -65,7 +78,7 @@ final class RunningJetStream {
   private CompletionStage<Void> closed;
 
   /**
-   * Recovers the streams, and serves clients. Blocks.
+   * Makes the parts. Nothing is opened yet.
    *
    * @param options in force
    * @param journals writes streams in files
@@ -77,8 +90,8 @@ final class RunningJetStream {
       Path directory,
       JournalProvider journals,
       Archives archives,
-      KernelServices kernel)
-      throws IOException {
+      KernelServices kernel) {
+    pause = context.sessions().pause();
     memory = context.executors().memory().scope();
     EntitledAccounts entitled = new EntitledAccounts(context.accounts());
     ConsumerDirectory consumers = new ConsumerDirectory();
@@ -91,6 +104,7 @@ final class RunningJetStream {
             options,
             directory,
             context.sessions(),
+            kernel.handover(),
             context.executors(),
             memory,
             archives,
@@ -99,7 +113,7 @@ final class RunningJetStream {
                 new HostedConsumers(
                     shard, this::reachable, consumers, options.get().domain(), ackForms),
             shard -> new HostedSources(shard, options.get().domain()));
-    StoreDisk disk = new StoreDisk(directory.getParent());
+    disk = new StoreDisk(directory.getParent());
     HostedAccounts accounts =
         new HostedAccounts(context.sessions(), entitled, streams, consumers, disk);
     cluster =
@@ -122,17 +136,9 @@ final class RunningJetStream {
         new OutOfStorage(context, () -> profile.get().cluster(), options.get().domain()));
     cluster.map(JetStreamCluster::elections).ifPresent(streams::uncleanElections);
     streams.chunkJournals(meter.around(new ChunkJournals(this::mayAdoptSegments)));
-    streams.clockSteps().exchange(kernel.handover());
+
     streams.use(meter.around(journals));
-    try {
-      streams.open(Peer.idOf(context.server().name()));
-      streams.takeOver(kernel.handover());
-    } catch (IOException | RuntimeException e) {
-      services.forEach(Registration::close);
-      memory.close();
-      throw e;
-    }
-    logStart(directory, options.get());
+
     api =
         new JetStreamApi(
             context.server(),
@@ -145,6 +151,15 @@ final class RunningJetStream {
             accounts,
             consumers.problems(),
             cluster);
+  }
+
+  /** Recovers the streams, and serves clients. After a failure, call {@link #abort}. Blocks. */
+  void open(PluginContext context, Path directory, JetStreamOptions options, Executor resuming)
+      throws IOException {
+    streams.open(Peer.idOf(context.server().name()));
+    logStart(directory, options);
+    Optional<ReloadTurn> returning = turn().filter(any -> pause.isOn());
+    returning.ifPresent(ReloadTurn::returning);
     cluster.ifPresent(JetStreamCluster::start);
     cluster.ifPresent(
         started ->
@@ -153,6 +168,66 @@ final class RunningJetStream {
     describeIn(context.monitoring());
 
     services.add(api.serve(context, disk));
+    if (returning.isEmpty()) {
+      finish("take over", streams.reload().takeOver(), MAX_STEP);
+      return;
+    }
+    pause.begin();
+    pause.whenOver().thenRun(returning.get()::resumed);
+    returning
+        .get()
+        .whenBack()
+        .thenCompose(back -> streams.reload().takeOver())
+        .thenRunAsync(pause::end, resuming);
+  }
+
+  private Optional<ReloadTurn> turn() {
+    return cluster.map(JetStreamCluster::reloadTurn);
+  }
+
+  /** Has the kernel hold all further messages, answers the earlier ones, and hands over. Blocks. */
+  void pause() {
+    boolean mayHold =
+        turn()
+            .map(
+                own ->
+                    finish(
+                            "hand over its leaders",
+                            own.take(),
+                            ReloadTurn.MAX_WAIT.plus(MAX_STEP.multipliedBy(4)))
+                        .orElse(false))
+            .orElse(true);
+    if (mayHold) {
+      pause.begin();
+      finish("answer its requests", api.whenIdle(), MAX_STEP);
+    } else {
+      LOG.warn(
+          "JetStream turns clients away during this reload: it leads streams that other servers would not leave to it");
+    }
+    turn().ifPresent(own -> finish("answer the other servers", own.leave(), MAX_STEP));
+    left = CompletableFuture.completedStage(null);
+    if (mayHold) {
+      finish("close its store", handOver(), MAX_STEP.multipliedBy(2));
+    }
+  }
+
+  /** Waits for a step of a reload, which goes on whatever comes of that. */
+  private static <T> Optional<T> finish(String what, CompletionStage<T> step, Duration max) {
+    try {
+      return Optional.ofNullable(
+          step.toCompletableFuture().get(max.toNanos(), TimeUnit.NANOSECONDS));
+    } catch (ExecutionException | TimeoutException e) {
+      LOG.warn("JetStream could not {} for the reload: {}", what, e.toString());
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+    return Optional.empty();
+  }
+
+  /** Ends a start that has failed, and leaves again what it has taken over. */
+  CompletionStage<Void> abort() {
+    left = CompletableFuture.completedStage(null);
+    return handOver();
   }
 
   private void logStart(Path directory, JetStreamOptions options) {
@@ -283,9 +358,10 @@ final class RunningJetStream {
    * Ends likewise, and leaves the streams in memory for the next start of the plugin, unless it has
    * ended before.
    */
-  CompletionStage<Void> handOver(Handover handover) {
+  CompletionStage<Void> handOver() {
     if (closed == null) {
-      closed = close().whenComplete((ended, failure) -> streams.handOver(handover));
+      left = pause.isOn() ? streams.reload().rest() : left;
+      closed = close().whenComplete((ended, failure) -> streams.handOver());
     }
     return closed;
   }

@@ -96,6 +96,16 @@ public interface Accounts {
    */
   Registration offer(Offer offer, Function<String, Optional<MessageSink>> sinks);
 
+  /**
+   * Offers a service in every account, with an offer that outlasts the plugin during a {@link
+   * io.natrium.spi.session.Pause}. The next start takes it over by making an equal offer.
+   *
+   * @param sinks may then also be asked for an account that was removed
+   */
+  default Registration offerLasting(Offer offer, Function<String, MessageSink> sinks) {
+    return offer(offer, sinks.andThen(Optional::of));
+  }
+
   /** Offers a service that takes everything on a subject and is not told who asks. */
   default Registration offer(String subject, Function<String, Optional<MessageSink>> sinks) {
     return offer(new Offer(subject, List.of(), false), sinks);

@@ -55,4 +55,14 @@ public interface Declaration {
    * @throws IllegalArgumentException if the limit is not positive
    */
   Declaration startWithin(Duration limit);
+
+  /**
+   * Says that {@code beforeDrain} may take so much longer than the grace of a reload, as that of a
+   * plugin does that waits for other servers.
+   *
+   * @throws IllegalArgumentException if the time is negative
+   */
+  default Declaration delaysReloadBy(Duration time) {
+    return this;
+  }
 }

@@ -34,4 +34,9 @@ public interface Sessions {
   default InternalClient onBehalf(String account, String name) {
     throw new UnsupportedOperationException("only the server's sessions act for users");
   }
+
+  /** The pause of the calling plugin. Thread: any. */
+  default Pause pause() {
+    throw new UnsupportedOperationException("only the sessions of a plugin can pause");
+  }
 }

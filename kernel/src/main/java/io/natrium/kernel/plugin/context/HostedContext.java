@@ -1,5 +1,6 @@
 package io.natrium.kernel.plugin.context;
 
+import io.natrium.kernel.interest.MeteredSink;
 import io.natrium.kernel.plugin.context.RegistrationLedger.Kind;
 import io.natrium.kernel.plugin.execution.ControlThread;
 import io.natrium.spi.Registration;
@@ -65,7 +66,7 @@ public record HostedContext(
         new TransportsView(kernel.transports(), ledger, schemeCheck),
         new ProtocolsView(kernel.protocols(), ledger),
         sessions,
-        new LinksView(kernel.links(), ledger),
+        new LinksView(kernel.links(), ledger, scope.pause()),
         new AccountsView(kernel.accounts(), sessions, ledger),
         new AuthView(
             kernel.auth(), scope, declaration.provided().contains(UserCheck.class), new Object()),
@@ -178,14 +179,30 @@ public record HostedContext(
     @Override
     public Registration offer(Offer offer, Function<String, Optional<MessageSink>> sinks) {
       var guarded = guard("its offer of " + offer.subject(), sinks, Optional.empty());
+      return enter(offer, guard -> target.offer(offer, name -> guarded.apply(name).map(guard)));
+    }
+
+    @Override
+    public Registration offerLasting(Offer offer, Function<String, MessageSink> sinks) {
+      Function<String, Optional<MessageSink>> guarded =
+          guard("its offer of " + offer.subject(), sinks.andThen(Optional::of), Optional.empty());
+      return enter(
+          offer,
+          guard ->
+              sessions
+                  .scope()
+                  .pause()
+                  .offer(target, offer, name -> guarded.apply(name).map(guard)));
+    }
+
+    private Registration enter(
+        Offer offer, Function<Function<MessageSink, MeteredSink>, Registration> maker) {
       return ledger.enter(
           Kind.SUBSCRIPTION,
           offer.subject(),
           () -> {
             LingeringCode offered = new LingeringCode();
-            Registration made =
-                target.offer(
-                    offer, name -> guarded.apply(name).map(sink -> sessions.guard(sink, offered)));
+            Registration made = maker.apply(sink -> sessions.guard(sink, offered));
             return (Registration)
                 () -> {
                   made.close();

@@ -33,6 +33,7 @@ public final class HostedDeclaration implements Declaration {
   private boolean authenticates;
   private boolean drainsFirst;
   private Duration startLimit;
+  private Duration reloadDelay = Duration.ZERO;
   private volatile boolean closed;
 
   public HostedDeclaration(
@@ -107,6 +108,21 @@ public final class HostedDeclaration implements Declaration {
     }
     startLimit = limit;
     return this;
+  }
+
+  @Override
+  public Declaration delaysReloadBy(Duration time) {
+    checkOpen();
+    if (time.isNegative()) {
+      throw new IllegalArgumentException("a reload cannot be delayed by " + time);
+    }
+    reloadDelay = time;
+    return this;
+  }
+
+  /** How much longer than the grace the calls before a reload may take. */
+  public Duration reloadDelay() {
+    return reloadDelay;
   }
 
   /** How long {@code start} may take. */

@@ -2,6 +2,7 @@ package io.natrium.kernel.plugin.context;
 
 import io.natrium.kernel.link.ServerLinks;
 import io.natrium.kernel.plugin.context.RegistrationLedger.Kind;
+import io.natrium.kernel.plugin.pause.PluginPause;
 import io.natrium.spi.Registration;
 import io.natrium.spi.link.Advertisement;
 import io.natrium.spi.link.InterestListener;
@@ -17,7 +18,7 @@ import java.util.function.Predicate;
  * Links as one plugin sees them: each is an entry of the ledger, and its channel is closed when the
  * plugin stops. Thread: as the contract says.
  */
-record LinksView(ServerLinks links, RegistrationLedger ledger) implements Links {
+record LinksView(ServerLinks links, RegistrationLedger ledger, PluginPause pause) implements Links {
 
   @Override
   public LinkPort open(LinkSpec spec, StreamChannel channel) {
@@ -47,6 +48,6 @@ record LinksView(ServerLinks links, RegistrationLedger ledger) implements Links 
 
   @Override
   public Registration advertise(Advertisement content) {
-    return ledger.enter(Kind.ENDPOINT, "advertisement", () -> links.advertise(content));
+    return ledger.enter(Kind.ENDPOINT, "advertisement", () -> pause.keep(links.advertise(content)));
   }
 }

@@ -1,13 +1,16 @@
 package io.natrium.kernel.plugin.context;
 
+import io.natrium.kernel.interest.LocalClient;
 import io.natrium.kernel.interest.MeteredSink;
 import io.natrium.kernel.plugin.context.RegistrationLedger.Kind;
+import io.natrium.kernel.plugin.pause.LastingSubscriptions;
 import io.natrium.spi.Registration;
 import io.natrium.spi.session.ClientSession;
 import io.natrium.spi.session.InternalClient;
 import io.natrium.spi.session.Message;
 import io.natrium.spi.session.MessagePublisher;
 import io.natrium.spi.session.MessageSink;
+import io.natrium.spi.session.Pause;
 import io.natrium.spi.session.PublishResult;
 import io.natrium.spi.session.SessionSpec;
 import io.natrium.spi.session.Sessions;
@@ -19,6 +22,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 
 /**
@@ -35,15 +39,45 @@ record SessionsView(Sessions sessions, StartScope scope) implements Sessions {
 
   @Override
   public InternalClient internal(String account, String name) {
-    return enter(name, () -> sessions.internal(account, name));
+    return enter(account, name, () -> sessions.internal(account, name));
   }
 
   @Override
   public InternalClient onBehalf(String account, String name) {
-    return enter(name, () -> sessions.onBehalf(account, name));
+    return enter(account, name, () -> sessions.onBehalf(account, name));
   }
 
-  private InternalClient enter(String name, Supplier<InternalClient> opening) {
+  @Override
+  public Pause pause() {
+    return new PauseView(scope);
+  }
+
+  /** A stopped plugin must not begin or end the pause of its successor. */
+  private record PauseView(StartScope scope) implements Pause {
+    @Override
+    public void begin() {
+      scope.ledger().check();
+      scope.pause().begin();
+    }
+
+    @Override
+    public void end() {
+      scope.ledger().check();
+      scope.pause().end();
+    }
+
+    @Override
+    public boolean isOn() {
+      return scope.pause().isOn();
+    }
+
+    @Override
+    public CompletionStage<Void> whenOver() {
+      return scope.pause().whenOver();
+    }
+  }
+
+  private InternalClient enter(String account, String name, Supplier<InternalClient> opening) {
     Client[] made = new Client[1];
     Registration entry =
         scope
@@ -52,7 +86,7 @@ record SessionsView(Sessions sessions, StartScope scope) implements Sessions {
                 Kind.CLIENT,
                 name,
                 () -> {
-                  made[0] = new Client(opening.get(), scope);
+                  made[0] = new Client(opening.get(), account, name, scope);
                   return made[0].entrance();
                 });
     made[0].entry = entry;
@@ -60,7 +94,7 @@ record SessionsView(Sessions sessions, StartScope scope) implements Sessions {
   }
 
   /** A sink of the plugin that is metered, watched and lets go of it in the end. */
-  MessageSink guard(MessageSink sink, LingeringCode revoker) {
+  MeteredSink guard(MessageSink sink, LingeringCode revoker) {
     Sink guarded = new Sink(scope, sink);
     revoker.add(guarded);
     return guarded;
@@ -70,13 +104,20 @@ record SessionsView(Sessions sessions, StartScope scope) implements Sessions {
   private static final class Client implements InternalClient {
 
     private final InternalClient target;
+    private final String account;
+    private final String name;
     private final StartScope scope;
     private final Map<Subscription, Sink> sinks =
         Collections.synchronizedMap(new IdentityHashMap<>());
     private final LingeringCode drained = new LingeringCode();
     private volatile Registration entry;
 
-    Client(InternalClient target, StartScope scope) {
+    /** Guarded by the lock of {@link #sinks}. */
+    private boolean isClosed;
+
+    Client(InternalClient target, String account, String name, StartScope scope) {
+      this.account = account;
+      this.name = name;
       this.target = target;
       this.scope = scope;
     }
@@ -115,6 +156,30 @@ record SessionsView(Sessions sessions, StartScope scope) implements Sessions {
       return keep(target.subscribe(subject, queue, guarded::execute, guarded), guarded);
     }
 
+    @Override
+    public Subscription subscribeLasting(String subject, String queue, MessageSink sink) {
+      Sink guarded = new Sink(scope, sink);
+      synchronized (sinks) {
+        if (isClosed) {
+          throw new IllegalStateException("the client is closed");
+        }
+        return keep(
+            scope
+                .pause()
+                .subscriptions()
+                .claim((LocalClient) target, account, name, subject, queue, guarded),
+            guarded);
+      }
+    }
+
+    private void leave(Subscription subscription, BiConsumer<InternalClient, Subscription> how) {
+      if (subscription instanceof LastingSubscriptions.Claim claim) {
+        claim.end(how);
+      } else {
+        how.accept(target, subscription);
+      }
+    }
+
     private Subscription keep(Subscription subscription, Sink sink) {
       sinks.put(subscription, sink);
       return subscription;
@@ -122,7 +187,7 @@ record SessionsView(Sessions sessions, StartScope scope) implements Sessions {
 
     @Override
     public void unsubscribe(Subscription subscription) {
-      target.unsubscribe(subscription);
+      leave(subscription, InternalClient::unsubscribe);
       Sink sink = sinks.remove(subscription);
       if (sink != null) {
         sink.revoke();
@@ -131,7 +196,7 @@ record SessionsView(Sessions sessions, StartScope scope) implements Sessions {
 
     @Override
     public void drain(Subscription subscription) {
-      target.drain(subscription);
+      leave(subscription, InternalClient::drain);
       Sink sink = sinks.remove(subscription);
       if (sink != null) {
         drained.add(sink);
@@ -157,9 +222,9 @@ record SessionsView(Sessions sessions, StartScope scope) implements Sessions {
             sinks.forEach(
                 (subscription, sink) -> {
                   if (sink.stream().isEmpty()) {
-                    target.unsubscribe(subscription);
+                    leave(subscription, InternalClient::unsubscribe);
                   } else {
-                    target.drain(subscription); // its publishers wait for PubAcks
+                    leave(subscription, InternalClient::drain); // its publishers wait for PubAcks
                   }
                 });
           }
@@ -176,6 +241,8 @@ record SessionsView(Sessions sessions, StartScope scope) implements Sessions {
       target.close();
       drained.revoke();
       synchronized (sinks) {
+        isClosed = true;
+        sinks.keySet().forEach(each -> leave(each, InternalClient::unsubscribe));
         sinks.values().forEach(Sink::revoke);
         sinks.clear();
       }

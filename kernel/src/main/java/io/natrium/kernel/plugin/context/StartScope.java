@@ -4,6 +4,7 @@ import io.natrium.kernel.plugin.execution.InlineCalls;
 import io.natrium.kernel.plugin.execution.LoopWatch;
 import io.natrium.kernel.plugin.execution.PluginMeter;
 import io.natrium.kernel.plugin.execution.PluginThreads;
+import io.natrium.kernel.plugin.pause.PluginPause;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -15,6 +16,7 @@ import java.util.concurrent.CompletableFuture;
  * @param meter where calls into it are counted; lives as long as the plugin is listed
  * @param loops watches what it does on the threads of others
  * @param sinks calls into all of its subscriptions
+ * @param pause lives as long as the server
  * @param fault completed with the reason if this run of the plugin cannot go on
  */
 public record StartScope(
@@ -24,10 +26,15 @@ public record StartScope(
     PluginMeter meter,
     LoopWatch loops,
     InlineCalls sinks,
+    PluginPause pause,
     CompletableFuture<String> fault) {
 
   public static StartScope of(
-      String pluginId, PluginThreads threads, PluginMeter meter, LoopWatch loops) {
+      String pluginId,
+      PluginThreads threads,
+      PluginMeter meter,
+      LoopWatch loops,
+      PluginPause pause) {
     InlineCalls sinks =
         new InlineCalls(pluginId, "one of its subscriptions", meter, loops, threads::owns);
     return new StartScope(
@@ -37,6 +44,7 @@ public record StartScope(
         meter,
         loops,
         sinks,
+        pause,
         new CompletableFuture<>());
   }
 

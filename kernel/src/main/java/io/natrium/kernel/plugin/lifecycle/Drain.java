@@ -21,6 +21,7 @@ final class Drain {
   private final HostEnvironment environment;
 
   private final Duration grace;
+  private final Duration delay;
   private final ControlThread.Pending<CompletionStage<Void>> call;
   private final long began = System.nanoTime();
 
@@ -28,15 +29,17 @@ final class Drain {
       HostedPlugin plugin,
       HostEnvironment environment,
       Duration grace,
+      Duration delay,
       ControlThread.Pending<CompletionStage<Void>> call) {
     this.plugin = plugin;
     this.environment = environment;
     this.grace = grace;
+    this.delay = delay;
     this.call = call;
   }
 
   void await() {
-    Duration limit = grace.plus(environment.deadlines().drainSlack());
+    Duration limit = grace.plus(delay).plus(environment.deadlines().drainSlack());
     try {
       CompletionStage<Void> stage = plugin.await(call, limit);
       if (stage != null && !over(stage) && !grace.isZero()) {

@@ -5,6 +5,7 @@ import io.natrium.kernel.plugin.context.ServiceRegistry;
 import io.natrium.kernel.plugin.execution.CallDeadlines;
 import io.natrium.kernel.plugin.execution.LoopWatch;
 import io.natrium.kernel.plugin.execution.ThreadSpawner;
+import io.natrium.kernel.plugin.pause.Pauses;
 import java.util.function.Consumer;
 
 /**
@@ -20,4 +21,5 @@ record HostEnvironment(
     LoaderWatch loaders,
     LoopWatch loops,
     PluginTurn turn,
+    Pauses pauses,
     Consumer<String> faulted) {}

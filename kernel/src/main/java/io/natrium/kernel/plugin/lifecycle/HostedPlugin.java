@@ -18,6 +18,7 @@ import io.natrium.kernel.plugin.execution.LoginRecord;
 import io.natrium.kernel.plugin.execution.PluginCallFailed;
 import io.natrium.kernel.plugin.execution.PluginMeter;
 import io.natrium.kernel.plugin.execution.PluginThreads;
+import io.natrium.kernel.plugin.pause.PluginPause;
 import io.natrium.kernel.plugin.source.PluginRefused;
 import io.natrium.kernel.plugin.source.PluginUnit;
 import io.natrium.spi.compat.Spi01;
@@ -354,7 +355,9 @@ final class HostedPlugin {
     reason = "";
     PluginThreads threads =
         new PluginThreads(id, loader, meter, environment.spawner(), kernel.memory());
-    scope = StartScope.of(id, threads, meter, environment.loops());
+    PluginPause pause = environment.pauses().of(id, kernel.sessions(), kernel.memory().total());
+    Runnable resume = pause.afterStart();
+    scope = StartScope.of(id, threads, meter, environment.loops(), pause);
     scope.fault().thenRun(() -> environment.faulted().accept(id));
     departures = kernel.departures();
     HostedContext context =
@@ -383,6 +386,7 @@ final class HostedPlugin {
       takeApart();
       return false;
     }
+    resume.run();
     startedAt = Instant.now();
     state = PluginState.ACTIVE;
     LOG.debug("Plugin {} started in {} us", id, (System.nanoTime() - began) / 1000);
@@ -425,6 +429,7 @@ final class HostedPlugin {
         this,
         environment,
         grace,
+        why == DrainReason.RELOAD ? declaration.reloadDelay() : Duration.ZERO,
         control.begin(
             "drain",
             () -> {

@@ -385,6 +385,12 @@ final class HotOperations {
     if (environment.turn().isEnding()) {
       return; // a plugin whose start was skipped must not give up its slots
     }
+    environment
+        .pauses()
+        .end(
+            id ->
+                !environment.turn().isTaken(id)
+                    && table.find(id).filter(HostedPlugin::isRunning).isEmpty());
     settleInterceptors();
     settleAuthenticators(reloaded);
     demanded.settle();

@@ -10,6 +10,7 @@ import io.natrium.kernel.plugin.context.ServiceRegistry;
 import io.natrium.kernel.plugin.execution.CallDeadlines;
 import io.natrium.kernel.plugin.execution.LoopWatch;
 import io.natrium.kernel.plugin.execution.ThreadSpawner;
+import io.natrium.kernel.plugin.pause.Pauses;
 import io.natrium.kernel.plugin.source.PluginSource;
 import io.natrium.spi.config.ConfigSection;
 import io.natrium.spi.monitor.HealthCheck;
@@ -97,7 +98,15 @@ public final class PluginHost implements AutoCloseable {
     this.loaders = new LoaderWatch(spawner, COLLECTED_WITHIN, LOOK_EVERY);
     this.environment =
         new HostEnvironment(
-            sections, services, spawner, deadlines, loaders, loops, turn, this::faulted);
+            sections,
+            services,
+            spawner,
+            deadlines,
+            loaders,
+            loops,
+            turn,
+            new Pauses(spawner.timer("natrium-plugin-pauses", Thread.NORM_PRIORITY)),
+            this::faulted);
     this.table = new PluginTable(services);
     this.phases = new PluginPhases(table, environment);
     this.demanded = new DemandedPlugins(table, phases, environment);
@@ -529,6 +538,7 @@ public final class PluginHost implements AutoCloseable {
     loaders.close();
     loops.close();
     endOperations();
+    environment.pauses().close();
     spawner.close();
   }
 }

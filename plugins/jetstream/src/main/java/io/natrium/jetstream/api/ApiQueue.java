@@ -219,7 +219,7 @@ final class ApiQueue {
     }
   }
 
-  /** Completes when all requests have their answers. Call it once, when no more are added. */
+  /** Completes when all requests have their answers. Call it when no more are added. */
   CompletableFuture<Void> whenIdle() {
     synchronized (accounts) {
       if (heap.used() > 0) {

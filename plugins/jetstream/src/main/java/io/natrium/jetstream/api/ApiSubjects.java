@@ -13,7 +13,6 @@ import io.natrium.spi.session.PublishResult;
 import io.natrium.spi.subject.Subjects;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
@@ -87,11 +86,11 @@ final class ApiSubjects {
 
   private void offer(Accounts.Offer offer, Function<String, MessageSink> sinks) {
     offers.add(
-        accounts.offer(
+        accounts.offerLasting(
             offer,
             name -> {
               MessageSink sink = sinks.apply(name);
-              return Optional.of(message -> passOn(name, message, sink));
+              return message -> passOn(name, message, sink);
             }));
   }
 

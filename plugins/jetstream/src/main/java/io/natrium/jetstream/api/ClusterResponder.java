@@ -122,6 +122,32 @@ final class ClusterResponder implements Responder {
   @Override
   public CompletionStage<Reply> answer(
       ApiAccount account, ApiRequest request, Endpoints.Match found) {
+    return cluster
+        .peerReload()
+        .around(
+            peer -> needs(peer, account, found),
+            local.executor(),
+            () -> route(account, request, found));
+  }
+
+  /** Whether a request could fail or be incomplete without a server. */
+  private boolean needs(String peer, ApiAccount account, Endpoints.Match found) {
+    String path = found.endpoint().path();
+    if (path.equals("INFO") || path.equals("STREAM.NAMES")) {
+      return false;
+    }
+    return anywhere.contains(path)
+        || path.equals(RESTORE)
+        || path.endsWith("STEPDOWN")
+        || found.names().isEmpty()
+        || accounts.isSystem(account)
+        || cluster
+            .peerReload()
+            .isNeededBy(new StreamId(account.name(), found.names().get(0)), peer);
+  }
+
+  private CompletionStage<Reply> route(
+      ApiAccount account, ApiRequest request, Endpoints.Match found) {
     Optional<String> deputy = cluster.deputy();
     if (deputy.isPresent()) {
       return forward(deputy::get, AS_DEPUTY, account, request);

@@ -195,10 +195,9 @@ public final class JetStreamApi {
   private void serveLent(ClusterResponder clustered, ApiAccount system, String prefix) {
     system
         .client()
-        .subscribe(
+        .subscribeLasting(
             prefix + '>',
             "natrium",
-            executor,
             message -> takeLent(clustered, system, ApiRequest.of(message, prefix.length())));
   }
 
@@ -235,6 +234,11 @@ public final class JetStreamApi {
           .exceptionally(result::completeExceptionally);
     }
     return result;
+  }
+
+  /** Completes when the requests that came before a pause have their answers. */
+  public CompletionStage<Void> whenIdle() {
+    return queue.whenIdle();
   }
 
   /** Tells those who still wait that JetStream is unavailable; completes when they are told. */

@@ -69,6 +69,8 @@ public final class JetStreamCluster {
   private final DurableRecorder durables;
   private final StreamLeaders leaders;
   private final Leadership leadership;
+  private final PeerReload peerReload;
+  private final ReloadTurn reloadTurn;
   private final BalanceSurvey survey;
   private final LeaderBalancer balancer;
   private final ClusterUsage usage;
@@ -154,6 +156,8 @@ public final class JetStreamCluster {
     survey = new BalanceSurvey(node);
     balancer = new LeaderBalancer(node, survey);
     leadership = new Leadership(node, survey);
+    peerReload = new PeerReload(node);
+    reloadTurn = new ReloadTurn(node, leadership, admission, peerReload);
     usage = new ClusterUsage(node);
     events = new ClusterEvents(node, system, account, reconciler::stalled);
     traffic = new OwnerTraffic(node);
@@ -273,6 +277,7 @@ public final class JetStreamCluster {
     quotas.tick();
     usage.tick();
     events.tick();
+    peerReload.tick();
   }
 
   private void handOverIfLeaving() {
@@ -406,6 +411,14 @@ public final class JetStreamCluster {
 
   public Leadership leadership() {
     return leadership;
+  }
+
+  public PeerReload peerReload() {
+    return peerReload;
+  }
+
+  public ReloadTurn reloadTurn() {
+    return reloadTurn;
   }
 
   public ReplicaBalancer replicaBalancer() {

@@ -49,7 +49,8 @@ final class LeaderBalancer {
             arguments -> {
               String to = arguments.text("to");
               StreamId id = StreamId.read(arguments);
-              ErrorCode.CLUSTER_NOT_LEADER.when(!node.leads(id) || !node.isStaying(to));
+              ErrorCode.CLUSTER_NOT_LEADER.when(
+                  !node.leads(id) || !node.isStaying(to) || node.peers().isReloading(to));
               return node.group(id)
                   .orElseThrow(ErrorCode.CLUSTER_NOT_LEADER::exception)
                   .transferLeadership(to)

@@ -144,7 +144,7 @@ public final class Leadership {
    * fail.
    */
   CompletableFuture<Void> handOver() {
-    return handOver(Stream.concat(node.meta().group().stream(), groups(account -> true)));
+    return handOver(node.groups());
   }
 
   /** Hands over the streams of one account likewise. */
@@ -165,7 +165,7 @@ public final class Leadership {
         .flatMap(replica -> replica.group().stream());
   }
 
-  private CompletableFuture<Void> handOver(Stream<ConsensusGroup> groups) {
+  CompletableFuture<Void> handOver(Stream<ConsensusGroup> groups) {
     return CompletableFuture.allOf(
         groups
             .filter(group -> group.status().isLeader())

@@ -20,6 +20,7 @@ import io.natrium.shared.raft.MemberState;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * What the parts of clustered JetStream on one server share. Immutable; each part names its thread.
@@ -58,6 +59,20 @@ record Node(
   /** Empty if the stream is not here, or is not replicated. */
   Optional<ConsensusGroup> group(StreamId id) {
     return replica(id).flatMap(Replicas.Local::group);
+  }
+
+  /** The meta group and the groups of the streams here. */
+  Stream<ConsensusGroup> groups() {
+    return Stream.concat(
+        meta.group().stream(),
+        replicas.all().stream().flatMap(replica -> replica.group().stream()));
+  }
+
+  /** Whether a voter is needed, because too few others are online. */
+  boolean dependsOn(String peer, List<String> voters) {
+    return voters.contains(peer)
+        && voters.stream().filter(each -> !each.equals(peer) && peers.isOnline(each)).count()
+            <= voters.size() / 2;
   }
 
   boolean hasDiverged(StreamId id) {

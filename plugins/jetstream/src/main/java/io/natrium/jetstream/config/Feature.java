@@ -30,6 +30,11 @@ public enum Feature {
   /** A leader that hands over passes requests on. No metadata switches it on. */
   RELAY("natrium.relay", false),
 
+  /**
+   * Servers reload the plugin one at a time, and wait for each other. No metadata switches it on.
+   */
+  RELOAD_TURNS("natrium.reload_turns", false),
+
   /** The scrub compares replicas. No metadata switches it on. */
   REPLICA_CHECKSUMS("natrium.replica_checksums", false),
 

@@ -90,11 +90,11 @@ final class ConsumerSubscriptions {
     int own = outlet.mark();
     MessageSink filter =
         new Filtered(next, message -> form.get().acceptsShort(marks.applyAsInt(message), own));
-    subscriptions.add(outlet.outbox().client().subscribe(prefix + stream + ".>", null, filter));
+    subscribe(prefix + stream + ".>", filter);
   }
 
   private void subscribe(String subject, MessageSink sink) {
-    subscriptions.add(outlet.outbox().client().subscribe(subject, null, sink));
+    subscriptions.add(outlet.outbox().client().subscribeLasting(subject, null, sink));
   }
 
   private MessageSink sink(Receiver receiver) {

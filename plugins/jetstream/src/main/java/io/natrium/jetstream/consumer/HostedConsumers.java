@@ -67,6 +67,7 @@ public final class HostedConsumers implements ShardConsumers {
   private final Set<ConsumerLog> dueLogs = new LinkedHashSet<>();
 
   private RecoveredConsumers found = new RecoveredConsumers();
+  private boolean isResting;
 
   /**
    * Makes the consumers of a shard.
@@ -341,12 +342,53 @@ public final class HostedConsumers implements ShardConsumers {
     if (offline.containsKey(stream)) {
       offline.get(stream).write(states);
     }
-    for (ScheduledConsumer each : streams.get(stream).consumers().all()) {
-      Packed packed = new Packed();
-      ConsumerRecord.write(each.json(), each.consumer().created(), each.consumer().state(), packed);
-      record.set(RecordType.CONSUMER, stream, 0, each.consumer().state().dateOf(shard.now()));
-      states.accept(ConsumerRecord.fill(record, each.name(), packed));
+    if (replicas.containsKey(stream)) {
+      replicas.get(stream).write(states);
+    } else {
+      streams.get(stream).consumers().all().forEach(each -> states.accept(state(stream, each)));
     }
+  }
+
+  @Override
+  public void describeUnstored(long stream, java.util.function.Consumer<Record> states) {
+    streams.get(stream).consumers().all().stream()
+        .filter(each -> !each.isStored() && !each.config().direct())
+        .forEach(each -> states.accept(state(stream, each)));
+  }
+
+  private Record state(long stream, ScheduledConsumer each) {
+    Packed packed = new Packed();
+    ConsumerRecord.write(each.json(), each.consumer().created(), each.consumer().state(), packed);
+    record.set(RecordType.CONSUMER, stream, 0, each.consumer().state().dateOf(shard.now()));
+    return ConsumerRecord.fill(record, each.name(), packed);
+  }
+
+  @Override
+  public void handOverPins(long stream, Packed to) {
+    for (ScheduledConsumer each : streams.get(stream).consumers().all()) {
+      if (!each.consumer().pinned().id().isEmpty()) {
+        to.putText(each.name());
+        to.put(each.consumer().pinned().handOver(shard.now()));
+      }
+    }
+  }
+
+  @Override
+  public void takeOverPins(long stream, Packed from, long now) {
+    StreamConsumers consumers = streams.get(stream).consumers();
+    while (from.hasMore()) {
+      String name = from.getText();
+      byte[] pin = from.getBlock();
+      if (consumers.has(name)) {
+        consumers.existing(name).consumer().pinned().takeOver(pin, now);
+      }
+    }
+  }
+
+  @Override
+  public void rest(boolean rests, long now) {
+    isResting = rests;
+    dueLogs.forEach(each -> each.flush(now));
   }
 
   @Override
@@ -377,7 +419,7 @@ public final class HostedConsumers implements ShardConsumers {
 
   @Override
   public boolean run(long now) {
-    boolean more = schedule.run(now);
+    boolean more = !isResting && schedule.run(now);
     log.write(now);
     if (!dueLogs.isEmpty()) {
       dueLogs.forEach(each -> each.write(now));
@@ -388,7 +430,9 @@ public final class HostedConsumers implements ShardConsumers {
 
   @Override
   public void end(long now) {
-    streams.values().forEach(each -> each.consumers().close(Status.SERVER_SHUTDOWN));
+    // After "Server Shutdown", clients pull again only when they have reconnected.
+    String status = isResting ? Status.LEADERSHIP_CHANGE : Status.SERVER_SHUTDOWN;
+    streams.values().forEach(each -> each.consumers().close(status));
     log.flush(now);
     dueLogs.forEach(each -> each.flush(now));
   }
@@ -401,7 +445,7 @@ public final class HostedConsumers implements ShardConsumers {
 
   @Override
   public long due() {
-    long due = Math.min(schedule.due(), log.due());
+    long due = isResting ? log.due() : Math.min(schedule.due(), log.due());
     if (!dueLogs.isEmpty()) {
       for (ConsumerLog each : dueLogs) {
         due = Math.min(due, each.due());

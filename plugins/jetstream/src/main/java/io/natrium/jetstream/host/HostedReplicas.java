@@ -271,4 +271,9 @@ final class HostedReplicas implements Replicas {
   public Registration carryIn(String account, InternalClient client) {
     return exchange.carryIn(account, client);
   }
+
+  @Override
+  public void pausedPeer(String peer) {
+    exchange.pausedPeer(peer);
+  }
 }

@@ -42,6 +42,7 @@ record ShardSettings(
     Function<Shard, ShardConsumers> consumers,
     Function<Shard, ShardSources> sources,
     ClockSteps clockSteps,
+    Reload reload,
     FeatureGate features) {
 
   /** The log of a file shard. It learns of the shard's streams on the shard's thread. */
@@ -104,6 +105,11 @@ record ShardSettings(
     @Override
     public ShardClock clock() {
       return clockSteps.newClock();
+    }
+
+    @Override
+    public void recovered(Shard shard) {
+      reload.recovered(shard);
     }
 
     @Override

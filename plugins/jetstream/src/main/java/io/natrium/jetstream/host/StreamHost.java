@@ -26,6 +26,7 @@ import io.natrium.shared.log.journal.StoreGuard;
 import io.natrium.shared.log.memory.MemoryLog;
 import io.natrium.shared.raft.LocalPeer;
 import io.natrium.shared.raft.UncleanElection;
+import io.natrium.spi.config.Problem;
 import io.natrium.spi.memory.HeapCap;
 import io.natrium.spi.memory.MemoryBudget;
 import io.natrium.spi.monitor.HealthCheck;
@@ -62,9 +63,6 @@ import java.util.function.Supplier;
  */
 public final class StreamHost extends ReplicaHost implements HealthCheck {
 
-  /** What the blocks of a shard in memory are left as, with the version of their format. */
-  private static final String LEFT = "jetstream/memory-v1/";
-
   private static final long INSPECTION_MILLIS = 250;
 
   private final Supplier<JetStreamOptions> options;
@@ -80,6 +78,8 @@ public final class StreamHost extends ReplicaHost implements HealthCheck {
 
   private final ShardSettings settings;
   private final Archiving archiving;
+  private final LeftState left;
+  private final Reload reload;
   private final StorageUsage usage;
   private final ScheduledExecutorService watchdogs;
 
@@ -129,6 +129,7 @@ public final class StreamHost extends ReplicaHost implements HealthCheck {
       Supplier<JetStreamOptions> options,
       Path directory,
       Sessions sessions,
+      Handover handover,
       PluginExecutors executors,
       MemoryBudget budget,
       Archives archives,
@@ -146,6 +147,9 @@ public final class StreamHost extends ReplicaHost implements HealthCheck {
     watchdogs = executors.pool("watchdog", 1);
     stepChecks = watchdogs.scheduleWithFixedDelay(clockSteps, 1, 1, TimeUnit.SECONDS);
     inspections = executors.pool("store-guard", 1);
+    left = new LeftState(handover);
+    reload = new Reload(left, sessions.pause(), shards, watchdogs);
+    clockSteps.exchange(handover);
     usage = new StorageUsage(budget, (kind, copies) -> limit(kind));
     OpenBatches batches = new OpenBatches(() -> options.get().limits().batches(), budget);
     archiving =
@@ -168,6 +172,7 @@ public final class StreamHost extends ReplicaHost implements HealthCheck {
             consumers,
             sources,
             clockSteps,
+            reload,
             (account, stream, feature) -> features.allows(account, stream, feature));
   }
 
@@ -181,8 +186,8 @@ public final class StreamHost extends ReplicaHost implements HealthCheck {
     return guard;
   }
 
-  public ClockSteps clockSteps() {
-    return clockSteps;
+  public Reload reload() {
+    return reload;
   }
 
   /** What keeps old messages in archives. */
@@ -202,8 +207,8 @@ public final class StreamHost extends ReplicaHost implements HealthCheck {
   }
 
   /**
-   * Recovers the streams in files, if there are any. A server that could not keep any must not
-   * start. Blocks.
+   * Recovers the streams in files, if there are any, and those that the last start has left in
+   * memory. A server that could not keep any must not start. Blocks.
    *
    * @param peer the id that this server has, or had, in a cluster
    */
@@ -217,6 +222,13 @@ public final class StreamHost extends ReplicaHost implements HealthCheck {
     if (replicas != null || !Files.notExists(directory)) {
       openFiles();
     }
+    for (int at = 0; at < memory.length; at++) {
+      List<ByteBuffer> blocks = left.memory(at, replicas != null);
+      if (!blocks.isEmpty()) {
+        openMemory(at, new MemoryLog(heapSize, blocks));
+      }
+    }
+    reload.opened();
     inspections.scheduleWithFixedDelay(
         guard::inspect, INSPECTION_MILLIS, INSPECTION_MILLIS, TimeUnit.MILLISECONDS);
   }
@@ -292,33 +304,24 @@ public final class StreamHost extends ReplicaHost implements HealthCheck {
 
   private void openMemory(int at, MemoryLog log) throws IOException {
     Shard shard = new Shard(settings.ofMemory(log, replicas), true, named("memory-" + (at + 1)));
-    shard.open();
+    shard.recover();
+    left.dropMemory(at);
+    log.dropCheckpoint();
+    shard.start();
     watch(shard);
     memory[at] = shard;
     memoryLogs[at] = log;
   }
 
-  /** Goes on with the streams in memory that an earlier start of the plugin has left. Blocks. */
-  public synchronized void takeOver(Handover handover) throws IOException {
+  /** Leaves all that is only in memory for the next start, once the host is closed. */
+  public synchronized void handOver() {
+    clockSteps.exchange(left.handover());
     for (int at = 0; at < memory.length; at++) {
-      List<ByteBuffer> blocks = handover.exchange(LEFT + at, List.of());
-      if (!blocks.isEmpty()) {
-        openMemory(at, new MemoryLog(heapSize, blocks));
+      if (memory[at] != null) {
+        left.leaveMemory(at, memory[at], memoryLogs[at]);
       }
     }
-  }
-
-  /**
-   * Leaves the streams in memory with their consumers, once the host is closed. Replicas are not
-   * among them: they come back from their groups.
-   */
-  public synchronized void handOver(Handover handover) {
-    clockSteps.exchange(handover);
-    for (int at = 0; at < memory.length; at++) {
-      if (memory[at] != null && memory[at].table().describe(memoryLogs[at]::add)) {
-        handover.exchange(LEFT + at, memoryLogs[at].blocks());
-      }
-    }
+    reload.leave();
   }
 
   private void watch(Shard shard) {

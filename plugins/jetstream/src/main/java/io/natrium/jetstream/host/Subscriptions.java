@@ -147,7 +147,7 @@ final class Subscriptions implements StreamTable.Listener {
             present.computeIfAbsent(
                 subject,
                 any ->
-                    client.subscribe(
+                    client.subscribeLasting(
                         subject, sink == interest.publishes() ? null : READERS, sink)));
     for (String subject : List.copyOf(present.keySet())) {
       if (!wanted.containsKey(subject)) {

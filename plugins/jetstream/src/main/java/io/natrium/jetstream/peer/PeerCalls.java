@@ -59,6 +59,8 @@ public final class PeerCalls {
   /** Random at first, so that a late result for the former run of this server matches no call. */
   private long last;
 
+  private String avoided = "";
+
   public PeerCalls(InternalClient system, Peers peers, Executor control) {
     this.system = system;
     this.peers = peers;
@@ -91,12 +93,24 @@ public final class PeerCalls {
       BooleanSupplier isObsolete) {
     long id = ++last;
     JsonOut out = begin(id).name("from").value(peers.self()).name("call").value(service);
-    if (!peers.isOnline(peer) || !send(peer, out.name("arguments").tree(arguments))) {
+    if (!peers.isOnline(peer)
+        || peer.equals(avoided)
+        || !send(peer, out.name("arguments").tree(arguments))) {
       return CompletableFuture.failedStage(ErrorCode.CLUSTER_NOT_LEADER.exception());
     }
     CompletableFuture<JsonObject> result = new CompletableFuture<>();
     pending.put(id, new Pending(peer, deadline, isObsolete, result));
     return result;
+  }
+
+  /** Sends no further call to a server that is about to stop listening; empty for none. */
+  public void avoid(String peer) {
+    avoided = peer;
+  }
+
+  /** Whether a server owes a result. */
+  public boolean awaits(String peer) {
+    return pending.values().stream().anyMatch(call -> call.peer().equals(peer));
   }
 
   /** Throws a failure as a client should see it: that no leader was found means "unavailable". */

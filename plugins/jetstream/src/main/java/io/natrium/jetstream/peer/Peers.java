@@ -114,6 +114,23 @@ public final class Peers {
         || (last.peer().cluster().equals(own().cluster()) && !system.hasInterest(subjectOf(id)));
   }
 
+  /** Whether a server takes calls, even if none of its heartbeats has come yet. */
+  public boolean listens(String id) {
+    return system.hasLiteralInterest(subjectOf(id));
+  }
+
+  /**
+   * Shows the others that this server reloads. The sign is a subscription, which the kernel keeps
+   * for as long as the pause, so it also goes if the plugin fails or the server dies.
+   */
+  public void showReload() {
+    system.subscribeLasting(prefix + ".RELOAD." + self, null, message -> {});
+  }
+
+  public boolean isReloading(String id) {
+    return system.hasLiteralInterest(prefix + ".RELOAD." + id);
+  }
+
   /** The subject on which a server takes calls and their results. */
   String subjectOf(String id) {
     return prefix + ".CALL." + id;

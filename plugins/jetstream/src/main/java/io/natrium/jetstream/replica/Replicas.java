@@ -63,6 +63,9 @@ public interface Replicas {
   CompletionStage<ConsensusGroup> open(
       String account, StreamConfig config, long created, GroupSpec spec);
 
+  /** See {@link io.natrium.shared.raft.PeerExchange#pausedPeer}. */
+  void pausedPeer(String peer);
+
   /** A stream, if this server has it. */
   Optional<Local> find(String account, String stream);
 

@@ -159,6 +159,10 @@ public final class Parking {
     return own + more <= left && ShardShare.leavesRoom(account.parkedBytes, left);
   }
 
+  boolean isEmpty() {
+    return lines.isEmpty() && stalled.isEmpty() && holders.isEmpty();
+  }
+
   /** Whether messages wait for a stalled archive under a key. */
   public boolean hasStalled(Object key) {
     return stalled.containsKey(key);

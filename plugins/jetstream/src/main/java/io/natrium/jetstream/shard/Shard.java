@@ -86,6 +86,9 @@ public final class Shard implements Executor {
       return IndexCache.forHeap(memory().total(), fileShards());
     }
 
+    /** The log has given its streams, which do not run yet. */
+    default void recovered(Shard shard) {}
+
     default ShardClock clock() {
       return new ShardClock();
     }
@@ -205,6 +208,7 @@ public final class Shard implements Executor {
       throw new IOException("JetStream " + e.getMessage(), e);
     }
     readClock();
+    setting.recovered(this);
     table.recovered(now);
     for (Stream stream : table.all()) {
       alarm(stream, now);

@@ -126,6 +126,16 @@ public final class StreamQueues {
     return lastStop != RoundRobin.Stop.EMPTY;
   }
 
+  /** Whether all messages that have come are passed to their receivers. */
+  public boolean isDrained() {
+    return waiting() == 0 && !hasLeftovers();
+  }
+
+  /** Whether, beyond that, no request waits for anything but its record. */
+  public boolean isIdle() {
+    return isDrained() && !hasRequests() && parking.isEmpty();
+  }
+
   boolean hasRequests() {
     return !requests.isEmpty();
   }

@@ -2,6 +2,7 @@ package io.natrium.jetstream.stream;
 
 import io.natrium.jetstream.config.StreamConfig;
 import io.natrium.jetstream.messages.StreamListener;
+import io.natrium.shared.log.Packed;
 import io.natrium.shared.log.Record;
 import java.io.IOException;
 import java.util.function.Consumer;
@@ -91,6 +92,21 @@ public interface ShardConsumers {
 
   /** Passes a record with the state of each consumer of a stream, borrowed for the call. */
   void describe(long stream, Consumer<Record> states);
+
+  /** Passes a record of each running consumer of a stream in files that the log does not have. */
+  default void describeUnstored(long stream, Consumer<Record> states) {}
+
+  /** Writes which clients the running consumers of a stream have pinned. */
+  default void handOverPins(long stream, Packed to) {}
+
+  /** Pins those clients again. */
+  default void takeOverPins(long stream, Packed from, long now) {}
+
+  /**
+   * Stops or resumes all deliveries and timers, around a reload. An acknowledgement that has waited
+   * in the reload must not find its message delivered again.
+   */
+  default void rest(boolean rests, long now) {}
 
   /** Adds records that delete the push consumers of an offline stream. */
   default void deletePushConsumers(long stream, long now) {}

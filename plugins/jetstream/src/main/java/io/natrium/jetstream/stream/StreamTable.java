@@ -474,11 +474,9 @@ public final class StreamTable implements RecordLog.Applier {
     }
   }
 
-  /**
-   * Passes the state of each stream without replicas and of its consumers; false if there is none.
-   */
-  public boolean describe(Consumer<Record> states) {
-    List<Stream> own = all().stream().filter(stream -> stream.replica() == null).toList();
+  /** Passes the state of the chosen streams and of their consumers; false if there is none. */
+  public boolean describe(Predicate<Stream> choice, Consumer<Record> states) {
+    List<Stream> own = all().stream().filter(choice).toList();
     for (Stream stream : own) {
       stream.ids().handOver(states);
       states.accept(stream.applied().state(record));

@@ -44,10 +44,19 @@ public final class ClockSteps implements Runnable {
    * Takes what earlier starts of the plugin have seen, and leaves what this one has seen so far.
    */
   public synchronized void exchange(Handover handover) {
-    for (ByteBuffer left : handover.exchange(LEFT, List.of())) {
-      minSetting = Math.min(minSetting, left.getLong(0));
-    }
-    handover.exchange(LEFT, List.of(ByteBuffer.allocate(Long.BYTES).putLong(0, minSetting)));
+    ByteBuffer left = left(handover);
+    minSetting = Math.min(minSetting, left.getLong(0));
+    left.putLong(0, minSetting);
+  }
+
+  /** The buffer for that. It stays the same one, unless a build of 0.5.0 or earlier runs. */
+  public static ByteBuffer left(Handover handover) {
+    ByteBuffer left =
+        handover.exchange(LEFT, List.of()).stream()
+            .findFirst()
+            .orElseGet(() -> ByteBuffer.allocate(Long.BYTES).putLong(0, Long.MAX_VALUE));
+    handover.exchange(LEFT, List.of(left));
+    return left;
   }
 
   /** Makes the clock of a new shard. */

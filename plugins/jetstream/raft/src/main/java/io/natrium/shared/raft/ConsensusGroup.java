@@ -45,6 +45,12 @@ public interface ConsensusGroup {
   boolean hasLease();
 
   /**
+   * Whether this member hands over the leadership, or still merges the requests of the former
+   * leader.
+   */
+  boolean isInTransfer();
+
+  /**
    * Runs a request that begins with a {@link #barrier}. A transfer of leadership waits for its end,
    * for up to a heartbeat.
    */

@@ -106,6 +106,11 @@ final class Election {
         && log.promise().equals(LogPosition.UNKNOWN);
   }
 
+  /** Whether the last leader is another server, and is about to return from a reload. */
+  boolean awaitsLeader() {
+    return host.exchange().isPaused(lastLeader) && !lastLeader.equals(host.self());
+  }
+
   private boolean mayStand() {
     return log.canLead()
         && log.last().reaches(log.required())
@@ -121,7 +126,10 @@ final class Election {
     if (ballot.isRequest()) {
       request = ballot;
       boolean yields = !group.state().canServe() && host.now() < heardAt + 2 * host.timeout();
-      if (!mayStand() || yields || ballot.flag() && host.now() < Math.max(loyalUntil, standsFrom)) {
+      if (!mayStand()
+          || yields
+          || awaitsLeader()
+          || ballot.flag() && host.now() < Math.max(loyalUntil, standsFrom)) {
         return;
       }
     } else if (ballot.step() == Step.TAKE_OVER) {
@@ -140,6 +148,9 @@ final class Election {
   }
 
   private void consider(String candidate, Ballot ballot, Annex.OfVoter annex) {
+    if (awaitsLeader() && !candidate.equals(lastLeader)) {
+      return;
+    }
     if (!ballot.flag()) {
       yieldToSuccessor();
     } else if (host.now() < loyalUntil && !candidate.equals(lastLeader)) {

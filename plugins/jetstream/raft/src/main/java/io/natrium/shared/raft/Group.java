@@ -373,6 +373,10 @@ public final class Group {
       following.take(piece);
     } else if (message instanceof Probe probe && engine.leader().isEmpty()) {
       election.take(sender, probe, voter == null ? Annex.OfVoter.ofOlderRelease(probe) : voter);
+    } else if (message instanceof Probe
+        && election.awaitsLeader()
+        && engine.leader().equals(sender)) {
+      restart(); // the leader is back, and the library would refuse it a vote until its timeout
     }
     followRole();
   }

@@ -42,6 +42,8 @@ final class GroupHandle implements ConsensusGroup {
   /** Until when this member serves for sure; 0 if it does not. */
   private volatile long leaseEnd;
 
+  private volatile boolean isInTransfer;
+
   GroupHandle(Group group) {
     this.group = group;
     host = group.host();
@@ -97,6 +99,11 @@ final class GroupHandle implements ConsensusGroup {
   @Override
   public boolean hasLease() {
     return host.now() < leaseEnd;
+  }
+
+  @Override
+  public boolean isInTransfer() {
+    return isInTransfer;
   }
 
   private static CompletionStage<Object> replicate(Leadership leadership, byte[] body) {
@@ -277,6 +284,10 @@ final class GroupHandle implements ConsensusGroup {
     long now = host.now();
     leaseEnd =
         group.isServing() && !group.leadership().isLeaving() ? group.leadership().deadline() : 0;
+    isInTransfer =
+        group.state().isRelaying()
+            || group.succession().isPending()
+            || group.is(MemberState.LEADER) && group.leadership().isLeaving();
     List<GroupStatus.Member> members = new ArrayList<>(log.members().all().size());
     for (String peer : log.members().all()) {
       members.add(member(peer, now));

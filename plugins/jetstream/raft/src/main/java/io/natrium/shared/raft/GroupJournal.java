@@ -9,6 +9,7 @@ import java.io.UncheckedIOException;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -199,10 +200,10 @@ final class GroupJournal {
     add();
   }
 
-  void checkpoint() {
+  void checkpoint(Consumer<Record> to) {
     if (isFounded) {
       packState();
-      journal.add(packed.asPayload(head.set(RecordType.GROUP, group.number(), 0, landed)));
+      to.accept(packed.asPayload(head.set(RecordType.GROUP, group.number(), 0, landed)));
     }
   }
 

@@ -410,7 +410,7 @@ final class Leadership {
    * @throws IllegalStateException if no such voter is current
    */
   void transfer(String peer) {
-    if (phase != Phase.SERVING) {
+    if (phase != Phase.SERVING || host.exchange().isPaused(host.self())) {
       return;
     }
     successors = new ArrayList<>(members.voters());

@@ -27,6 +27,7 @@ public final class PeerExchange {
   private final Map<String, InternalClient> owners = new ConcurrentHashMap<>();
   private volatile long warned = System.nanoTime() - WARNING_INTERVAL;
   private volatile boolean isStoreOld;
+  private volatile String pausedPeer = "";
 
   /** Subscribes. The subscription ends with the peer's client. */
   public PeerExchange(LocalPeer local) {
@@ -69,6 +70,18 @@ public final class PeerExchange {
 
   boolean isStoreOld() {
     return isStoreOld;
+  }
+
+  /**
+   * Names the server that holds its clients' messages while it reloads, empty for none. It keeps
+   * the groups that it leads, or those messages would reach nobody, and later ones two leaders.
+   */
+  public void pausedPeer(String peer) {
+    pausedPeer = peer;
+  }
+
+  boolean isPaused(String peer) {
+    return !peer.isEmpty() && pausedPeer.equals(peer);
   }
 
   LocalPeer local() {

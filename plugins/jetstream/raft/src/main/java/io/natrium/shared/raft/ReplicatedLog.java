@@ -23,6 +23,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongPredicate;
 import java.util.function.Predicate;
@@ -130,6 +131,16 @@ public final class ReplicatedLog implements RecordLog {
   public long proposed(long stream) {
     Group group = find(stream);
     return group != null && group.isServing() ? group.leadership().proposals().bytes() : 0;
+  }
+
+  /** Whether any leader here has records that are not applied. */
+  public boolean hasProposals() {
+    return host.proposed() > 0;
+  }
+
+  /** Passes the state of each member as a checkpoint has it, also once the log is closed. */
+  public void describe(Consumer<Record> states) {
+    all().forEach(group -> group.journal().checkpoint(states));
   }
 
   /** Whether the journal has any group. */
@@ -481,7 +492,7 @@ public final class ReplicatedLog implements RecordLog {
       } finally {
         isCheckpointing = false;
       }
-      all().forEach(group -> group.journal().checkpoint());
+      describe(journal::add);
       if (machine != null) {
         machine.checkpoint(journal);
       }

@@ -5,6 +5,7 @@ import io.natrium.jetstream.config.PriorityPolicy;
 import io.natrium.jetstream.consumer.info.ConsumerEvents;
 import io.natrium.jetstream.consumer.protocol.AddedHeader;
 import io.natrium.jetstream.messages.Timestamp;
+import io.natrium.shared.log.Packed;
 import io.natrium.spi.session.Message;
 import java.util.function.Supplier;
 
@@ -99,6 +100,24 @@ public final class PriorityGroup {
       request.id = id;
       events.pinned(consumer, group, id);
     }
+  }
+
+  /** The pin, for the next start of the plugin. */
+  public byte[] handOver(long now) {
+    Packed to = new Packed();
+    to.putText(id);
+    to.putText(group);
+    to.put(now - since);
+    return to.toArray();
+  }
+
+  /** Goes on with such a pin. Its timeout begins again, because the client could not pull. */
+  public void takeOver(byte[] pin, long now) {
+    Packed from = new Packed(pin, 0, pin.length);
+    id = from.getText();
+    group = from.getText();
+    since = now - from.get();
+    until = now + Timestamp.span(config.priorityTimeout());
   }
 
   /** Lets go of the pinned client; the next one that gets a message is pinned. */

@@ -66,6 +66,12 @@ public final class MemoryLog implements RecordLog {
   /** Null if all steps run at once. */
   private Executor nextRound;
 
+  /**
+   * The blocks of the former log and the positions of its states, until {@link #dropCheckpoint}.
+   */
+  private List<Block> left = List.of();
+
+  private final List<Long> checkpoint = new ArrayList<>();
   private Applier applier;
   private Block open;
   private Block survivors;
@@ -107,14 +113,28 @@ public final class MemoryLog implements RecordLog {
   @Override
   public void recover(Applier receiver) {
     applier = receiver;
-    List<Block> left = List.copyOf(blocks);
-    for (RecordType type : List.of(RecordType.STREAM, RecordType.CONSUMER, RecordType.MESSAGE)) {
+    left = List.copyOf(blocks);
+    for (RecordType type :
+        List.of(RecordType.STREAM, RecordType.CONSUMER, RecordType.GROUP, RecordType.MESSAGE)) {
       left.forEach(block -> restore(block, type));
     }
+    if (!left.isEmpty()) {
+      applier.restored(true);
+    }
+  }
+
+  /**
+   * Frees the checkpoint of the blocks that it has recovered from. Until then another log can
+   * recover from them. Call it before the first commit.
+   */
+  public void dropCheckpoint() {
+    checkpoint.forEach(this::release);
+    checkpoint.clear();
     for (Block block : left) {
       block.isFull = true;
       freeOrEmptyLater(block);
     }
+    left = List.of();
   }
 
   private void restore(Block block, RecordType type) {
@@ -127,7 +147,7 @@ public final class MemoryLog implements RecordLog {
         block.live += size;
         applier.restore(applied, position(block, at));
         if (type != RecordType.MESSAGE) {
-          release(position(block, at));
+          checkpoint.add(position(block, at));
         }
       }
     }

@@ -1,0 +1,201 @@
+package io.natrium.kernel.plugin.pause;
+
+import io.natrium.kernel.interest.MeteredSink;
+import io.natrium.spi.session.Message;
+import io.natrium.spi.session.Sessions;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The messages that wait for one plugin. Thread: any. The lock is taken only during a pause, and is
+ * never held while a sink runs, because sinks publish.
+ */
+final class HeldMessages {
+  private static final Logger LOG = LoggerFactory.getLogger(HeldMessages.class);
+
+  /** Bytes of heap that a copy takes beside its parts. */
+  private static final int OVERHEAD = 128;
+
+  private static final int BATCH_BYTES = 64 << 10;
+
+  /**
+   * For so many ns a replay waits for sinks that are behind. New messages could prolong it for
+   * ever.
+   */
+  private static final long MAX_PACING = TimeUnit.SECONDS.toNanos(5);
+
+  private enum State {
+    OFF,
+    HOLDING,
+    REPLAYING
+  }
+
+  private record Held(Slot slot, Message message) {}
+
+  private final String plugin;
+  private final long maxBytes;
+  private final Sessions sessions;
+  private final Refusals refusals;
+  private final Map<String, Long> bytesByAccount = new HashMap<>();
+  private final List<Runnable> publishers = new ArrayList<>();
+  private ArrayDeque<Held> waiting = new ArrayDeque<>(0);
+  private volatile State state = State.OFF;
+  private long bytes;
+  private long overflow;
+
+  HeldMessages(String plugin, long maxBytes, Sessions sessions) {
+    this.plugin = plugin;
+    this.maxBytes = maxBytes;
+    this.sessions = sessions;
+    refusals = new Refusals(sessions);
+  }
+
+  private synchronized void become(State next) {
+    if (next.ordinal() != (state.ordinal() + 1) % State.values().length) {
+      throw new IllegalStateException("A pause that is " + state + " cannot become " + next);
+    }
+    state = next;
+  }
+
+  boolean isOn() {
+    return state != State.OFF;
+  }
+
+  boolean isHolding() {
+    return state == State.HOLDING;
+  }
+
+  boolean isReplaying() {
+    return state == State.REPLAYING;
+  }
+
+  void hold() {
+    become(State.HOLDING);
+  }
+
+  void beginReplay() {
+    become(State.REPLAYING);
+  }
+
+  /** Keeps a message or refuses it; false if the pause is over. */
+  boolean add(Slot slot, Message message) {
+    long size = size(message);
+    synchronized (this) {
+      if (state == State.OFF) {
+        return false;
+      }
+      if (bytesByAccount.getOrDefault(slot.account(), 0L) + size <= maxBytes - bytes) {
+        waiting.add(new Held(slot, message.copy()));
+        count(slot, size);
+        return true;
+      }
+      if (overflow++ == 0) {
+        LOG.warn("Too many messages wait for plugin {}; it misses the newest", plugin);
+      }
+    }
+    refusals.refuse(slot, message, 1);
+    return true;
+  }
+
+  /** Refuses a message that had matched a slot before that was given up. */
+  void refuseLate(Slot slot, Message message) {
+    try (Refusals late = new Refusals(sessions)) {
+      late.refuse(slot, message, 0);
+    }
+  }
+
+  private static long size(Message message) {
+    return (long) OVERHEAD
+        + message.subjectLength()
+        + message.replyLength()
+        + message.headerLength()
+        + message.payloadLength();
+  }
+
+  private void count(Slot slot, long more) {
+    bytes += more;
+    bytesByAccount.merge(slot.account(), more, Long::sum);
+  }
+
+  /** Slows a publisher down, so that the replay catches up; false if none runs. */
+  boolean awaitReplay(Runnable resume) {
+    if (!isReplaying()) {
+      return false;
+    }
+    synchronized (this) {
+      return isReplaying() && publishers.add(resume);
+    }
+  }
+
+  /**
+   * Passes all messages on, also those that come meanwhile, and returns how many were dropped.
+   * Blocks.
+   */
+  long replay() {
+    long pacingEnd = System.nanoTime() + MAX_PACING;
+    long dropped = 0;
+    for (List<Held> batch = nextBatch(); !batch.isEmpty(); batch = nextBatch()) {
+      Set<MeteredSink> reached = new LinkedHashSet<>();
+      for (Held each : batch) {
+        MeteredSink sink = each.slot().sink();
+        if (sink == null) {
+          dropped++;
+          refusals.refuse(each.slot(), each.message(), 0);
+        } else {
+          sink.pass(each.message());
+          reached.add(sink);
+        }
+      }
+      reached.removeIf(MeteredSink::onBatchEnd);
+      reached.forEach(behind -> awaitRoom(behind, pacingEnd));
+    }
+    refusals.close();
+    List<Runnable> resumed;
+    synchronized (this) {
+      resumed = List.copyOf(publishers);
+      publishers.clear();
+      dropped += overflow;
+      overflow = 0;
+    }
+    resumed.forEach(Runnable::run);
+    return dropped;
+  }
+
+  /** Ends the pause if nothing is left. */
+  private synchronized List<Held> nextBatch() {
+    List<Held> batch = new ArrayList<>();
+    long rest = bytes - BATCH_BYTES;
+    while (bytes > rest && !waiting.isEmpty()) {
+      Held next = waiting.remove();
+      count(next.slot(), -size(next.message()));
+      batch.add(next);
+    }
+    if (batch.isEmpty()) {
+      waiting = new ArrayDeque<>(0);
+      bytesByAccount.clear();
+      become(State.OFF);
+    }
+    return batch;
+  }
+
+  private void awaitRoom(MeteredSink sink, long deadline) {
+    CountDownLatch room = new CountDownLatch(1);
+    try {
+      if (sink.awaitRoom(room::countDown)
+          && !room.await(deadline - System.nanoTime(), TimeUnit.NANOSECONDS)) {
+        LOG.debug("Plugin {} is slow to take the messages that have waited for it", plugin);
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+}

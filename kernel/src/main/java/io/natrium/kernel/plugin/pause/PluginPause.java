@@ -1,0 +1,184 @@
+package io.natrium.kernel.plugin.pause;
+
+import io.natrium.kernel.interest.MeteredSink;
+import io.natrium.spi.Registration;
+import io.natrium.spi.account.Accounts;
+import io.natrium.spi.session.Pause;
+import io.natrium.spi.session.Sessions;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The pause of one plugin, across its starts and builds. Thread: any. */
+public final class PluginPause implements Pause {
+  private static final Logger LOG = LoggerFactory.getLogger(PluginPause.class);
+  private static final long MAX_CALL_NANOS = TimeUnit.SECONDS.toNanos(1);
+  private static final long POLL_NANOS = TimeUnit.MICROSECONDS.toNanos(100);
+
+  private final String plugin;
+  private final Duration maxTime;
+  private final ScheduledExecutorService timer;
+  private final HeldMessages held;
+  private final LastingSubscriptions subscriptions;
+  private final Set<LastingOffer> offers = ConcurrentHashMap.newKeySet();
+
+  /** Its lock also guards {@link #kept}, and the step from holding to replaying. */
+  private final Map<Accounts.Offer, LastingOffer> vacantOffers = new HashMap<>();
+
+  private final List<Registration> kept = new ArrayList<>();
+  private volatile CompletableFuture<Void> over = CompletableFuture.completedFuture(null);
+  private Future<?> expiry = CompletableFuture.completedFuture(null);
+  private long began;
+
+  /** How often the plugin has asked for a pause. */
+  private long requests;
+
+  PluginPause(
+      String plugin,
+      Sessions sessions,
+      long maxBytes,
+      Duration maxTime,
+      ScheduledExecutorService timer) {
+    this.plugin = plugin;
+    this.maxTime = maxTime;
+    this.timer = timer;
+    held = new HeldMessages(plugin, maxBytes, sessions);
+    subscriptions = new LastingSubscriptions(held);
+  }
+
+  public LastingSubscriptions subscriptions() {
+    return subscriptions;
+  }
+
+  /** Takes a vacant offer over, or makes one. */
+  public Registration offer(
+      Accounts accounts, Accounts.Offer offer, Function<String, Optional<MeteredSink>> sinks) {
+    LastingOffer left;
+    synchronized (vacantOffers) {
+      left = vacantOffers.remove(offer);
+    }
+    LastingOffer own = left == null ? new LastingOffer(held) : left;
+    own.claim(sinks);
+    if (left == null) {
+      own.open(accounts, offer);
+    }
+    offers.add(own);
+    return () -> {
+      offers.remove(own);
+      synchronized (vacantOffers) {
+        if (held.isHolding() && vacantOffers.putIfAbsent(offer, own) == null) {
+          own.vacate();
+          return;
+        }
+      }
+      own.close();
+    };
+  }
+
+  /** A registration that, if it is closed during a pause, stays until the end of the pause. */
+  public Registration keep(Registration registration) {
+    return () -> {
+      synchronized (vacantOffers) {
+        if (held.isHolding()) {
+          kept.add(registration);
+          return;
+        }
+      }
+      registration.close();
+    };
+  }
+
+  @Override
+  public synchronized void begin() {
+    requests++;
+    if (held.isOn()) {
+      return;
+    }
+    expiry = timer.schedule(this::expire, maxTime.toNanos(), TimeUnit.NANOSECONDS);
+    began = System.nanoTime();
+    over = new CompletableFuture<>();
+    held.hold();
+    List<Slot> slots = new ArrayList<>(subscriptions.slots());
+    offers.forEach(offer -> slots.addAll(offer.slots()));
+    for (Slot slot : slots) {
+      while (slot.hasCallers() && System.nanoTime() - began < MAX_CALL_NANOS) {
+        LockSupport.parkNanos(POLL_NANOS);
+      }
+    }
+  }
+
+  /**
+   * Called before a start. Returns what ends the pause after it, unless the start has asked to keep
+   * it.
+   */
+  public synchronized Runnable afterStart() {
+    long before = requests;
+    return () -> {
+      synchronized (this) {
+        if (requests == before) {
+          end();
+        }
+      }
+    };
+  }
+
+  private synchronized void expire() {
+    if (held.isOn()) {
+      LOG.warn(
+          "Plugin {} is not back after {} s; messages no longer wait for it",
+          plugin,
+          maxTime.toSeconds());
+      end();
+    }
+  }
+
+  @Override
+  public synchronized void end() {
+    if (!held.isOn()) {
+      return;
+    }
+    expiry.cancel(false);
+    List<Registration> unwanted = new ArrayList<>();
+    synchronized (vacantOffers) {
+      held.beginReplay();
+      vacantOffers.values().forEach(offer -> unwanted.add(offer::close));
+      vacantOffers.clear();
+      unwanted.addAll(kept);
+      kept.clear();
+    }
+    unwanted.forEach(Registration::close);
+    subscriptions.dropVacant();
+    long dropped = held.replay();
+    long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - began);
+    if (dropped > 0) {
+      LOG.warn("Plugin {} has missed {} messages in a pause of {} ms", plugin, dropped, millis);
+    } else {
+      LOG.info("Plugin {} has paused for {} ms", plugin, millis);
+    }
+    over.complete(null);
+  }
+
+  @Override
+  public boolean isOn() {
+    return held.isOn();
+  }
+
+  @Override
+  public CompletionStage<Void> whenOver() {
+    return over.minimalCompletionStage();
+  }
+}
