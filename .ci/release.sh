@@ -42,7 +42,7 @@ campaign_steps() { # campaign
     faults) printf '%s\n' "${fault_rows[@]/#/faults:}" churn:{topology,crash,qos,order,replicas,http} ;;
     fault-table) other_fault_rows | sed 's/^/faults:/' ;;
     churn-single | churn-cluster | churn-supercluster) echo "${1/-/:}" ;;
-    churn-clients) printf '%s\n' churn:{logins,fleet} ;;
+    churn-clients) printf '%s\n' churn:{logins,fleet,reloads} ;;
     differential) echo differential:all ;;
     migration) printf '%s\n' migration:{flows,faults} ;;
     new-seeds) printf '%s\n' {churn,differential}:new ;;

@@ -110,7 +110,7 @@ func (c *client) dispatch(answer *nats.Msg) {
 	c.lock.Unlock()
 	if first := request.answer; first == nil {
 		request.onAnswer(answer)
-	} else if !isCluster() { // there, a former and a new leader can both get the request
+	} else if !isCluster() || c.verdict.isStrict.Load() { // in a cluster, a former and a new leader can both get the request
 		c.verdict.fault("%s got two answers: %v %.200q and %v %.200q",
 			request.subject, first.Header, first.Data, answer.Header, answer.Data)
 	}
@@ -137,7 +137,7 @@ func (c *client) await(subject string, way route, sent instant, answers <-chan *
 		case <-time.After(2 * time.Second):
 			waited += 2 * time.Second
 		}
-		mayBeLost := isCluster() && way == toLeader || c.verdict.hadOutage(c.account, period{sent, never})
+		mayBeLost := isCluster() && way == toLeader && !c.verdict.isStrict.Load() || c.verdict.hadOutage(c.account, period{sent, never})
 		if mayBeLost && (way == toLeader || waited >= 6*time.Second) {
 			return nil, errNoAnswer
 		}

@@ -98,6 +98,9 @@ func optionalPlugin() string {
 	if *workloadFlag == "http" {
 		return "http"
 	}
+	if *workloadFlag == "reloads" {
+		return "http,quotas,store-s3"
+	}
 	return "store-s3"
 }
 

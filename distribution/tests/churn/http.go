@@ -15,7 +15,7 @@ import (
 var httpOperations = map[string]func(*site){
 	"delete": (*site).deleteStreams, "restore": (*site).restoreStreams, "account": (*site).removeAccount, "account-purge": (*site).purgeAccount,
 	"stepdown": (*site).stepDown, "reload": (*site).reloadConfigs, "crash": (*site).crashLeader,
-	"plugin-http": (*site).reloadHTTP, "plugin-jetstream": (*site).reloadJetStream,
+	"plugin-http": (*site).reloadHTTP,
 }
 
 var httpWorkload = workload{play: playHTTP, sizes: []int{3, 1}, operations: namesOf(httpOperations)}
@@ -43,12 +43,19 @@ type site struct {
 	followed     [2][]string
 }
 
-func playHTTP(c *scenario) {
+func openSite(c *scenario, moreSettings func(*server) string) *site {
 	each(c.servers, func(s *server) { succeed(c.ports.Assign(&s.api)) })
-	c.settings = func(s *server) string { return s.plainConfig("") + fmt.Sprintf("http_api { listen: %q }\n", s.api) }
+	c.settings = func(s *server) string {
+		return s.plainConfig("") + fmt.Sprintf("http_api { listen: %q }\n", s.api) + moreSettings(s)
+	}
 	c.startAll()
 	w := &site{scenario: c, app: c.open(c.servers[0], appAccount), acknowledged: map[string]int{}}
 	w.createStreams()
+	return w
+}
+
+func playHTTP(c *scenario) {
+	w := openSite(c, func(*server) string { return "" })
 	w.startFollowers()
 	defer func() { w.stopFollowers() }()
 	defer w.startWriters()()
@@ -188,11 +195,6 @@ func (w *site) crashLeader() {
 	w.anyLeader().crash()
 	w.startAll()
 	w.awaitProgress()
-}
-
-func (w *site) reloadJetStream() {
-	succeed(w.open(w.anyLeader(), systemAccount).reloadPlugin("jetstream"))
-	w.startAll()
 }
 
 // reloadHTTP reloads the plugin everywhere, so that it meets every client.

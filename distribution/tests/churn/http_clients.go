@@ -26,7 +26,7 @@ func (w *site) judgeError(err error, era int64, begin instant) {
 	switch {
 	case err == nil:
 		return
-	case errors.Is(err, web.ErrBroken):
+	case errors.Is(err, web.ErrBroken), w.isStrict.Load():
 	case errors.Is(err, web.ErrNoAnswer):
 		isExcused = w.hadOutage(listeners, since)
 	case errors.Is(err, web.ErrWrong), status == http.StatusNotFound:

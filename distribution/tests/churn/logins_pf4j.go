@@ -4,7 +4,6 @@ import (
 	"archive/zip"
 	"bytes"
 	_ "embed"
-	"errors"
 	"fmt"
 	"os"
 	"os/exec"
@@ -71,7 +70,7 @@ func (d *door) restore() { d.replace(d.admitting(""), "Plugin door reloaded") }
 
 func (d *door) remove() {
 	defer d.beginOutage(uncheckedLogins)()
-	d.change(func() { d.require("remove the door", os.Remove(d.path("natrium/plugins/door.zip"))) }, "Plugin door unloaded")
+	d.changePlugins(func() { d.require("remove the door", os.Remove(d.path("natrium/plugins/door.zip"))) }, "Plugin door unloaded")
 	d.replace(d.admitting(""), "Plugin door loaded")
 	inParallel(d.servers, func(s *server) {
 		d.expect(s.tag+" admits clients again", func() error { return logInBriefly(s, d.bystander()) })
@@ -79,22 +78,10 @@ func (d *door) remove() {
 }
 
 func (d *door) replace(content []byte, logged string) {
-	d.change(func() { d.put(content) }, logged)
+	d.changePlugins(func() { d.put(content) }, logged)
 }
 
-func (d *door) change(action func(), logged string) {
-	before := map[*server]int{}
-	for _, s := range d.servers {
-		before[s] = len(must(s.log()))
-	}
-	action()
-	inParallel(d.servers, func(s *server) { d.require(s.tag+" follows the zip", s.awaitLog(before[s], logged, *patience)) })
-}
-
-func (d *door) put(content []byte) {
-	next := d.path("door.zip")
-	d.require("install the door", errors.Join(os.WriteFile(next, content, 0o644), os.Rename(next, d.path("natrium/plugins/door.zip"))))
-}
+func (d *door) put(content []byte) { d.putPlugin("door.zip", content) }
 
 func (d *door) admitting(guest string) []byte {
 	return d.pack(map[string][]byte{"users": []byte("bystander\n" + guest)})

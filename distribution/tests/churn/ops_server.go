@@ -1,7 +1,9 @@
 package main
 
 import (
+	"errors"
 	"fmt"
+	"os"
 	"time"
 )
 
@@ -38,11 +40,7 @@ func (t turn) reloadPlugin() error {
 	// A client that has used the plugin and then stays idle must not keep its classes.
 	t.idleClients = append(t.idleClients, idle.Conn)
 	t.expect("an idle client gets its account info", func() error { return idle.api("INFO", nil, nil) })
-	if isCluster() { // memory replicas recover from their peers
-		defer t.riskMemoryStreams(*replicas == 1)()
-	}
 	defer sleep(t.ctx, 500*time.Millisecond)
-	defer t.beginOutage(allAccounts)()
 	defer inBackground(t.ctx, t.surge)()
 	t.require("reload the plugin of "+s.tag, system.reloadPlugin("jetstream"))
 	s.firstPluginReload = min(s.firstPluginReload, now())
@@ -57,6 +55,21 @@ func (c *client) reloadPlugin(id string) error {
 		return err
 	}
 	return decode(answer, nil)
+}
+
+// changePlugins waits until each server has logged the effect of a change in the plugins directory.
+func (r *round) changePlugins(action func(), logged string) {
+	before := map[*server]int{}
+	for _, s := range r.servers {
+		before[s] = len(must(s.log()))
+	}
+	action()
+	inParallel(r.servers, func(s *server) { r.require(s.tag+" follows the file", s.awaitLog(before[s], logged, *patience)) })
+}
+
+func (r *round) putPlugin(name string, content []byte) {
+	next := r.path(name)
+	r.require("install "+name, errors.Join(os.WriteFile(next, content, 0o644), os.Rename(next, r.path("natrium/plugins/"+name))))
 }
 
 // awaitLeakReports waits until each server would have logged that its first unloaded plugin is still held.

@@ -3,7 +3,7 @@
 set -euo pipefail
 
 usage() {
-  echo "usage: $0 INSTALLATION/bin/nats-server ci|topology|single|cluster|supercluster|logins|fleet|faults|crash|replicas|order|qos|http|all|new|one [flags of churn]" >&2
+  echo "usage: $0 INSTALLATION/bin/nats-server ci|topology|single|cluster|supercluster|logins|fleet|faults|crash|replicas|order|qos|http|reloads|all|new|one [flags of churn]" >&2
   exit 2
 }
 
@@ -56,6 +56,8 @@ case $campaign in
       "-logins operator -servers 3 -ops -crash -turns 5" # "missed" restarts a server too
       "-fleet 60 -servers 3 -ops -restart,-stepdown -turns 3"
       "-workload http -ops -crash"
+      "-workload reloads -servers 1 -ops jetstream,rollback-late,others"
+      "-workload reloads -ops jetstream,jetstream-all"
     )
     ;;
   topology)
@@ -66,6 +68,13 @@ case $campaign in
   order) runs=("-workload order -turns 5" "-workload order -order-by none -ops kill-leader") ;;
   qos) runs=("-workload qos -turns 10" "-workload qos -servers 3 -turns 6") ;;
   http) runs=("-workload http -seeds 3 -turns 27" "-workload http -servers 1 -ops -stepdown -turns 24") ;;
+  reloads)
+    runs=(
+      "-workload reloads -servers 1 -ops jetstream -turns 50 -small-streams 100"
+      "-workload reloads -ops jetstream,jetstream-all -turns 50"
+      "-workload reloads -servers "{1,3}" -ops -jetstream,-jetstream-all -turns 6"
+    )
+    ;;
   one) runs=("") ;;
   single) runs=("${single[@]}") ;;
   cluster) runs=("${cluster[@]}") ;;

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 )
 
@@ -15,6 +16,8 @@ type verdict struct {
 	ctx    context.Context
 	cancel context.CancelFunc
 	diary  io.Writer
+	// isStrict demands one successful answer to each request, even of a cluster.
+	isStrict atomic.Bool
 
 	lock    sync.Mutex
 	faults  int
