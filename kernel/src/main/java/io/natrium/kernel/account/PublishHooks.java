@@ -12,6 +12,7 @@ import io.natrium.spi.session.Message;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.Stream;
 
 /** The limiters and trace observers, which all accounts of a server share. Thread: any. */
@@ -19,9 +20,19 @@ public final class PublishHooks {
 
   private final AtomicReference<List<PublishLimiter>> limiters = new AtomicReference<>(List.of());
   private final AtomicReference<List<TraceObserver>> observers = new AtomicReference<>(List.of());
+  private final LongAdder unchecked = new LongAdder();
 
   public Registration limit(PublishLimiter hook) {
     return add(limiters, hook);
+  }
+
+  public void remove(PublishLimiter hook) {
+    drop(limiters, hook);
+  }
+
+  /** Counts the publishes that were refused because a limiter could not judge them. */
+  public LongAdder unchecked() {
+    return unchecked;
   }
 
   public Registration observe(TraceObserver hook) {
@@ -30,7 +41,11 @@ public final class PublishHooks {
 
   private static <T> Registration add(AtomicReference<List<T>> hooks, T hook) {
     hooks.updateAndGet(all -> Stream.concat(all.stream(), Stream.of(hook)).toList());
-    return () -> hooks.updateAndGet(all -> all.stream().filter(one -> one != hook).toList());
+    return () -> drop(hooks, hook);
+  }
+
+  private static <T> void drop(AtomicReference<List<T>> hooks, T hook) {
+    hooks.updateAndGet(all -> all.stream().filter(one -> one != hook).toList());
   }
 
   /** The same immutable list until a limiter comes or goes. */

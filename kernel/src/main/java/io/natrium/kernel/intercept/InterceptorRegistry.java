@@ -77,6 +77,7 @@ public final class InterceptorRegistry implements InterceptorSlots {
     synchronized (vacant) {
       vacant.forEach(slot -> owners.add(slot.owner));
     }
+    LimiterSlot.left(hooks()).forEach(slot -> owners.add(slot.owner()));
     return owners;
   }
 
@@ -88,6 +89,11 @@ public final class InterceptorRegistry implements InterceptorSlots {
 
   @Override
   public void shut(String owner) {
+    for (LimiterSlot slot : LimiterSlot.leftBy(hooks(), owner)) {
+      if (slot.shut()) {
+        LOG.error("Messages that plugin {} might limit are refused until it is back", owner);
+      }
+    }
     List<Slot> shut = vacantOf(owner);
     shut.forEach(slot -> slot.rule.shut());
     if (!shut.isEmpty()) {
@@ -101,6 +107,7 @@ public final class InterceptorRegistry implements InterceptorSlots {
   @Override
   public void free(String owner) {
     vacantOf(owner).forEach(Slot::close);
+    LimiterSlot.leftBy(hooks(), owner).forEach(LimiterSlot::close);
   }
 
   @Override
@@ -110,7 +117,7 @@ public final class InterceptorRegistry implements InterceptorSlots {
 
   @Override
   public long refused() {
-    return refused.sum();
+    return refused.sum() + hooks().unchecked().sum();
   }
 
   private final class Slot implements InterceptorSlot {

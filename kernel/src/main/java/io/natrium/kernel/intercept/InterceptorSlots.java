@@ -27,7 +27,7 @@ public interface InterceptorSlots {
   /** Removes the vacant slots of an owner; its publishes pass. */
   void free(String owner);
 
-  /** Publishes that were denied because an interceptor was away. */
+  /** Publishes that were denied because an interceptor or a limiter was away. */
   long refused();
 
   /** The places of the limiter and the trace observer. */

@@ -4,6 +4,7 @@ import io.natrium.kernel.intercept.InterceptorRule;
 import io.natrium.kernel.interest.SubjectRule;
 import io.natrium.kernel.subject.Origin;
 import io.natrium.kernel.trace.MessageTrace;
+import io.natrium.spi.intercept.PublishLimiter.Verdict;
 import io.natrium.spi.session.Message;
 import io.natrium.spi.session.PublishResult;
 import java.time.Duration;
@@ -17,9 +18,17 @@ import java.util.concurrent.TimeUnit;
  */
 final class InterceptedPublishes {
 
-  /** A message that is not judged before {@code due}, a reading of {@link System#nanoTime}. */
+  /**
+   * A message that is not judged before {@code due}, a reading of {@link System#nanoTime}. Its
+   * rules are null until the limiters have decided.
+   */
   private record Held(
-      Message message, Origin origin, SubjectRule[] rules, MessageTrace trace, long due) {}
+      Message message, Origin origin, SubjectRule[] rules, MessageTrace trace, long due) {
+
+    Held(Message message, Origin origin, SubjectRule[] rules, MessageTrace trace, Duration delay) {
+      this(message, origin, rules, trace, System.nanoTime() + TimeUnit.NANOSECONDS.convert(delay));
+    }
+  }
 
   private final Session session;
   private final PublishPipeline pipeline;
@@ -41,9 +50,7 @@ final class InterceptedPublishes {
    */
   PublishResult judge(
       Message message, Origin origin, SubjectRule[] rules, MessageTrace trace, Duration delay) {
-    Held held =
-        new Held(
-            message, origin, rules, trace, System.nanoTime() + TimeUnit.NANOSECONDS.convert(delay));
+    Held held = new Held(message, origin, rules, trace, delay);
     if (!waiting.isEmpty()) {
       hold(held);
       return PublishResult.HELD;
@@ -56,6 +63,39 @@ final class InterceptedPublishes {
     session.pause();
     await(verdict);
     return PublishResult.HELD;
+  }
+
+  /** Whether the limiters still have to decide on a message, and so on all that follow it. */
+  boolean awaitsLimiter() {
+    return !waiting.isEmpty() && waiting.getLast().rules() == null;
+  }
+
+  /** As {@link #judge}, but the limiters are asked first. */
+  PublishResult putOff(Message message, Origin origin, MessageTrace trace, Duration delay) {
+    hold(new Held(message, origin, null, trace, delay));
+    if (waiting.size() == 1) {
+      session.pause();
+      proceed();
+    }
+    return PublishResult.HELD;
+  }
+
+  private void admit() {
+    if (dropIfClosing()) {
+      return;
+    }
+    Held held = waiting.element();
+    Verdict verdict = pipeline.admit(held.message());
+    if (verdict.refusal().isEmpty()) {
+      SubjectRule[] rules = verdict.undecided() ? null : pipeline.accept(held.message());
+      waiting.remove();
+      waiting.addFirst(
+          new Held(held.message(), held.origin(), rules, held.trace(), verdict.delay()));
+    } else {
+      release();
+      peer.judged(pipeline.overQuota(held.message(), verdict.refusal(), held.trace()));
+    }
+    proceed();
   }
 
   private void hold(Held held) {
@@ -86,18 +126,29 @@ final class InterceptedPublishes {
   }
 
   private void settle(Message judged) {
-    Held held = release();
-    if (session.isClosing()) {
-      while (!waiting.isEmpty()) {
-        release();
-      }
+    if (dropIfClosing()) {
       return;
     }
+    Held held = release();
     peer.judged(pipeline.settle(held.message(), judged, held.origin(), held.trace()));
+    proceed();
+  }
+
+  private boolean dropIfClosing() {
+    boolean isClosing = session.isClosing();
+    while (isClosing && !waiting.isEmpty()) {
+      release();
+    }
+    return isClosing;
+  }
+
+  private void proceed() {
     Held next = waiting.peek();
     if (next == null) {
       session.resume();
       peer.released();
+    } else if (next.rules() == null) {
+      session.schedule(Duration.ofNanos(next.due() - System.nanoTime()), this::admit);
     } else {
       await(verdict(next));
     }

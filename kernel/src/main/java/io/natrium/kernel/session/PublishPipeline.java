@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.natrium.kernel.account.PublishHooks;
 import io.natrium.kernel.intercept.InterceptorRule;
 import io.natrium.kernel.interest.MatchResult;
+import io.natrium.kernel.interest.SubjectRule;
 import io.natrium.kernel.permission.LimitedReads;
 import io.natrium.kernel.permission.PublishGuard;
 import io.natrium.kernel.permission.ReservedSubjects;
@@ -17,7 +18,6 @@ import io.natrium.spi.session.Message;
 import io.natrium.spi.session.PublishResult;
 import io.natrium.spi.wire.Quoted;
 import java.time.Duration;
-import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -117,6 +117,9 @@ public final class PublishPipeline {
         verdict == PublishGuard.ALLOWED
             ? Origin.SENDER
             : Origin.ofResponse(message.buffer(), message.subjectOffset(), message.subjectLength());
+    if (held.awaitsLimiter()) {
+      return held.putOff(message.copy(), origin, traced, Duration.ZERO);
+    }
     boolean limited = isLimited();
     if (limited) {
       PublishLimiter.Verdict admitted = limit.admit(message);
@@ -143,34 +146,48 @@ public final class PublishPipeline {
   }
 
   private boolean isLimited() {
-    List<PublishLimiter> limiters = hooks.limiters();
-    if (limiters.isEmpty()) {
+    if (hooks.limiters().isEmpty()) {
       return false;
     }
-    if (limit == null || !limit.isOf(limiters, session)) {
-      limit = ClientLimit.of(limiters, session);
+    if (limit == null) {
+      limit = new ClientLimit(session, hooks);
     }
-    return !limit.applying().isEmpty();
+    return limit.applies();
   }
 
   private PublishResult restrain(
       Message message, Origin origin, PublishLimiter.Verdict verdict, MessageTrace traced) {
     if (!verdict.refusal().isEmpty()) {
-      // Clients close their connection for good at an error that begins otherwise.
-      byte[] reason = verdict.refusal().getBytes(UTF_8);
-      deny(
-          VIOLATION
-              + Quoted.of(message.subject())
-              + ": "
-              + Quoted.escaped(reason, 0, reason.length),
-          traced);
-      return PublishResult.OVER_QUOTA;
+      return overQuota(message, verdict.refusal(), traced);
     }
-    peer.accepted();
-    MatchResult match =
-        session.match(message.buffer(), message.subjectOffset(), message.subjectLength());
     session.endRun();
-    return held.judge(message.copy(), origin, match.rules(), traced, verdict.delay());
+    return verdict.undecided()
+        ? held.putOff(message.copy(), origin, traced, verdict.delay())
+        : held.judge(message.copy(), origin, accept(message), traced, verdict.delay());
+  }
+
+  /** Asks the limiters about a message that was put off. */
+  PublishLimiter.Verdict admit(Message message) {
+    return limit.admit(message);
+  }
+
+  /** Takes a message that the limiters let pass; gives its interceptors. */
+  SubjectRule[] accept(Message message) {
+    peer.accepted();
+    return session
+        .match(message.buffer(), message.subjectOffset(), message.subjectLength())
+        .rules();
+  }
+
+  PublishResult overQuota(Message message, String reason, MessageTrace traced) {
+    deny(violation(message, reason), traced);
+    return PublishResult.OVER_QUOTA;
+  }
+
+  /** Clients close their connection for good at an error that begins otherwise. */
+  private static String violation(Message message, String reason) {
+    byte[] text = reason.getBytes(UTF_8);
+    return VIOLATION + Quoted.of(message.subject()) + ": " + Quoted.escaped(text, 0, text.length);
   }
 
   private int judge(Message message, MessageTrace traced) {

@@ -1,6 +1,7 @@
 package io.natrium.quotas;
 
 import io.natrium.shared.jwt.Networks;
+import io.natrium.spi.intercept.LimiterSpec;
 import io.natrium.spi.intercept.PublishLimiter.Client;
 import java.util.List;
 import java.util.Locale;
@@ -22,7 +23,7 @@ record Quota(
     Amount stored,
     List<String> streams) {
 
-  static final String ANY = "*";
+  static final String ANY = LimiterSpec.EACH_ACCOUNT;
 
   /** What a tenant is. */
   enum Kind {
@@ -42,6 +43,11 @@ record Quota(
     boolean isSet() {
       return messages > 0 || bytes > 0;
     }
+  }
+
+  /** False for an entry that only exempts those it matches from later ones. */
+  boolean isLimit() {
+    return perSecond.isSet() || stored.isSet();
   }
 
   /** A quota applies in the system account only if it names that account. */

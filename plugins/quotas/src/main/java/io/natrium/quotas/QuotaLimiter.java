@@ -1,6 +1,8 @@
 package io.natrium.quotas;
 
 import io.natrium.spi.intercept.PublishLimiter;
+import io.natrium.spi.json.JsonObject;
+import io.natrium.spi.json.JsonOut;
 import io.natrium.spi.session.Message;
 import java.time.Duration;
 import java.util.Map;
@@ -16,6 +18,8 @@ final class QuotaLimiter implements PublishLimiter {
 
   /** A client that keeps its rates for this long is slowed again before it is refused. */
   private static final long CALM = TimeUnit.SECONDS.toNanos(1);
+
+  private static final Verdict UNMEASURED = Verdict.askAgainAfter(Duration.ofMillis(20));
 
   /** A client that publishes. Owned by its loop, except for {@code busyUntil}. */
   private static final class Publisher {
@@ -73,6 +77,9 @@ final class QuotaLimiter implements PublishLimiter {
       if (tenant.storage().refuses(message)) {
         return tenant.refuseForStorage();
       }
+      if (tenant.storage().awaitsMeasurement(message, now)) {
+        return UNMEASURED;
+      }
       long needed = tenant.delay(size, now);
       if (needed > 0 && !mayWait(publisher, needed, now)) {
         return tenant.refuseForRate(size, now);
@@ -94,6 +101,37 @@ final class QuotaLimiter implements PublishLimiter {
     boolean waits = now + delay - publisher.overSince <= slowFor;
     publisher.overUntil = now + Math.max(publisher.overUntil - now, waits ? delay : 0);
     return waits;
+  }
+
+  /** Writes the tenants, and the clients that are over a rate. */
+  void save(JsonOut out) {
+    long now = nanoTime.getAsLong();
+    tenants.save(out.beginObject().name("tenants"));
+    out.name("over").beginArray();
+    publishers.forEach(
+        (client, publisher) -> {
+          long busyUntil = publisher.busyUntil; // read first: it publishes the other fields
+          if (now - publisher.overUntil < CALM) {
+            SavedUsage.write(client, out.beginObject().name("client"));
+            out.name("since").value(publisher.overSince).name("until").value(publisher.overUntil);
+            out.name("busy").value(busyUntil).endObject();
+          }
+        });
+    out.endArray().endObject();
+  }
+
+  /** Goes on where another limiter was saved. Called before the first verdict. */
+  void restore(JsonObject saved) {
+    long now = nanoTime.getAsLong();
+    saved.objects("tenants").forEach(tenant -> tenants.restore(tenant, now));
+    for (JsonObject over : saved.objects("over")) {
+      Client client = SavedUsage.client(over.object("client"));
+      Publisher publisher = new Publisher(tenants.of(client, now), now);
+      publisher.overSince = over.number("since");
+      publisher.overUntil = over.number("until");
+      publisher.busyUntil = over.number("busy");
+      publishers.put(client, publisher);
+    }
   }
 
   /** Forgets clients that have stopped publishing. Thread: the timer. */

@@ -1,23 +1,33 @@
 package io.natrium.quotas;
 
+import io.natrium.quotas.StreamLists.Usage;
+import io.natrium.spi.json.JsonObject;
+import io.natrium.spi.json.JsonOut;
 import io.natrium.spi.session.Message;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Collectors;
 
 /**
  * What the streams of a tenant hold. Publishes since the last measurement give an estimate. An
  * estimate over the limit only slows the publisher and asks for a measurement, because consumers
- * and limits of the streams may have removed messages. Thread: any.
+ * and limits of the streams may have removed messages. If the measurement is late, as while
+ * JetStream reloads, the publisher waits for it. Thread: any.
  */
 final class Storage {
 
   /** About the time that a measurement takes. */
   private static final long MEASURING_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
-  private record Measured(long messages, long bytes, SubjectSet subjects) {}
+  /** How long the estimate is kept, and publishers wait, while JetStream does not answer. */
+  private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+  private record Measured(
+      long messages, long bytes, SubjectSet subjects, Map<String, Usage> streams) {}
 
   private final String account;
   private final Quota.Amount limit;
@@ -29,6 +39,9 @@ final class Storage {
 
   /** Null before the first measurement. */
   private volatile Measured measured;
+
+  /** When the oldest question without a full answer was asked; empty if there is none. */
+  private volatile OptionalLong askedAt = OptionalLong.empty();
 
   /** Follows the streams with the names, or all of the account if there is no name. */
   Storage(String account, Quota.Amount limit, List<String> names, StreamLists lists) {
@@ -46,8 +59,20 @@ final class Storage {
         && last.subjects().matches(message);
   }
 
+  /** True if the message may exceed the limit, and the measurement that would tell is late. */
+  boolean awaitsMeasurement(Message message, long now) {
+    long late = now - askedAt.orElse(now);
+    if (late < MEASURING_NANOS || late >= PATIENCE_NANOS) {
+      return false;
+    }
+    Measured last = measured;
+    return last == null
+        || (reaches(last.messages() + newMessages.get(), last.bytes() + newBytes.get())
+            && last.subjects().matches(message));
+  }
+
   /** Adds a message to the estimate; gives the nanoseconds that it has to wait. */
-  long charge(Message message, int size) {
+  long charge(Message message, int size, long now) {
     Measured last = measured;
     if (!limit.isSet() || (last != null && !last.subjects().matches(message))) {
       return 0;
@@ -57,7 +82,7 @@ final class Storage {
     if (last != null && !reaches(last.messages() + messages, last.bytes() + bytes)) {
       return 0;
     }
-    measure();
+    measure(now);
     return MEASURING_NANOS;
   }
 
@@ -67,31 +92,83 @@ final class Storage {
   }
 
   /** Asks JetStream, unless a question is under way. Without an answer the last one stays. */
-  void measure() {
+  void measure(long now) {
     if (!limit.isSet() || !measuring.compareAndSet(false, true)) {
       return;
     }
     long messages = newMessages.get();
     long bytes = newBytes.get();
+    long since = askedAt.orElse(now);
+    askedAt = OptionalLong.of(since);
     lists.list(
         account,
         streams -> {
+          List<Usage> own = own(streams.orElse(List.of()));
           if (streams.isPresent() || measured == null) {
-            measured = sum(streams.orElse(List.of()));
+            measured = sum(own.stream().map(this::lastKnown).toList());
           }
-          newMessages.addAndGet(-messages);
-          newBytes.addAndGet(-bytes);
+          boolean isComplete = streams.isPresent() && own.stream().allMatch(Usage::isKnown);
+          if (isComplete || now - since >= PATIENCE_NANOS) {
+            newMessages.addAndGet(-messages);
+            newBytes.addAndGet(-bytes);
+          }
+          if (isComplete) {
+            askedAt = OptionalLong.empty();
+          }
           measuring.set(false);
         });
   }
 
-  private Measured sum(List<StreamLists.Usage> all) {
-    List<StreamLists.Usage> own =
-        all.stream().filter(stream -> names.isEmpty() || names.contains(stream.name())).toList();
+  private List<Usage> own(List<Usage> all) {
+    return all.stream().filter(stream -> names.isEmpty() || names.contains(stream.name())).toList();
+  }
+
+  private Usage lastKnown(Usage stream) {
+    Measured last = measured;
+    return stream.isKnown() || last == null
+        ? stream
+        : last.streams().getOrDefault(stream.name(), stream);
+  }
+
+  private static Measured sum(List<Usage> own) {
     return new Measured(
-        own.stream().mapToLong(StreamLists.Usage::messages).sum(),
-        own.stream().mapToLong(StreamLists.Usage::bytes).sum(),
-        new SubjectSet(own.stream().flatMap(stream -> stream.subjects().stream()).toList()));
+        own.stream().mapToLong(Usage::messages).sum(),
+        own.stream().mapToLong(Usage::bytes).sum(),
+        new SubjectSet(own.stream().flatMap(stream -> stream.subjects().stream()).toList()),
+        own.stream()
+            .collect(Collectors.toMap(Usage::name, stream -> stream, (older, newer) -> newer)));
+  }
+
+  void save(JsonOut out) {
+    out.beginObject().name("messages").value(newMessages.get()).name("bytes").value(newBytes.get());
+    Measured last = measured;
+    if (last != null) {
+      out.name("streams").beginArray();
+      for (Usage stream : last.streams().values()) {
+        out.beginObject().name("name").value(stream.name()).optional("subjects", stream.subjects());
+        out.name("messages").value(stream.messages()).name("bytes").value(stream.bytes());
+        out.endObject();
+      }
+      out.endArray();
+    }
+    out.endObject();
+  }
+
+  void restore(JsonObject saved) {
+    if (limit.isSet() && saved.has("streams")) {
+      measured = sum(own(saved.objects("streams").stream().map(Storage::usage).toList()));
+      newMessages.set(saved.number("messages"));
+      newBytes.set(saved.number("bytes"));
+    }
+  }
+
+  private static Usage usage(JsonObject saved) {
+    return new Usage(
+        saved.text("name"),
+        saved.texts("subjects"),
+        saved.number("messages"),
+        saved.number("bytes"),
+        true);
   }
 
   void addTo(Map<String, Long> figures) {

@@ -35,8 +35,8 @@ final class StreamLists {
   /** Lets the messages before a question reach their streams, and tenants share the answer. */
   private static final long GATHER_MILLIS = 20;
 
-  /** What one stream takes and holds. */
-  record Usage(String name, List<String> subjects, long messages, long bytes) {}
+  /** What one stream takes and holds; if it is not known, the stream exists but did not answer. */
+  record Usage(String name, List<String> subjects, long messages, long bytes, boolean isKnown) {}
 
   private final Sessions sessions;
   private final ScheduledExecutorService timer;
@@ -92,21 +92,30 @@ final class StreamLists {
               if (page.has("error")) {
                 throw new IllegalStateException(page.object("error").text("description"));
               }
-              List<JsonObject> streams = page.objects("streams");
-              streams.forEach(
-                  stream -> found.add(usage(stream.object("config"), stream.object("state"))));
+              int before = found.size();
+              Set<String> missing = new HashSet<>(page.texts("missing"));
+              for (JsonObject stream : page.objects("streams")) {
+                found.add(usage(stream, !missing.remove(stream.object("config").text("name"))));
+              }
+              missing.forEach(name -> found.add(new Usage(name, List.of(), 0, 0, false)));
               boolean more =
-                  !streams.isEmpty() && found.size() < Math.min(page.number("total"), MOST_STREAMS);
+                  found.size() > before
+                      && found.size() < Math.min(page.number("total"), MOST_STREAMS);
               return more ? pages(client, found) : CompletableFuture.completedStage(found);
             },
             timer);
   }
 
-  private static Usage usage(JsonObject config, JsonObject state) {
+  private static Usage usage(JsonObject stream, boolean hasAnswered) {
+    JsonObject config = stream.object("config");
+    JsonObject state = stream.object("state");
+    boolean isLeaderless =
+        stream.has("cluster") && stream.object("cluster").text("leader").isEmpty();
     return new Usage(
         config.text("name"),
         config.texts("subjects"),
         state.number("messages"),
-        state.number("bytes"));
+        state.number("bytes"),
+        hasAnswered && !isLeaderless);
   }
 }

@@ -1,6 +1,8 @@
 package io.natrium.quotas;
 
+import io.natrium.spi.intercept.PublishLimiter.Client;
 import io.natrium.spi.intercept.PublishLimiter.Verdict;
+import io.natrium.spi.json.JsonObject;
 import io.natrium.spi.json.JsonOut;
 import io.natrium.spi.monitor.Metric;
 import io.natrium.spi.session.Message;
@@ -17,6 +19,10 @@ final class Tenant {
 
   private final Id id;
   private final Quota quota;
+
+  /** One of its clients, by which other options find its quota. */
+  private final Client member;
+
   private final TokenBucket messageRate;
   private final TokenBucket byteRate;
   private final Storage storage;
@@ -29,9 +35,10 @@ final class Tenant {
   private final LongAdder refused = new LongAdder();
   private volatile long seen;
 
-  Tenant(Id id, Quota quota, Storage storage, long now) {
+  Tenant(Id id, Quota quota, Client member, Storage storage, long now) {
     this.id = id;
     this.quota = quota;
+    this.member = member;
     this.storage = storage;
     this.messageRate = new TokenBucket(quota.perSecond().messages(), now);
     this.byteRate = new TokenBucket(quota.perSecond().bytes(), now);
@@ -66,7 +73,7 @@ final class Tenant {
 
   /** Charges a message; gives the nanoseconds that it has to wait. */
   long charge(Message message, int size, long now) {
-    long delay = Math.max(delay(size, now), storage.charge(message, size));
+    long delay = Math.max(delay(size, now), storage.charge(message, size, now));
     messageRate.take(1, now);
     byteRate.take(size, now);
     messages.increment();
@@ -84,6 +91,30 @@ final class Tenant {
   /** True if nobody has used the budget for some nanoseconds, and it has no debt. */
   boolean isIdle(long nanos, long now) {
     return now - seen > nanos && delay(0, now) == 0;
+  }
+
+  void save(JsonOut out) {
+    out.beginObject().name("kind").value(id.kind().name());
+    out.name("account").value(id.account()).name("name").value(id.name());
+    out.name("messages").value(messages.sum()).name("bytes").value(bytes.sum());
+    out.name("slowed").value(slowed.sum()).name("refused").value(refused.sum());
+    out.name("seen").value(seen);
+    SavedUsage.write(member, out.name("member"));
+    messageRate.save(out.name("message_rate"));
+    byteRate.save(out.name("byte_rate"));
+    storage.save(out.name("storage"));
+    out.endObject();
+  }
+
+  void restore(JsonObject saved) {
+    messages.add(saved.number("messages"));
+    bytes.add(saved.number("bytes"));
+    slowed.add(saved.number("slowed"));
+    refused.add(saved.number("refused"));
+    seen = saved.number("seen");
+    messageRate.restore(saved.object("message_rate"));
+    byteRate.restore(saved.object("byte_rate"));
+    storage.restore(saved.object("storage"));
   }
 
   void write(JsonOut out) {

@@ -1,6 +1,7 @@
 package io.natrium.quotas;
 
 import io.natrium.spi.intercept.PublishLimiter.Client;
+import io.natrium.spi.json.JsonObject;
 import io.natrium.spi.json.JsonOut;
 import io.natrium.spi.monitor.Metric;
 import io.natrium.spi.monitor.MonitorEndpoint;
@@ -8,6 +9,7 @@ import io.natrium.spi.monitor.MonitorRequest;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -34,14 +36,16 @@ final class Tenants implements MonitorEndpoint {
   /** The budgets of a client: of each kind, that of the first quota that matches. */
   Tenant[] of(Client client, long now) {
     return Stream.of(Quota.Kind.values())
-        .flatMap(
-            kind ->
-                quotas.stream()
-                    .filter(quota -> quota.kind() == kind && quota.matches(client, systemAccount))
-                    .limit(1))
-        .filter(quota -> quota.perSecond().isSet() || quota.stored().isSet())
-        .map(quota -> tenant(idOf(quota, client), quota, now))
+        .flatMap(kind -> quotaOf(kind, client).stream())
+        .map(quota -> tenant(idOf(quota, client), quota, client, now))
         .toArray(Tenant[]::new);
+  }
+
+  private Optional<Quota> quotaOf(Quota.Kind kind, Client client) {
+    return quotas.stream()
+        .filter(quota -> quota.kind() == kind && quota.matches(client, systemAccount))
+        .findFirst()
+        .filter(Quota::isLimit);
   }
 
   private Tenant.Id idOf(Quota quota, Client client) {
@@ -52,7 +56,24 @@ final class Tenants implements MonitorEndpoint {
     return shared ? new Tenant.Id(quota.kind(), account, quota.name()) : own;
   }
 
-  private Tenant tenant(Tenant.Id id, Quota quota, long now) {
+  void save(JsonOut out) {
+    out.beginArray();
+    byId.values().forEach(tenant -> tenant.save(out));
+    out.endArray();
+  }
+
+  /** Takes over a tenant, if these quotas still give it a budget. */
+  void restore(JsonObject saved, long now) {
+    var id =
+        new Tenant.Id(
+            Quota.Kind.valueOf(saved.text("kind")), saved.text("account"), saved.text("name"));
+    Client member = SavedUsage.client(saved.object("member"));
+    quotaOf(id.kind(), member)
+        .filter(quota -> id.equals(idOf(quota, member)) || id.name().equals(quota.name()))
+        .ifPresent(quota -> tenant(id, quota, member, now).restore(saved));
+  }
+
+  private Tenant tenant(Tenant.Id id, Quota quota, Client member, long now) {
     return byId.compute(
         id,
         (key, known) -> {
@@ -63,7 +84,7 @@ final class Tenants implements MonitorEndpoint {
           List<String> names =
               quota.streams().stream().map(name -> name.replace("{{name}}", id.name())).toList();
           return new Tenant(
-              id, quota, new Storage(id.account(), quota.stored(), names, streams), now);
+              id, quota, member, new Storage(id.account(), quota.stored(), names, streams), now);
         });
   }
 
@@ -74,7 +95,7 @@ final class Tenants implements MonitorEndpoint {
           byId.computeIfPresent(
               id, (key, tenant) -> tenant.isIdle(IDLE_NANOS, now) ? null : tenant);
       if (kept != null) {
-        kept.storage().measure();
+        kept.storage().measure(now);
       }
     }
   }

@@ -1,5 +1,7 @@
 package io.natrium.quotas;
 
+import io.natrium.spi.json.JsonObject;
+import io.natrium.spi.json.JsonOut;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -37,6 +39,22 @@ final class TokenBucket {
     do {
       spent = spentUntil.get();
     } while (!spentUntil.compareAndSet(spent, now + Math.max(spent - now, -SECOND) + cost(tokens)));
+  }
+
+  void save(JsonOut out) {
+    out.beginObject()
+        .name("rate")
+        .value(perSecond)
+        .name("spent")
+        .value(spentUntil.get())
+        .endObject();
+  }
+
+  /** A debt is a time at one rate, so another rate begins with a full bucket. */
+  void restore(JsonObject saved) {
+    if (saved.number("rate") == perSecond) {
+      spentUntil.set(saved.number("spent"));
+    }
   }
 
   private long cost(int tokens) {

@@ -19,6 +19,15 @@ public interface Interceptors {
   /** Adds a limiter. Of several, the first refusal counts, or else the longest delay. */
   Registration limit(PublishLimiter limiter);
 
+  /**
+   * Adds a limiter that fails closed. While its plugin reloads, the publishes that it might limit
+   * wait for the limiter that the next start adds. They are refused after the deadline, while the
+   * plugin has failed, and if the limiter throws; in the system account they pass then. Nothing
+   * waits once the registration is closed, or the plugin is removed or has started without a
+   * limiter. Since SPI 1.3.
+   */
+  Registration limit(LimiterSpec spec, PublishLimiter limiter);
+
   /** Adds an observer of message traces. */
   Registration observe(TraceObserver observer);
 }

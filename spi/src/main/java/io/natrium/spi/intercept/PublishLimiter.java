@@ -11,7 +11,7 @@ import java.util.Objects;
  * servers.
  *
  * <p>Thread: the loops of clients, several at a time; must not block. If a method throws, the
- * message passes.
+ * message passes, unless the limiter was added with a {@link LimiterSpec}.
  */
 @Stable
 public interface PublishLimiter {
@@ -30,8 +30,9 @@ public interface PublishLimiter {
    *
    * @param delay how long the message waits; the server reads nothing from the client meanwhile
    * @param refusal the reason that the client is told, empty if the message passes
+   * @param undecided whether the limiter is asked again after the delay; since SPI 1.3
    */
-  record Verdict(Duration delay, String refusal) {
+  record Verdict(Duration delay, String refusal, boolean undecided) {
 
     /** The message passes at once. */
     public static final Verdict PASS = after(Duration.ZERO);
@@ -39,6 +40,22 @@ public interface PublishLimiter {
     public Verdict {
       Objects.requireNonNull(delay, "delay");
       Objects.requireNonNull(refusal, "refusal");
+      if (undecided && !refusal.isEmpty()) {
+        throw new IllegalArgumentException("a refusal is a decision");
+      }
+    }
+
+    /** Makes a decision. */
+    public Verdict(Duration delay, String refusal) {
+      this(delay, refusal, false);
+    }
+
+    /**
+     * The message waits, and the limiter is asked about it again before any later one of the
+     * client. The limiter must bound the wait by deciding at last. Since SPI 1.3.
+     */
+    public static Verdict askAgainAfter(Duration delay) {
+      return new Verdict(delay, "", true);
     }
 
     /** The message passes after a delay. */

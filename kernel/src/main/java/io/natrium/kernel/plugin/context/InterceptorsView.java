@@ -2,6 +2,7 @@ package io.natrium.kernel.plugin.context;
 
 import io.natrium.kernel.intercept.InterceptorSlot;
 import io.natrium.kernel.intercept.InterceptorSlots;
+import io.natrium.kernel.intercept.LimiterSlot;
 import io.natrium.kernel.plugin.context.RegistrationLedger.Kind;
 import io.natrium.kernel.plugin.execution.Failures;
 import io.natrium.kernel.plugin.execution.LateBreaker;
@@ -9,10 +10,12 @@ import io.natrium.spi.Registration;
 import io.natrium.spi.intercept.Interception;
 import io.natrium.spi.intercept.InterceptorSpec;
 import io.natrium.spi.intercept.Interceptors;
+import io.natrium.spi.intercept.LimiterSpec;
 import io.natrium.spi.intercept.MessageInterceptor;
 import io.natrium.spi.intercept.PublishLimiter;
 import io.natrium.spi.intercept.TraceObserver;
 import io.natrium.spi.session.Message;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -56,8 +59,22 @@ record InterceptorsView(InterceptorSlots registry, StartScope scope) implements 
 
   @Override
   public Registration limit(PublishLimiter limiter) {
-    GuardedLimiter guarded = new GuardedLimiter(scope, limiter);
+    GuardedLimiter guarded = new GuardedLimiter(scope, limiter, true);
     return guarded.enter(Kind.INTERCEPTOR, "limiter", () -> registry.hooks().limit(guarded));
+  }
+
+  @Override
+  public Registration limit(LimiterSpec spec, PublishLimiter limiter) {
+    Objects.requireNonNull(spec, "spec");
+    GuardedLimiter guarded = new GuardedLimiter(scope, limiter, false);
+    return scope
+        .ledger()
+        .enter(
+            Kind.INTERCEPTOR,
+            "limiter",
+            () ->
+                new Place(
+                    LimiterSlot.take(registry.hooks(), scope.pluginId(), spec, guarded), guarded));
   }
 
   @Override
@@ -69,18 +86,31 @@ record InterceptorsView(InterceptorSlots registry, StartScope scope) implements 
   private static final class GuardedLimiter extends PluginCode<PublishLimiter>
       implements PublishLimiter {
 
-    GuardedLimiter(StartScope scope, PublishLimiter target) {
+    private final boolean failOpen;
+
+    GuardedLimiter(StartScope scope, PublishLimiter target, boolean failOpen) {
       super(scope, scope.inline("its limiter"), target);
+      this.failOpen = failOpen;
+    }
+
+    @Override
+    void revoke() {
+      super.revoke();
+      scope.loops().forget(calls);
     }
 
     @Override
     public boolean limits(Client client) {
-      return ask(limiter -> limiter.limits(client), false);
+      return ask(limiter -> limiter.limits(client), !failOpen);
     }
 
     @Override
     public Verdict admit(Client client, Message message) {
-      return ask(PublishLimiter::admit, client, message, Verdict.PASS);
+      return ask(
+          PublishLimiter::admit,
+          client,
+          message,
+          failOpen ? Verdict.PASS : LimiterSlot.UNAVAILABLE);
     }
   }
 
@@ -108,7 +138,7 @@ record InterceptorsView(InterceptorSlots registry, StartScope scope) implements 
   }
 
   /** Its place among the interceptors, which may outlast it. */
-  private record Place(InterceptorSlot slot, Guarded guarded) implements InterceptorSlot {
+  private record Place(InterceptorSlot slot, PluginCode<?> guarded) implements InterceptorSlot {
 
     @Override
     public void leave() {

@@ -1,5 +1,6 @@
 package io.natrium.mqtt.client;
 
+import io.natrium.mqtt.codec.PacketException;
 import io.natrium.spi.session.ClientSession;
 import io.natrium.spi.transport.IoLoop;
 import java.util.concurrent.CompletionStage;
@@ -27,4 +28,7 @@ public interface ClientConnection {
 
   /** Logs why the server cannot serve the client, and ends the connection. */
   void fail(String why);
+
+  /** Ends the connection for a packet that the server does not take. */
+  void refuse(PacketException wrong);
 }

@@ -85,9 +85,18 @@ final class ConnectedClient {
       expiry = said.sessionExpiry(); // a session that is not kept stays so
     }
     willCancelled = said.reason() == ReasonCode.SUCCESS;
-    // Before the client sees the end, so later messages do not count as sent.
-    connection.leave(willCancelled ? "DISCONNECT" : "DISCONNECT with reason " + said.reason());
-    connection.session().close(CloseReason.CLIENT_CLOSED);
+    connection.holdUntil(
+        publishes.judged(),
+        judged -> {
+          // Before the client sees the end, so later messages do not count as sent.
+          connection.leave(
+              willCancelled ? "DISCONNECT" : "DISCONNECT with reason " + said.reason());
+          connection.session().close(CloseReason.CLIENT_CLOSED);
+        });
+  }
+
+  boolean awaitsVerdict() {
+    return publishes.awaitsVerdict();
   }
 
   /** Ends a read: sends what came of it to the streams. */

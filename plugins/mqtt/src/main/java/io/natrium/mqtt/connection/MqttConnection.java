@@ -240,7 +240,8 @@ public final class MqttConnection implements StreamHandler, PacketFramer.Packets
 
   /** Closes the connection when nothing has come for one and a half times the keep alive. */
   private void watch(long patience) {
-    long left = paused ? patience : heardAt + patience - Monotonic.nanos();
+    long left =
+        paused || client.awaitsVerdict() ? patience : heardAt + patience - Monotonic.nanos();
     if (left <= 0) {
       end(
           ReasonCode.KEEP_ALIVE_TIMEOUT,
@@ -348,7 +349,8 @@ public final class MqttConnection implements StreamHandler, PacketFramer.Packets
     }
   }
 
-  private void refuse(PacketException wrong) {
+  @Override
+  public void refuse(PacketException wrong) {
     if (!ended) {
       fault = wrong;
       LOG.error("{} - {}", name(), wrong.getMessage());

@@ -165,17 +165,32 @@ public final class ClientPublishes implements LoopPublisher.Listener {
 
   private void route(Message live, int qos, int id, boolean retain) throws PacketException {
     PublishResult result = session.publish(live);
-    if (result == PublishResult.OVER_QUOTA && qos > 0 && client.version() != 5) {
-      // MQTT 3.1.1 cannot refuse one message, and an acknowledgement would lose it.
-      throw new PacketException(ReasonCode.QUOTA_EXCEEDED, "quota exceeded");
+    if (endsConnection(result, qos)) {
+      throw overQuota();
     }
     if (result == PublishResult.HELD) {
       int ticket = ticket(qos, id, live);
       Message copy = live.copy();
-      held.add(verdict -> finish(ticket, id, copy, verdict));
+      held.add(
+          verdict -> {
+            if (endsConnection(verdict, qos)) {
+              client.connection().refuse(overQuota());
+            } else {
+              finish(ticket, id, copy, verdict);
+            }
+          });
     } else if (qos > 0 || retain || Sparkplug.isBirth(live)) {
       finish(ticket(qos, id, live), id, live, result);
     }
+  }
+
+  /** MQTT 3.1.1 cannot refuse one message, and an acknowledgement would lose it. */
+  private boolean endsConnection(PublishResult result, int qos) {
+    return result == PublishResult.OVER_QUOTA && qos > 0 && client.version() != 5;
+  }
+
+  private static PacketException overQuota() {
+    return new PacketException(ReasonCode.QUOTA_EXCEEDED, "quota exceeded");
   }
 
   /** Stores a publish as its subscribers got it: after mappings and interceptors. */
@@ -251,19 +266,19 @@ public final class ClientPublishes implements LoopPublisher.Listener {
 
   private void routeReleased(Message live, String messageId, Consumer<CompletionStage<?>> next) {
     Consumer<PublishResult> judged =
-        result ->
-            next.accept(
-                isRouted(result)
-                    ? storeOnce(live, messageId)
-                    : CompletableFuture.completedStage(null));
+        result -> {
+          if (isRouted(result)) {
+            next.accept(storeOnce(live, messageId));
+          } else if (result == PublishResult.OVER_QUOTA) {
+            // The message has its PUBREC, so it stays stored until the client releases it again.
+            next.accept(CompletableFuture.failedStage(overQuota()));
+          } else {
+            next.accept(CompletableFuture.completedStage(null));
+          }
+        };
     PublishResult result = session.publish(live);
     if (result == PublishResult.HELD) {
       held.add(judged);
-    } else if (result == PublishResult.OVER_QUOTA) {
-      // The message has its PUBREC, so it stays stored until the client releases it again.
-      next.accept(
-          CompletableFuture.failedStage(
-              new PacketException(ReasonCode.QUOTA_EXCEEDED, "quota exceeded")));
     } else {
       judged.accept(result);
     }
@@ -297,6 +312,21 @@ public final class ClientPublishes implements LoopPublisher.Listener {
   @Override
   public void notStored(String why) {
     client.connection().fail("a publish was not stored: " + why);
+  }
+
+  /** Whether a limiter or an interceptor holds a publish, so that the server reads nothing. */
+  public boolean awaitsVerdict() {
+    return !held.isEmpty();
+  }
+
+  /** Completes when the publishes that are held now have their verdicts. */
+  public CompletionStage<?> judged() {
+    if (held.isEmpty()) {
+      return CompletableFuture.completedStage(null);
+    }
+    CompletableFuture<PublishResult> last = new CompletableFuture<>();
+    held.add(held.removeLast().andThen(last::complete));
+    return last;
   }
 
   /** Whether the connection should not read until the streams have answered. */

@@ -18,7 +18,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -31,6 +33,7 @@ class RestrainedPublishesTest {
   private static MqttServer server;
 
   private static final class Restraint implements ServerPlugin, PublishLimiter {
+    private final Set<Client> putOff = ConcurrentHashMap.newKeySet();
 
     @Override
     public void start(PluginContext context) {
@@ -51,6 +54,13 @@ class RestrainedPublishesTest {
     public Verdict admit(Client client, Message message) {
       return switch (message.subject()) {
         case "a.slow" -> Verdict.after(Duration.ofMillis(20));
+        case "late.good", "late.full" -> {
+          if (putOff.add(client)) {
+            yield Verdict.askAgainAfter(Duration.ofMillis(20));
+          }
+          putOff.remove(client);
+          yield message.subject().equals("late.full") ? Verdict.refuse("full") : Verdict.PASS;
+        }
         case "a.fault" -> throw new IllegalStateException("a fault of the limiter");
         case "full" -> FULL.get() ? Verdict.refuse("full") : Verdict.PASS;
         default -> Verdict.PASS;
@@ -122,6 +132,38 @@ class RestrainedPublishesTest {
       device.send(0x62, (byte) 0, (byte) 1);
       device.until(0x70);
       assertEquals("full", watcher.message().subject());
+    }
+  }
+
+  @Test
+  void neverAcknowledgesAMessageThatIsRefusedAfterAWait() throws IOException {
+    try (MqttPeer recent = server.connect(5).open("f");
+        MqttPeer old = server.connect(4).open("g");
+        MqttPeer kept = server.connect(4).keep(60).open("h")) {
+      assertEquals(0x97, recent.publish("late/full", "", 1, false).at(2));
+      old.send(0x32, new MqttPeer.Body().text("late/full").number(1, 2).done());
+      assertNull(old.until(MqttPeer.PUBACK));
+      kept.send(0x34, new MqttPeer.Body().text("late/full").number(1, 2).done());
+      kept.until(MqttPeer.PUBREC);
+      kept.send(0x62, (byte) 0, (byte) 1);
+      assertNull(kept.until(0x70));
+    }
+  }
+
+  @Test
+  void deliversInOrderWhatWaitsWhenADeviceDisconnects() throws IOException {
+    try (MqttPeer device = server.connect(4).open("i");
+        RawClient watcher = server.nats().connect()) {
+      watcher.subscribe("late.*", "1");
+      watcher.flush();
+      MqttPeer.Body packets = new MqttPeer.Body();
+      for (String topic : List.of("late/good", "late/full", "late/next")) {
+        packets.number(0x30, 1).number(2 + topic.length(), 1).text(topic);
+      }
+      device.write(packets.number(MqttPeer.DISCONNECT, 1).number(0, 1).done());
+      assertEquals("late.good", watcher.message().subject());
+      assertEquals("late.next", watcher.message().subject());
+      assertTrue(device.isClosed());
     }
   }
 }

@@ -24,6 +24,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -202,7 +204,7 @@ class QuotasTest {
   }
 
   @Test
-  void refusesWhatFullStreamsWouldStoreUntilThereIsRoom() throws IOException {
+  void refusesWhatFullStreamsWouldStoreUntilThereIsRoom() throws Exception {
     more = "jetstream { store_dir: \"" + folder + "\" }";
     start(REFUSE, "{user: \"*\", streams: \"OF_{{name}}\", stored_messages: 3}");
     ask(
@@ -216,12 +218,93 @@ class QuotasTest {
     assertEquals(3, passed(ann, "other", 3));
     assertTrue(
         server.server().reloadPlugin("quotas", Duration.ofSeconds(5)).join().reason().isEmpty());
-    passed(ann, "other", 1);
-    awaitStored(3);
+    assertEquals(0, passed(ann, "in.1", 3));
+    write(REFUSE, "{user: ann, streams: OF_ann, stored_messages: 2}");
+    server.server().reload();
+    assertEquals(0, passed(ann, "in.1", 3));
+    reload("jetstream");
     assertEquals(0, passed(ann, "in.1", 3));
     ask("A", "$JS.API.STREAM.PURGE.OF_ann", "");
     awaitStored(0);
     assertEquals(1, passed(ann, "in.1", 1));
+  }
+
+  @Test
+  void keepsRatesAndCountersThroughReloads() throws IOException {
+    start(REFUSE, "{user: ann, messages_per_second: 5}, {account: B, bytes_per_second: 50}");
+    RawClient ann = connect("ann");
+    assertEquals(3, passed(ann, "a", 3));
+    assertEquals(4, passed(connect("bob"), "a", 4));
+    reload("quotas");
+    assertEquals(2, passed(ann, "a", 9));
+    assertEquals(1, passed(connect("bob"), "a", 9));
+    long refused = 7;
+    for (int i = 0; i < 5; i++) {
+      var reload = server.server().reloadPlugin("quotas", Duration.ofSeconds(5));
+      while (!reload.isDone()) {
+        assertEquals(0, passed(ann, "a", 3));
+        refused += 3;
+      }
+    }
+    assertEquals(5, tenants().get(1).number("messages"));
+    assertTrue(
+        refused - tenants().get(1).number("refused") <= 5, "one may be under way in each reload");
+    assertEquals(0, server.server().pluginHost().refusedMessages());
+  }
+
+  @Test
+  void refusesTenantsWhileItHasFailedAndKeepsTheirUsage() throws IOException {
+    more = "plugin_restarts: 0";
+    start(REFUSE, "{account: A, messages_per_second: 5}");
+    assertEquals(3, passed(connect("ann"), "a", 3));
+    server.server().pluginHost().fail("quotas", "it misbehaved").join();
+    assertEquals(0, passed(connect("ann"), "a", 3));
+    assertEquals(9, passed(connect("bob"), "a", 9));
+    reload("quotas");
+    assertEquals(2, passed(connect("ann"), "a", 9));
+  }
+
+  @Test
+  void holdsATenantThatMayBeFullUntilItsStreamsAnswer() throws IOException {
+    start(REFUSE, "{account: B, stored_messages: 3}");
+    String list =
+        "{'total':1,'streams':[{'config':{'name':'S','subjects':['in']},'state':{'messages':%d}}],'missing':[%s]}"
+            .replace('\'', '"');
+    AtomicReference<String> answer = new AtomicReference<>(list.formatted(2, ""));
+    AtomicInteger questions = new AtomicInteger();
+    try (InternalClient api = server.server().client("B")) {
+      api.subscribe(
+          "$JS.API.STREAM.LIST",
+          null,
+          Runnable::run,
+          question -> {
+            api.publish(question.reply(), answer.get().getBytes(UTF_8));
+            questions.incrementAndGet();
+          });
+      RawClient bob = connect("bob");
+      passed(bob, "other", 1);
+      awaitStored(2);
+      answer.set(list.formatted(0, "\"S\""));
+      int before = questions.get();
+      Await.until(
+          "a list without the stream's state was read",
+          () -> {
+            clock.advance(Duration.ofMillis(20));
+            tenants();
+            return questions.get() >= before + 2;
+          });
+      assertEquals(2, tenants().get(0).number("stored_messages"));
+      bob.send("SUB in 1\r\n" + "PUB in 0\r\n\r\n".repeat(4));
+      bob.message();
+      answer.set(list.formatted(3, ""));
+      awaitStored(3);
+      assertEquals(
+          3, bob.flush().stream().filter(frame -> frame.line().contains("(storage)")).count());
+    }
+  }
+
+  private void reload(String plugin) {
+    assertEquals("", server.server().reloadPlugin(plugin, Duration.ofSeconds(5)).join().reason());
   }
 
   private void awaitStored(long messages) {
