@@ -2,6 +2,7 @@ package io.natrium.jetstream.server.stream;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.natrium.jetstream.JetStreamPlugin;
@@ -23,10 +24,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Timeout;
@@ -63,13 +63,13 @@ class JetStreamReloadTest {
   }
 
   private static String ask(InternalClient client, String subject, String body) throws Exception {
-    return ask(client, subject, body, PATIENCE);
-  }
 
-  private static String ask(InternalClient client, String subject, String body, Duration limit)
-      throws Exception {
     return new String(
-        client.request(subject, body.getBytes(UTF_8), limit).toCompletableFuture().get().payload(),
+        client
+            .request(subject, body.getBytes(UTF_8), PATIENCE)
+            .toCompletableFuture()
+            .get()
+            .payload(),
         UTF_8);
   }
 
@@ -89,22 +89,15 @@ class JetStreamReloadTest {
     return payload;
   }
 
-  /** Notes what is acknowledged; while nobody takes a message, it is sent again. */
+  /** Notes what is acknowledged. Any other outcome ends the publisher, and fails the test. */
   private void publish(NatsServer server, int publisher) {
     try (InternalClient client = server.client("$G")) {
       for (int i = 0; isPublishing; i++) {
         String body = publisher + "-" + i;
-        try {
-          // A publish that meets the very moment of a reload gets no answer.
-          JsonObject answer =
-              JsonObject.read(ask(client, "orders.new", body, Duration.ofSeconds(1)));
-          if (answer.has("seq") && !answer.has("error")) {
-            acknowledged.put(answer.number("seq"), body);
-            acknowledgements.release();
-          }
-        } catch (ExecutionException nobody) {
-          LockSupport.parkNanos(1_000_000); // leaves the processor to the reload
-        }
+        JsonObject answer = JsonObject.read(ask(client, "orders.new", body));
+        assertFalse(answer.has("error"), answer::toString);
+        acknowledged.put(answer.number("seq"), body);
+        acknowledgements.release();
       }
     } catch (Exception e) {
       throw new AssertionError(e);
@@ -136,12 +129,12 @@ class JetStreamReloadTest {
       String consumer = "{\"stream_name\":\"ORDERS\",\"config\":{\"durable_name\":\"C\"}}";
       ask(client, "$JS.API.CONSUMER.CREATE.ORDERS.C", consumer);
       publishFirst(client);
-      List<Thread> publishers = new ArrayList<>();
+      List<FutureTask<Void>> publishers = new ArrayList<>();
       for (int i = 0; i < PUBLISHERS; i++) {
         int number = i;
-        publishers.add(new Thread(() -> publish(server, number)));
+        publishers.add(new FutureTask<>(() -> publish(server, number), null));
       }
-      publishers.forEach(Thread::start);
+      publishers.forEach(each -> new Thread(each).start());
       for (int i = 0; i < RELOADS; i++) {
         awaitMore();
         fetch(client);
@@ -151,8 +144,8 @@ class JetStreamReloadTest {
       }
       awaitMore();
       isPublishing = false;
-      for (Thread publisher : publishers) {
-        publisher.join();
+      for (FutureTask<Void> publisher : publishers) {
+        publisher.get();
       }
       assertTrue(publishFirst(client).contains("duplicate"), "the message id is still known");
       assertTrue(acknowledged.size() > 20 * RELOADS);

@@ -1,0 +1,207 @@
+package io.natrium.kernel.server.core;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertIterableEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import io.natrium.kernel.NatsServer;
+import io.natrium.kernel.plugin.PluginResult;
+import io.natrium.spi.account.Accounts;
+import io.natrium.spi.link.Advertisement;
+import io.natrium.spi.plugin.DrainReason;
+import io.natrium.spi.plugin.PluginContext;
+import io.natrium.spi.plugin.ServerPlugin;
+import io.natrium.spi.session.HeaderBlock;
+import io.natrium.spi.session.InternalClient;
+import io.natrium.spi.session.Message;
+import io.natrium.spi.session.MessageSink;
+import io.natrium.spi.session.Pause;
+import io.natrium.spi.session.PublishResult;
+import io.natrium.testkit.Await;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * A plugin that pauses gets each message once and in order, or its sender hears "no responders".
+ */
+@Timeout(60)
+class PauseTest {
+  private final List<String> taken = Collections.synchronizedList(new ArrayList<>());
+  private final List<String> answers = new CopyOnWriteArrayList<>();
+  private volatile Runnable meanwhile = () -> {};
+  private volatile Runnable afterwards = () -> {};
+  private volatile boolean subscribes = true;
+  private volatile PluginContext context;
+  private NatsServer server;
+  private InternalClient client;
+
+  private final class Service implements ServerPlugin {
+    @Override
+    public void start(PluginContext given) {
+      context = given;
+      meanwhile.run();
+      if (subscribes) {
+        MessageSink sink = message -> taken.add(new String(message.payload(), UTF_8).trim());
+        given.sessions().internal("A", "service").subscribeLasting("subscribed", null, sink);
+        given
+            .accounts()
+            .offerLasting(new Accounts.Offer("offered", List.of(), false), account -> sink);
+        given.links().advertise(Advertisement.jetStream("hub"));
+      }
+      afterwards.run();
+    }
+
+    @Override
+    public void beforeDrain(DrainReason reason, Duration grace) {
+      context.sessions().pause().begin();
+    }
+  }
+
+  @BeforeEach
+  void start() {
+    server =
+        NatsServer.builder()
+            .configText("accounts { A {}, B {} }")
+            .withoutListener()
+            .memoryBudget(256 << 20)
+            .plugin("service", new Service())
+            .build()
+            .start();
+    client = server.client("A");
+    client.subscribe("reply", null, answer -> answers.add(HeaderBlock.of(answer)));
+  }
+
+  @AfterEach
+  void stop() {
+    server.close();
+  }
+
+  private PluginResult.Outcome reload() {
+    return server.reloadPlugin("service", Duration.ZERO).join().outcome();
+  }
+
+  private void ask(String subject, String body) {
+    assertEquals(
+        PublishResult.DELIVERED,
+        client.publish(Message.of(subject, "reply", null, body.getBytes(UTF_8))));
+  }
+
+  private void askBoth() {
+    ask("subscribed", "1");
+    ask("offered", "2");
+  }
+
+  private static String nobody(String subject) {
+    return "NATS/1.0 503\r\nNats-Subject: " + subject + "\r\n\r\n";
+  }
+
+  @Test
+  void shouldPassEachMessageOnceAndInOrderUnderLoad() {
+    CompletableFuture<?> reloads =
+        CompletableFuture.runAsync(
+            () ->
+                IntStream.range(0, 30)
+                    .forEach(i -> assertEquals(PluginResult.Outcome.DONE, reload())));
+    List<String> sent = new ArrayList<>();
+    while (!reloads.isDone()) {
+      Await.until("there is room", () -> sent.size() - taken.size() < 10_000);
+      String body = Integer.toString(sent.size());
+      ask(sent.size() % 3 == 0 ? "offered" : "subscribed", body);
+      sent.add(body);
+    }
+    reloads.join();
+
+    assertIterableEquals(sent, taken);
+    assertEquals(List.of(), answers);
+  }
+
+  @Test
+  void shouldKeepThePauseAndTheAdvertisementUntilThePluginEndsIt() {
+    Pause former = context.sessions().pause();
+    meanwhile =
+        () -> {
+          assertEquals("hub", context.links().advertised().domain());
+          askBoth();
+          context.sessions().pause().begin();
+        };
+    assertEquals(PluginResult.Outcome.DONE, reload());
+    CompletionStage<List<String>> atTheEnd =
+        context.sessions().pause().whenOver().thenApply(over -> List.copyOf(taken));
+    assertThrows(IllegalStateException.class, former::end);
+    assertEquals(List.of(), taken);
+
+    context.sessions().pause().end();
+
+    assertEquals(List.of("1", "2"), atTheEnd.toCompletableFuture().getNow(null));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"fails", "subscribes no more", "is removed"})
+  void shouldSayNoRespondersIfThePlugin(String outcome) {
+    context.sessions().pause().begin();
+    askBoth();
+    subscribes = outcome.equals("fails");
+    afterwards = () -> assertFalse(subscribes, "a bad build");
+
+    if (outcome.equals("is removed")) {
+      server.unloadPlugin("service", Duration.ZERO).join();
+    } else {
+      reload();
+    }
+
+    Await.until("both are answered", () -> answers.size() >= 2);
+    assertEquals(List.of(nobody("subscribed"), nobody("offered")), answers);
+    assertEquals(List.of(), taken);
+    Await.until(
+        "nothing is left",
+        () ->
+            !client.hasInterest("subscribed")
+                && !client.hasInterest("offered")
+                && !context.links().advertised().jetStream());
+  }
+
+  @Test
+  void shouldLeaveTheAnswerToAnotherSubscriberAndSendNoneToAnApi() {
+    client.subscribe("subscribed", null, request -> {});
+    client.subscribe("$JS.API.>", null, request -> answers.add(request.subject()));
+    subscribes = false;
+    meanwhile =
+        () -> {
+          askBoth();
+          client.publish(Message.of("offered", "$JS.API.STREAM.DELETE.S", null, new byte[0]));
+        };
+
+    reload();
+
+    assertEquals(List.of(nobody("offered")), answers);
+  }
+
+  @Test
+  void shouldRefuseWhatExceedsTheRoomOfAnAccount() {
+    String padding = " ".repeat(1 << 20);
+    meanwhile =
+        () -> {
+          IntStream.range(0, 20).forEach(i -> ask("subscribed", "A" + padding));
+          server.client("B").publish("offered", ("B" + padding).getBytes(UTF_8));
+        };
+
+    reload();
+
+    assertEquals("A".repeat(16) + "B", String.join("", taken));
+    assertEquals(Collections.nCopies(4, nobody("subscribed")), answers);
+  }
+}
