@@ -2,6 +2,7 @@ package io.natrium.spi.plugin;
 
 import io.natrium.spi.DoNotImplement;
 import io.natrium.spi.Stable;
+import java.time.Duration;
 
 /**
  * Tells a plugin that another one is away only for a reload, so that it can wait longer for that
@@ -11,6 +12,12 @@ import io.natrium.spi.Stable;
 @DoNotImplement
 public interface PluginReloads {
 
-  /** Whether a reload is restarting a plugin of this server that was active. Covers a rollback. */
-  boolean isReloading(String pluginId);
+  /**
+   * Whether a reload is restarting a plugin of this server that was active, or has done so lately.
+   * A rollback is part of the reload.
+   *
+   * @param orWithin for how long an ended reload counts; usually the timeout that is about to
+   *     expire
+   */
+  boolean isReloading(String pluginId, Duration orWithin);
 }

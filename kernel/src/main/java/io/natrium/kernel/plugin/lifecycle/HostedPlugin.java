@@ -64,6 +64,7 @@ final class HostedPlugin {
   private volatile PluginState state = PluginState.DISCOVERED;
   private volatile String reason = "";
   private volatile Instant startedAt;
+  private volatile long stoppedAt = System.nanoTime();
   private boolean unresolved;
   private boolean mayRunStart;
   private int starts; // of the classes that were opened last
@@ -467,6 +468,10 @@ final class HostedPlugin {
     }
   }
 
+  long stoppedAt() {
+    return stoppedAt;
+  }
+
   /** Whether {@link #stop} has something to do. */
   boolean isRunning() {
     return scope != null;
@@ -474,6 +479,7 @@ final class HostedPlugin {
 
   /** Closes its registrations, stops it and ends its threads. A failed plugin stays failed. */
   void stop() {
+    stoppedAt = System.nanoTime();
     takeApart();
     if (state != PluginState.FAILED) {
       state = PluginState.STOPPED;

@@ -17,8 +17,21 @@ import java.util.stream.Collectors;
  */
 final class RunningReloads implements PluginReloads {
 
+  private record Reload(HostedPlugin plugin, boolean closesConnections, long began) {
+
+    /** Without a port to close, a drain may be the wait for other servers, and is no absence. */
+    long absence() {
+      long stopped = plugin.stoppedAt();
+      if (closesConnections) {
+        return System.nanoTime() - began;
+      }
+      return stopped - began < 0 ? 0 : System.nanoTime() - stopped;
+    }
+  }
+
   private final PluginTable table;
-  private final Map<String, Long> began = new ConcurrentHashMap<>();
+  private final Map<String, Reload> running = new ConcurrentHashMap<>();
+  private final Map<String, Long> ended = new ConcurrentHashMap<>();
 
   RunningReloads(PluginTable table) {
     this.table = table;
@@ -26,28 +39,33 @@ final class RunningReloads implements PluginReloads {
 
   /** Runs the reload of a plugin. No other operation works on it or its dependents meanwhile. */
   PluginResult run(String id, Supplier<PluginResult> reload) {
-    List<String> restarting =
+    List<Reload> restarting =
         table.find(id).map(table::affectedBy).orElse(Set.of()).stream()
             .filter(plugin -> plugin.is(PluginState.ACTIVE) && !plugin.logins().isBroken())
-            .map(HostedPlugin::id)
+            .map(plugin -> new Reload(plugin, plugin.hasConnections(), System.nanoTime()))
             .toList();
-    restarting.forEach(each -> began.put(each, System.nanoTime()));
+    restarting.forEach(each -> running.put(each.plugin().id(), each));
     try {
       return reload.get();
     } finally {
-      restarting.forEach(began::remove);
+      restarting.forEach(each -> ended.put(each.plugin().id(), System.nanoTime()));
+      running.values().removeAll(restarting);
     }
   }
 
   @Override
-  public boolean isReloading(String pluginId) {
-    return began.containsKey(pluginId);
+  public boolean isReloading(String pluginId, Duration orWithin) {
+    if (running.containsKey(pluginId)) {
+      return true;
+    }
+    Long end = ended.get(pluginId);
+    return end != null && Duration.ofNanos(System.nanoTime() - end).compareTo(orWithin) < 0;
   }
 
-  /** The plugins whose reload has taken less than a time so far. */
+  /** The plugins that a reload has kept away for less than a time so far. */
   Set<String> shorterThan(Duration limit) {
-    return began.entrySet().stream()
-        .filter(each -> System.nanoTime() - each.getValue() < limit.toNanos())
+    return running.entrySet().stream()
+        .filter(each -> each.getValue().absence() < limit.toNanos())
         .map(Map.Entry::getKey)
         .collect(Collectors.toSet());
   }

@@ -2,10 +2,12 @@ package io.natrium.kernel.plugin.lifecycle;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.natrium.spi.link.LeaderHandover;
 import io.natrium.spi.monitor.MonitorRequest;
 import io.natrium.spi.plugin.PluginReloads;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
@@ -50,11 +52,13 @@ class RunningReloadsTest {
         context -> {
           throw new IllegalStateException("no luck");
         });
-    store.stop = () -> seen.add(List.of(reloads.isReloading("store"), isHealthy()));
+    store.stop = () -> seen.add(List.of(reloads.isReloading("store", Duration.ZERO), isHealthy()));
 
     kit.host.reload("store", HostKit.GRACE).join();
     assertEquals(List.of(List.of(true, true), List.of(true, true)), seen);
-    assertFalse(reloads.isReloading("store"));
+    assertFalse(reloads.isReloading("store", Duration.ZERO));
+    assertTrue(reloads.isReloading("store", Duration.ofHours(1)));
+    assertFalse(reloads.isReloading("user", Duration.ofHours(1)));
     assertFalse(isHealthy());
 
     seen.clear();

@@ -34,6 +34,9 @@ public final class MonitoredServer implements PluginChanges.Follower {
   /** Covers the deadlines for the drain, the stop and the start of a plugin. */
   private static final Duration PATIENCE = Duration.ofSeconds(60);
 
+  /** In a cluster, jetstream drains only when the reloads of the other servers are over. */
+  private static final Duration LONGEST_DRAIN = Duration.ofMinutes(3);
+
   private static final Duration INTERVAL = Duration.ofMillis(100);
   private static final int TIMEOUT_MILLIS = 10_000;
 
@@ -150,6 +153,7 @@ public final class MonitoredServer implements PluginChanges.Follower {
   /** Waits until the server is done with the files as they are now, or with their absence. */
   private JsonObject await(String id, List<Path> jars) throws IOException {
     long deadline = System.nanoTime() + PATIENCE.toNanos();
+    long drainEnds = System.nanoTime() + LONGEST_DRAIN.toNanos();
     String last;
     do {
       LockSupport.parkNanos(INTERVAL.toNanos());
@@ -159,6 +163,10 @@ public final class MonitoredServer implements PluginChanges.Follower {
           return now;
         }
         last = state(now, id);
+        if (entry(now, "plugins", "id", id).text("state").equals("draining")
+            && System.nanoTime() - drainEnds < 0) {
+          deadline = System.nanoTime() + PATIENCE.toNanos();
+        }
       } catch (IOException e) { // the port is closed while tcp or monitoring reloads
         last = e.getMessage();
       }
