@@ -254,6 +254,14 @@ final class HotOperations {
       throw new PluginRefused(
           "the jar now holds plugin " + unit.manifest().id() + "; unload " + old.id() + " first");
     }
+    try {
+      if (old.isRunning()) {
+        unit.preloadLike(old.loader().orElseThrow());
+      }
+    } catch (PluginRefused e) {
+      unit.discard();
+      throw e;
+    }
     return unit;
   }
 

@@ -16,9 +16,12 @@ import java.util.Enumeration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.jar.JarEntry;
 import java.util.stream.Stream;
 import org.pf4j.Plugin;
 import org.pf4j.PluginClassLoader;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The classes of one plugin jar. Looks for a class in the jar, then in what the plugins it depends
@@ -27,6 +30,7 @@ import org.pf4j.PluginClassLoader;
  */
 final class IsolatedClassLoader extends PluginClassLoader implements OwnCode {
 
+  private static final Logger LOG = LoggerFactory.getLogger(IsolatedClassLoader.class);
   private static final String KERNEL = "io.natrium.kernel.";
   private static final ClassLoader PARENT = new FilteringClassLoader();
 
@@ -96,6 +100,33 @@ final class IsolatedClassLoader extends PluginClassLoader implements OwnCode {
       throw e.getCause() instanceof Exception cause
           ? cause
           : new IllegalStateException(e.getCause());
+    }
+  }
+
+  /** Loads and verifies the classes that another build has loaded, and initializes none. */
+  void preloadLike(IsolatedClassLoader former) {
+    jars.stream()
+        .flatMap(HeldJar::stream)
+        .map(JarEntry::getName)
+        .filter(file -> file.endsWith(".class"))
+        .map(file -> file.substring(0, file.lastIndexOf('.')).replace('/', '.'))
+        .filter(
+            name ->
+                former.prepared
+                    ? name.startsWith("io.natrium.")
+                    : former.findLoadedClass(name) != null)
+        .forEach(this::preload);
+  }
+
+  @SuppressWarnings("ReturnValueIgnored") // reflection is the way to have a class linked
+  private void preload(String name) {
+    try {
+      loadClass(name).getConstructors();
+    } catch (ClassNotFoundException | LinkageError | SecurityException e) {
+      LOG.debug(
+          "{} cannot be loaded ahead; it fails again if the plugin needs it: {}",
+          name,
+          e.toString());
     }
   }
 

@@ -7,6 +7,7 @@ import io.natrium.kernel.plugin.source.PluginSource;
 import io.natrium.kernel.plugin.source.PluginUnit;
 import io.natrium.kernel.plugin.source.PreparedJars;
 import io.natrium.kernel.plugin.source.Strays;
+import io.natrium.spi.auth.Refusal;
 import io.natrium.spi.plugin.ServerPlugin;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -386,8 +387,22 @@ public final class JarPluginSource implements PluginSource {
       }
     }
 
+    /** The loaders of other plugins are known only at the start, so a dependent one has to wait. */
+    @Override
+    public void preloadLike(ClassLoader running) throws PluginRefused {
+      if (isOfNatrium()
+          && manifest().dependencies().isEmpty()
+          && running instanceof IsolatedClassLoader former) {
+        open(id -> Optional.empty());
+        loader.preloadLike(former);
+      }
+    }
+
     @Override
     public ClassLoader open(Function<String, Optional<ClassLoader>> peers) throws PluginRefused {
+      if (loader != null) {
+        return loader;
+      }
       boolean mayBeOverwritten = copy.equals(jar) && Files.exists(jar);
       if ((held.isEmpty() || mayBeOverwritten) && !HeldJar.stamp(copy).equals(build)) {
         throw new PluginRefused("its jar was replaced, and the server has no copy of it");

@@ -57,6 +57,12 @@ public interface PluginUnit {
   ClassLoader open(Function<String, Optional<ClassLoader>> peers) throws PluginRefused;
 
   /**
+   * May load the classes that a running build uses, ahead of {@link #open}, so that the plugin is
+   * away for a shorter time. Runs no code of the plugin.
+   */
+  default void preloadLike(ClassLoader running) throws PluginRefused {}
+
+  /**
    * Whether the host should watch that the class loader is collected after {@link #close}. False
    * for classes that live as long as the application.
    */

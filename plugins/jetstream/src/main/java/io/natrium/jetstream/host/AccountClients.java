@@ -9,9 +9,13 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The clients of all shards, which follow their accounts. Thread: any. */
 final class AccountClients {
+
+  private static final Logger LOG = LoggerFactory.getLogger(AccountClients.class);
 
   private final Sessions sessions;
   private final Predicate<String> isEntitled;
@@ -71,10 +75,20 @@ final class AccountClients {
   void follow(String account) {
     for (AccountClient client : of(account)) {
       if (isEntitled.test(account)) {
-        client.resume(() -> connect(account));
+        resume(client, account);
       } else {
         client.suspend();
       }
+    }
+  }
+
+  private void resume(AccountClient client, String account) {
+    try {
+      client.resume(() -> connect(account));
+    } catch (
+        IllegalStateException
+            stopped) { // after a failed start, the kernel closes the clients first
+      LOG.debug("JetStream has stopped before it could serve an account", stopped);
     }
   }
 
