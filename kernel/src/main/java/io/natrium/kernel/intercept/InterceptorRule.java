@@ -20,9 +20,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class InterceptorRule extends SubjectRule {
 
-  /** Stands for a message that an interceptor dropped. */
-  public static final Message DROPPED = new Message();
-
   private static final Logger LOG = LoggerFactory.getLogger(InterceptorRule.class);
   private static final Interception PASS = new Interception.Pass();
   private static final Interception FAILED = new Interception.Reject("the interceptor failed");
@@ -91,34 +88,41 @@ public final class InterceptorRule extends SubjectRule {
 
   /**
    * Has the interceptors of a subject judge a message, which is not borrowed. Completes with the
-   * message to route, null if it is rejected, or {@link #DROPPED}; never fails. Inline interceptors
-   * run on the loop.
+   * verdict that stops it, or else the last replacement, or else a pass; never fails. Inline
+   * interceptors run on the loop.
    */
-  public static CompletableFuture<Message> judge(
+  public static CompletableFuture<Interception> judge(
       SubjectRule[] rules, Message message, IoLoop loop) {
-    CompletableFuture<Message> judged = CompletableFuture.completedFuture(message);
+    CompletableFuture<Interception> judged = CompletableFuture.completedFuture(PASS);
     for (SubjectRule rule : rules) {
-      judged =
-          judged.thenCompose(
-              next ->
-                  next == null || next == DROPPED
-                      ? CompletableFuture.completedFuture(next)
-                      : ((InterceptorRule) rule)
-                          .judge(new Question(next, loop, System.nanoTime()))
-                          .thenApply(verdict -> apply(verdict, next)));
+      judged = judged.thenCompose(before -> ((InterceptorRule) rule).after(before, message, loop));
     }
     return judged;
   }
 
-  private static Message apply(Interception verdict, Message message) {
-    if (verdict instanceof Interception.Reject reject) {
-      LOG.debug("A message on \"{}\" was rejected: {}", message.subject(), reject.reason());
-      return null;
+  /** The message that goes on after a verdict, null if none does. */
+  public static Message passed(Interception verdict, Message message) {
+    if (verdict instanceof Interception.Replace replace) {
+      return replace.message();
     }
-    if (verdict instanceof Interception.Drop) {
-      return DROPPED;
+    return verdict instanceof Interception.Pass ? message : null;
+  }
+
+  private CompletableFuture<Interception> after(
+      Interception before, Message published, IoLoop loop) {
+    Message message = passed(before, published);
+    if (message == null) {
+      return CompletableFuture.completedFuture(before);
     }
-    return verdict instanceof Interception.Replace replace ? replace.message() : message;
+    return judge(new Question(message, loop, System.nanoTime()))
+        .thenApply(
+            verdict -> {
+              if (verdict instanceof Interception.Reject reject) {
+                LOG.debug(
+                    "A message on \"{}\" was rejected: {}", message.subject(), reject.reason());
+              }
+              return verdict instanceof Interception.Pass ? before : verdict;
+            });
   }
 
   /** A message and the time since which its publisher waits. */

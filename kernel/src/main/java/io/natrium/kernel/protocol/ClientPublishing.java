@@ -19,6 +19,7 @@ final class ClientPublishing implements PublishPipeline.Peer {
   private final ConnectOptions options;
   private final ClientTrace trace;
   private final PublishPipeline pipeline;
+  private RefusalReplies refusals; // null until the first refusal
   private boolean endRun;
 
   ClientPublishing(
@@ -59,7 +60,10 @@ final class ClientPublishing implements PublishPipeline.Peer {
     connection.heard();
     trace.publish(publication.message());
     ForwardedMqtt.mark(publication.message(), 1, 0);
-    if (pipeline.publish(publication) == PublishResult.HELD) {
+    boolean isAnswered = refusals != null && refusals.answerForBatch(publication.message());
+    if (isAnswered) {
+      accepted();
+    } else if (pipeline.publish(publication) == PublishResult.HELD) {
       connection.suspend();
       connection.parkIfSuspended();
     }
@@ -67,13 +71,23 @@ final class ClientPublishing implements PublishPipeline.Peer {
       endRun = false;
       session.endRun();
     }
-    boolean checkedAgain = options.verbose || options.pedantic || trace.isOn();
+    boolean checkedAgain = isAnswered || options.verbose || options.pedantic || trace.isOn();
     return checkedAgain ? null : pipeline.receivers();
   }
 
   @Override
   public void denied(String error) {
     session.sendError(error);
+  }
+
+  @Override
+  public void refused(Message message, String reason, String error) {
+    if (refusals == null) {
+      refusals = new RefusalReplies(session, options);
+    }
+    if (!refusals.answer(message, reason)) {
+      denied(error);
+    }
   }
 
   @Override
@@ -102,7 +116,10 @@ final class ClientPublishing implements PublishPipeline.Peer {
         line.forget();
         return done;
       }
-      int handled = pipeline.publishAgain(line.match(), publication, times - done, stride);
+      int handled =
+          refusals != null && refusals.watches(publication.message())
+              ? 0
+              : pipeline.publishAgain(line.match(), publication, times - done, stride);
       if (handled == 0) {
         publish(publication);
         handled = 1;

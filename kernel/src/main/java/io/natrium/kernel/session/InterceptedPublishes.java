@@ -4,6 +4,7 @@ import io.natrium.kernel.intercept.InterceptorRule;
 import io.natrium.kernel.interest.SubjectRule;
 import io.natrium.kernel.subject.Origin;
 import io.natrium.kernel.trace.MessageTrace;
+import io.natrium.spi.intercept.Interception;
 import io.natrium.spi.intercept.PublishLimiter.Verdict;
 import io.natrium.spi.session.Message;
 import io.natrium.spi.session.PublishResult;
@@ -55,7 +56,7 @@ final class InterceptedPublishes {
       hold(held);
       return PublishResult.HELD;
     }
-    CompletableFuture<Message> verdict = verdict(held);
+    CompletableFuture<Interception> verdict = verdict(held);
     if (verdict.isDone() && !verdict.isCompletedExceptionally()) {
       return pipeline.settle(message, verdict.join(), origin, trace);
     }
@@ -109,7 +110,7 @@ final class InterceptedPublishes {
     return held;
   }
 
-  private CompletableFuture<Message> verdict(Held held) {
+  private CompletableFuture<Interception> verdict(Held held) {
     long left = held.due() - System.nanoTime();
     if (left <= 0) {
       return InterceptorRule.judge(held.rules(), held.message(), session.channel().loop());
@@ -120,12 +121,11 @@ final class InterceptedPublishes {
   }
 
   /** Continues in a task of the loop, so that a queue of quick verdicts does not grow the stack. */
-  private void await(CompletableFuture<Message> verdict) {
-    verdict.whenComplete(
-        (message, failure) -> session.channel().loop().execute(() -> settle(message)));
+  private void await(CompletableFuture<Interception> verdict) {
+    verdict.whenComplete((given, failure) -> session.channel().loop().execute(() -> settle(given)));
   }
 
-  private void settle(Message judged) {
+  private void settle(Interception judged) {
     if (dropIfClosing()) {
       return;
     }

@@ -64,6 +64,7 @@ final class ProtocolSession implements ClientSession, PeerInput, PublishPipeline
   private Registration timer;
   private Consumer<PublishResult> onJudged = result -> {};
   private Message routed;
+  private String refusal = "";
   private long sids;
 
   ProtocolSession(SessionEnvironment environment, SessionSpec spec) {
@@ -185,6 +186,17 @@ final class ProtocolSession implements ClientSession, PeerInput, PublishPipeline
     listener.onDenied(error);
   }
 
+  @Override
+  public void refused(Message message, String reason, String error) {
+    refusal = reason;
+    denied(error);
+  }
+
+  @Override
+  public String refusal() {
+    return refusal;
+  }
+
   /** Closes when the protocol has told the peer. */
   private void closeSoon(CloseReason reason) {
     session.channel().loop().execute(() -> session.close(reason));
@@ -210,6 +222,7 @@ final class ProtocolSession implements ClientSession, PeerInput, PublishPipeline
 
   @Override
   public PublishResult publish(Message message) {
+    refusal = "";
     int size = message.headerLength() + message.payloadLength();
     if (session.account() == null) {
       return PublishResult.DENIED;
@@ -307,6 +320,7 @@ final class ProtocolSession implements ClientSession, PeerInput, PublishPipeline
   public void flushTouched() {
     pipeline.endBatch(false);
     routed = null;
+    refusal = "";
     publication.rewind();
   }
 

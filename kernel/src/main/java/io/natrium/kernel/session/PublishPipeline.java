@@ -13,6 +13,7 @@ import io.natrium.kernel.route.Publication;
 import io.natrium.kernel.subject.Origin;
 import io.natrium.kernel.trace.MessageTrace;
 import io.natrium.spi.account.ReadLimit;
+import io.natrium.spi.intercept.Interception;
 import io.natrium.spi.intercept.PublishLimiter;
 import io.natrium.spi.session.Message;
 import io.natrium.spi.session.PublishResult;
@@ -38,6 +39,11 @@ public final class PublishPipeline {
 
     /** A message or its trace is not allowed; the text is the reference's. */
     default void denied(String error) {}
+
+    /**
+     * An interceptor gives the client a reason; the error has it in the form of {@link #denied}.
+     */
+    void refused(Message message, String reason, String error);
 
     /** A message passed the checks and is routed next. */
     default void accepted() {}
@@ -237,8 +243,24 @@ public final class PublishPipeline {
     return PublishResult.NO_INTEREST;
   }
 
-  /** Routes a judged message in place of the published one; null if interceptors rejected it. */
-  PublishResult settle(Message published, Message judged, Origin origin, MessageTrace traced) {
+  /** Acts on the verdict of the interceptors; null rejects. */
+  PublishResult settle(
+      Message published, Interception verdict, Origin origin, MessageTrace traced) {
+    if (verdict instanceof Interception.Drop) {
+      if (traced != null) {
+        traces.end(traced);
+      }
+      return PublishResult.DROPPED;
+    }
+    if (verdict instanceof Interception.Refuse refuse) {
+      String error = violation(published, refuse.reason());
+      peer.refused(published, refuse.reason(), error);
+      if (traced != null) {
+        traces.refused(traced, error);
+      }
+      return PublishResult.DENIED;
+    }
+    Message judged = InterceptorRule.passed(verdict, published);
     if (judged == null) {
       deny(VIOLATION + Quoted.of(published.subject()), traced);
       return PublishResult.DENIED;
@@ -247,12 +269,6 @@ public final class PublishPipeline {
       // another server would close its link at such a message
       deny(VIOLATION + Quoted.of(published.subject()) + TOO_LARGE, traced);
       return PublishResult.DENIED;
-    }
-    if (judged == InterceptorRule.DROPPED) {
-      if (traced != null) {
-        traces.end(traced);
-      }
-      return PublishResult.DROPPED;
     }
     Publication released = new Publication();
     released.encode(judged);

@@ -77,7 +77,12 @@ class InterceptorRegistryTest {
   }
 
   private CompletableFuture<Message> publish() {
-    return InterceptorRule.judge(rules(), message, loop);
+    return publish(rules());
+  }
+
+  private CompletableFuture<Message> publish(SubjectRule[] rules) {
+    return InterceptorRule.judge(rules, message, loop)
+        .thenApply(verdict -> InterceptorRule.passed(verdict, message));
   }
 
   @Test
@@ -128,7 +133,7 @@ class InterceptorRegistryTest {
     registry.free("one");
     assertSame(message, waiting.join());
     assertEquals(0, rules().length);
-    assertSame(message, InterceptorRule.judge(stale, message, loop).join());
+    assertSame(message, publish(stale).join());
   }
 
   @Test
@@ -223,5 +228,24 @@ class InterceptorRegistryTest {
     assertSame(message, waiting.join());
     assertEquals(List.of(true), inLoop);
     assertTrue(loop.tasks.isEmpty());
+  }
+
+  @Test
+  void shouldKeepAReplacementThroughAPassAndStopAtARefusal() {
+    Message other = Message.of("a.c", null, null, new byte[0]);
+    register(1, new Interception.Replace(other));
+    register(2, new Interception.Pass());
+    assertSame(other, publish().join());
+    register(3, new Interception.Refuse("first"));
+    register(4, new Interception.Refuse("second"));
+    assertEquals(
+        new Interception.Refuse("first"), InterceptorRule.judge(rules(), message, loop).join());
+  }
+
+  private void register(int order, Interception verdict) {
+    registry.register(
+        "one",
+        new InterceptorSpec("$G", "a.>", order, LONG, false, false),
+        asked -> CompletableFuture.completedFuture(verdict));
   }
 }

@@ -13,6 +13,7 @@ import io.natrium.spi.auth.UserLimits;
 import io.natrium.spi.intercept.Interception;
 import io.natrium.spi.intercept.InterceptorSpec;
 import io.natrium.spi.intercept.PublishLimiter;
+import io.natrium.spi.json.JsonObject;
 import io.natrium.spi.session.Message;
 import io.natrium.testkit.Authority;
 import io.natrium.testkit.RawClient;
@@ -153,6 +154,26 @@ class RightsTest extends HttpFixture {
       peers.get(i).answer().is(i % 2 == 0 ? 204 : 403);
     }
     assertTrue(call("POST streams/S/greedy", "").is(403).body().contains("quota exceeded"));
+  }
+
+  @Test
+  void shouldTellOnlyTheReasonsThatAreMeantForThePublisher() throws Exception {
+    start("", "");
+    context
+        .interceptors()
+        .register(
+            new InterceptorSpec("$G", ">", 0, WAIT, false, false),
+            message ->
+                CompletableFuture.completedStage(
+                    message.subject().equals("quiet")
+                        ? new Interception.Reject("secret")
+                        : new Interception.Refuse("no \"id\"")));
+    for (String route : List.of("POST publish/a", "POST request/a", "POST streams/S/a")) {
+      assertEquals("no \"id\"", JsonObject.read(call(route, "").is(422).body()).text("detail"));
+    }
+    assertEquals(
+        "Permissions Violation for Publish to \"quiet\"",
+        JsonObject.read(call("POST publish/quiet", "").is(403).body()).text("detail"));
   }
 
   @Test

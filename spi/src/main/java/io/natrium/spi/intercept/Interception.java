@@ -36,12 +36,34 @@ public sealed interface Interception {
   /**
    * The message goes nowhere; the publisher gets a permissions violation for the subject.
    *
-   * @param reason for the log
+   * @param reason for the log; see {@link Refuse} for one that the publisher is told
    */
   record Reject(String reason) implements Interception {
 
     public Reject {
       Objects.requireNonNull(reason, "reason");
+    }
+  }
+
+  /**
+   * The message goes nowhere, and the publisher is told why at once: a request gets a JetStream
+   * error as its reply, another publish a permissions violation, an MQTT 5 client a reason string,
+   * and an HTTP client status 422. Since SPI 1.3.
+   *
+   * @param reason for the publisher, so without secrets. It may quote the message: it is cut to
+   *     {@link #LONGEST_REASON} characters, and those that are not printable become spaces. A blank
+   *     one becomes "refused".
+   */
+  record Refuse(String reason) implements Interception {
+
+    /** The most code points of a reason. */
+    public static final int LONGEST_REASON = 256;
+
+    public Refuse {
+      int[] kept =
+          Objects.requireNonNull(reason, "reason").codePoints().limit(LONGEST_REASON).toArray();
+      String line = new String(kept, 0, kept.length).replaceAll("[\\p{C}\\p{Z}]", " ").strip();
+      reason = line.isEmpty() ? "refused" : line;
     }
   }
 }

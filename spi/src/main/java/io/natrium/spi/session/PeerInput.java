@@ -26,4 +26,11 @@ public interface PeerInput {
    * interceptors. Valid until the next publish or flush, and only if the message was not refused.
    */
   Message routed();
+
+  /**
+   * The reason that an interceptor gave the peer for the last publish or verdict, whose result is
+   * then {@link PublishResult#DENIED}; empty if it gave none. One short line of printable text.
+   * Valid until the next publish or flush. Since SPI 1.3.
+   */
+  String refusal();
 }

@@ -106,7 +106,10 @@ final class PublishQueue {
                   "body and headers exceed the max payload of "
                       + session.rights().maxPayload()
                       + " bytes"));
-      default -> call.refuse(new Problem(403, denial));
+      default -> {
+        String reason = session.input().refusal();
+        call.refuse(reason.isEmpty() ? new Problem(403, denial) : new Problem(422, reason));
+      }
     }
   }
 

@@ -20,6 +20,18 @@ public final class AckPacket {
     return 2 + body;
   }
 
+  /** Makes a PUBACK, PUBREC or PUBCOMP of MQTT 5 with a reason string. */
+  public static byte[] explained(int type, int id, int reason, String text) {
+    PacketWriter properties =
+        new PacketWriter(64).writeByte(Property.REASON_STRING).writeText(text);
+    return new PacketWriter(64)
+        .writeShort(id)
+        .writeByte(reason)
+        .writeProperties(properties)
+        .end(type)
+        .copy();
+  }
+
   /** Reads what follows the packet identifier, and gives the reason code. */
   public static int readReason(PacketReader in, int version) throws PacketException {
     int reason = version == 5 && in.left() > 0 ? in.readByte() : ReasonCode.SUCCESS;

@@ -26,6 +26,7 @@ import java.util.BitSet;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /**
@@ -102,7 +103,7 @@ public final class ClientPublishes implements LoopPublisher.Listener {
     if (qos == 2 && !markUnreleased(id)) {
       answers.done(answers.add(PacketType.PUBREC, id, 0));
     } else if (Topics.isReserved(name, topic, topicLength)) {
-      finish(ticket(qos, id, live), id, live, PublishResult.DENIED);
+      refuse(ticket(qos, id, live), id, ReasonCode.NOT_AUTHORIZED, "");
     } else {
       Message request = properties.correlation().isThere() ? subscriptions.correlate(live) : live;
       if (qos == 2 && client.isLasting() && mayPublish(live)) {
@@ -206,12 +207,22 @@ public final class ClientPublishes implements LoopPublisher.Listener {
         answers.addStep(ticket);
         client.connection().after(retained, stored -> answers.done(ticket));
       }
-    } else if (client.version() == 5 && result != PublishResult.DROPPED) {
-      answers.reason(
-          ticket,
-          result == PublishResult.OVER_QUOTA
-              ? ReasonCode.QUOTA_EXCEEDED
-              : ReasonCode.NOT_AUTHORIZED);
+      answers.done(ticket);
+    } else if (result == PublishResult.DROPPED) {
+      answers.done(ticket);
+    } else if (result == PublishResult.OVER_QUOTA) {
+      refuse(ticket, id, ReasonCode.QUOTA_EXCEEDED, "");
+    } else {
+      String text = session.input().refusal();
+      int reason =
+          text.isEmpty() ? ReasonCode.NOT_AUTHORIZED : ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR;
+      refuse(ticket, id, reason, text);
+    }
+  }
+
+  private void refuse(int ticket, int id, int reason, String text) {
+    if (client.version() == 5) {
+      answers.reason(ticket, reason, text, client.connect().properties());
       clearUnreleased(id);
     }
     answers.done(ticket);
@@ -244,15 +255,21 @@ public final class ClientPublishes implements LoopPublisher.Listener {
     boolean known = clearUnreleased(id);
     int ticket = answers.add(PacketType.PUBCOMP, id, 0);
     if (client.isLasting()) {
-      client.connection().after(incoming().release(id), found -> complete(ticket, found || known));
+      client
+          .connection()
+          .after(
+              incoming().release(id),
+              released -> complete(ticket, released.found() || known, released.refusal()));
     } else {
-      complete(ticket, known);
+      complete(ticket, known, "");
     }
   }
 
-  private void complete(int ticket, boolean known) {
-    if (!known && client.version() == 5) {
-      answers.reason(ticket, ReasonCode.PACKET_ID_NOT_FOUND);
+  /** A PUBCOMP has only one code for a failure, which a refusal must use too. */
+  private void complete(int ticket, boolean known, String refusal) {
+    if ((!known || !refusal.isEmpty()) && client.version() == 5) {
+      answers.reason(
+          ticket, ReasonCode.PACKET_ID_NOT_FOUND, refusal, client.connect().properties());
     }
     answers.done(ticket);
   }
@@ -264,16 +281,17 @@ public final class ClientPublishes implements LoopPublisher.Listener {
     return incoming;
   }
 
-  private void routeReleased(Message live, String messageId, Consumer<CompletionStage<?>> next) {
+  private void routeReleased(
+      Message live, String messageId, BiConsumer<CompletionStage<?>, String> next) {
     Consumer<PublishResult> judged =
         result -> {
           if (isRouted(result)) {
-            next.accept(storeOnce(live, messageId));
+            next.accept(storeOnce(live, messageId), "");
           } else if (result == PublishResult.OVER_QUOTA) {
             // The message has its PUBREC, so it stays stored until the client releases it again.
-            next.accept(CompletableFuture.failedStage(overQuota()));
+            next.accept(CompletableFuture.failedStage(overQuota()), "");
           } else {
-            next.accept(CompletableFuture.completedStage(null));
+            next.accept(CompletableFuture.completedStage(null), session.input().refusal());
           }
         };
     PublishResult result = session.publish(live);

@@ -18,7 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
 
 /**
  * Publishes with QoS 2 of a stored session. A stream keeps each one until the client releases it.
@@ -40,18 +40,24 @@ final class IncomingMessages {
 
   /** Publishes a message that is released. */
   interface Router {
-    /** Gives {@code next} the stage that stores the message, as soon as subscribers have it. */
-    void route(Message live, String messageId, Consumer<CompletionStage<?>> next);
+    /**
+     * Gives {@code next} the stage that stores the message, as soon as subscribers have it, and the
+     * reason of an interceptor that refused it.
+     */
+    void route(Message live, String messageId, BiConsumer<CompletionStage<?>, String> next);
   }
 
-  private record Release(int id, CompletableFuture<Boolean> found) {}
+  /** Whether there was a message, and the reason of an interceptor that refused it, if any. */
+  record Released(boolean found, String refusal) {}
+
+  private record Release(int id, CompletableFuture<Released> outcome) {}
 
   private final MqttClient client;
   private final StreamApi api;
   private final PublishAnswers answers;
   private final Router router;
   private final ArrayDeque<Release> waiting = new ArrayDeque<>();
-  private final Map<Integer, CompletionStage<Boolean>> releasing = new HashMap<>();
+  private final Map<Integer, CompletionStage<Released>> releasing = new HashMap<>();
   private CompletionStage<?> lastStored = CompletableFuture.completedStage(null);
   private CompletionStage<?> finishing = lastStored;
   private boolean reading;
@@ -92,17 +98,17 @@ final class IncomingMessages {
     return HeaderBlock.with(new String(headers, ISO_8859_1), name, value);
   }
 
-  /** Publishes and deletes a message; gives whether there was one. */
-  CompletionStage<Boolean> release(int id) {
-    CompletionStage<Boolean> known = releasing.get(id);
+  /** Publishes and deletes a message. */
+  CompletionStage<Released> release(int id) {
+    CompletionStage<Released> known = releasing.get(id);
     if (known != null) {
       return known;
     }
     Release release = new Release(id, new CompletableFuture<>());
-    releasing.put(id, release.found());
+    releasing.put(id, release.outcome());
     waiting.add(release);
     read();
-    return release.found();
+    return release.outcome();
   }
 
   /** Reads the next messages together, and publishes them in the order of their releases. */
@@ -129,7 +135,8 @@ final class IncomingMessages {
                   (release, read) ->
                       read.join()
                           .ifPresentOrElse(
-                              kept -> publish(release, kept), () -> end(release, false)));
+                              kept -> publish(release, kept),
+                              () -> end(release, new Released(false, ""))));
               reading = false;
               read();
             });
@@ -147,17 +154,17 @@ final class IncomingMessages {
     router.route(
         live,
         client.lasting().state().key() + '-' + kept.sequence(),
-        stored -> {
+        (stored, refusal) -> {
           CompletionStage<?> deleted =
               stored.thenCompose(done -> api.delete(MqttStreams.INCOMING, kept.sequence()));
           finishing = finishing.thenCombine(deleted, (before, done) -> null);
-          client.connection().after(deleted, done -> end(release, true));
+          client.connection().after(deleted, done -> end(release, new Released(true, refusal)));
         });
   }
 
-  private void end(Release release, boolean found) {
+  private void end(Release release, Released outcome) {
     releasing.remove(release.id());
-    release.found().complete(found);
+    release.outcome().complete(outcome);
   }
 
   /** Completes when all messages that were published are deleted. */

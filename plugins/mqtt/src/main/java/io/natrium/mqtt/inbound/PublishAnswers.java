@@ -1,6 +1,7 @@
 package io.natrium.mqtt.inbound;
 
 import io.natrium.mqtt.codec.AckPacket;
+import io.natrium.mqtt.codec.ConnectProperties;
 import io.natrium.mqtt.codec.ReasonCode;
 import io.natrium.spi.session.WireSink;
 
@@ -26,6 +27,7 @@ final class PublishAnswers {
     private int type;
     private int id;
     private int reason;
+    private byte[] explained; // the whole packet if it has a reason string
     private int steps;
     private int bytes;
   }
@@ -70,8 +72,16 @@ final class PublishAnswers {
     of(ticket).steps++;
   }
 
-  void reason(int ticket, int reason) {
-    of(ticket).reason = reason;
+  /**
+   * Sets the reason code, and the reason string unless it is empty or the client's terms forbid it.
+   */
+  void reason(int ticket, int reason, String text, ConnectProperties terms) {
+    Answer answer = of(ticket);
+    answer.reason = reason;
+    if (!text.isEmpty() && answer.type != SILENT && terms.wantsReasons()) {
+      byte[] explained = AckPacket.explained(answer.type, answer.id, reason, text);
+      answer.explained = explained.length <= terms.maximumPacket() ? explained : null;
+    }
   }
 
   /** Ends a step, and appends the answers that are due. */
@@ -80,7 +90,10 @@ final class PublishAnswers {
     while (oldest != next && of(oldest).steps == 0) {
       Answer answer = of(oldest++);
       bytes -= answer.bytes;
-      if (answer.type != SILENT) {
+      if (answer.explained != null) {
+        wire.write(answer.explained, 0, answer.explained.length);
+        answer.explained = null;
+      } else if (answer.type != SILENT) {
         wire.write(packet, 0, AckPacket.write(packet, answer.type, answer.id, answer.reason));
       }
     }

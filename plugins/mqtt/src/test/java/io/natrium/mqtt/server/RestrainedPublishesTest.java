@@ -1,5 +1,7 @@
 package io.natrium.mqtt.server;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -16,6 +18,7 @@ import io.natrium.testkit.RawClient;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -26,6 +29,8 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class RestrainedPublishesTest {
 
@@ -38,6 +43,17 @@ class RestrainedPublishesTest {
     @Override
     public void start(PluginContext context) {
       context.interceptors().limit(this);
+      for (boolean inline : List.of(true, false)) {
+        context
+            .interceptors()
+            .register(
+                new InterceptorSpec("$G", inline + ".*", 0, Duration.ofSeconds(30), false, inline),
+                message ->
+                    CompletableFuture.completedStage(
+                        message.subject().endsWith("quiet")
+                            ? new Interception.Reject("secret")
+                            : new Interception.Refuse(new String(message.payload(), UTF_8))));
+      }
       context
           .interceptors()
           .register(
@@ -165,5 +181,39 @@ class RestrainedPublishesTest {
       assertEquals("late.next", watcher.message().subject());
       assertTrue(device.isClosed());
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"true/", "false/"})
+  void tellsTheReasonToThoseWhoTakeIt(String inline) throws IOException {
+    try (MqttPeer device = server.connect(5).maximumPacket(100).open("j");
+        MqttPeer terse = server.connect(5).property(23, 0, 1).open("k");
+        MqttPeer kept = server.connect(5).keep(60).open("l");
+        MqttPeer old = server.connect(4).open("m")) {
+      String topic = inline + "told";
+      device.publish(topic, "unheard", 0, true);
+      assertReason(0x83, "ü b", device.publish(topic, "ü\0b", 1, true));
+      assertReason(0x83, "why", device.publish(topic, "why", 2, false));
+      assertReason(0x87, "", device.publish(inline + "quiet", "", 1, false));
+      assertReason(0x83, "", device.publish(topic, "x".repeat(100), 1, false));
+      assertReason(0x83, "", terse.publish(topic, "why", 1, false));
+      assertEquals(2, old.publish(topic, "why", 1, false).body().length);
+      kept.send(
+          0x34, new MqttPeer.Body().text(topic).number(1, 2).raw((byte) 0, (byte) 'x').done());
+      kept.until(MqttPeer.PUBREC);
+      kept.send(0x62, (byte) 0, (byte) 1);
+      assertReason(0x92, "x", kept.until(0x70));
+      device.subscribe(topic, 0);
+      assertTrue(device.hasNothing());
+    }
+  }
+
+  private static void assertReason(int code, String text, MqttPeer.Packet answer)
+      throws IOException {
+    MqttPeer.Body expected = new MqttPeer.Body().number(code, 1);
+    if (!text.isEmpty()) {
+      expected.number(3 + text.getBytes(UTF_8).length, 1).number(31, 1).text(text);
+    }
+    assertArrayEquals(expected.done(), Arrays.copyOfRange(answer.body(), 2, answer.body().length));
   }
 }

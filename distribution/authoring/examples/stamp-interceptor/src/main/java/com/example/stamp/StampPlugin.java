@@ -49,7 +49,7 @@ public final class StampPlugin implements ServerPlugin {
     registrations.clear();
     MessageInterceptor reject =
         message ->
-            CompletableFuture.completedFuture(new Interception.Reject("closed by configuration"));
+            CompletableFuture.completedFuture(new Interception.Refuse("closed by configuration"));
     for (String subject : now.rejected()) {
       // a rule that cannot be asked must not let messages through
       registrations.add(interceptors.register(spec(now, subject, REJECT_ORDER, false), reject));

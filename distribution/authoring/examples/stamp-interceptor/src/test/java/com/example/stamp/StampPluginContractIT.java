@@ -24,7 +24,7 @@ class StampPluginContractIT extends PluginContractTest {
       assertTrue(client.line().startsWith("Seen: "));
     }
     assertEquals(
-        "-ERR 'Permissions Violation for Publish to \"orders.old\"'",
+        "-ERR 'Permissions Violation for Publish to \"orders.old\": closed by configuration'",
         Wire.echo(server, "orders.old"));
   }
 

@@ -43,7 +43,8 @@ class StampPluginJarIT {
       server.reload();
       assertTrue(Wire.echo(server, "two").startsWith("HMSG two 1 "));
       assertEquals(
-          "-ERR 'Permissions Violation for Publish to \"three\"'", Wire.echo(server, "three"));
+          "-ERR 'Permissions Violation for Publish to \"three\": closed by configuration'",
+          Wire.echo(server, "three"));
       Files.delete(jar);
       while (server.pluginHost().plugin("stamp").isPresent()) {
         LockSupport.parkNanos(10_000_000);

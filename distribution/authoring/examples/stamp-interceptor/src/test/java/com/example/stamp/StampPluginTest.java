@@ -63,7 +63,8 @@ class StampPluginTest {
       BufferedReader answers = login(client);
       send(client, "SUB orders.> 1\r\nPUB orders.old 2\r\nno\r\nPING\r\n");
       assertEquals(
-          "-ERR 'Permissions Violation for Publish to \"orders.old\"'", answers.readLine());
+          "-ERR 'Permissions Violation for Publish to \"orders.old\": closed by configuration'",
+          answers.readLine());
       assertEquals("PONG", answers.readLine());
     }
   }
