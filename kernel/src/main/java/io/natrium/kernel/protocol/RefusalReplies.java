@@ -6,6 +6,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import io.natrium.kernel.interest.MatchResult;
 import io.natrium.kernel.interest.SubscriptionEntry;
 import io.natrium.kernel.session.Session;
+import io.natrium.kernel.subject.WellKnownSubjects;
 import io.natrium.spi.json.JsonOut;
 import io.natrium.spi.session.HeaderBlock;
 import io.natrium.spi.session.Message;
@@ -21,6 +22,7 @@ final class RefusalReplies {
 
   private static final int CODE = 400;
   private static final int ERR_CODE = 19002;
+  private static final String ACK = new String(WellKnownSubjects.JS_ACK, US_ASCII);
   private static final String BATCH_ID = "Nats-Batch-Id";
 
   /** Requests for stored messages, under any prefix; clients take a body for such a message. */
@@ -53,7 +55,7 @@ final class RefusalReplies {
       }
       return false;
     }
-    if (refused.subject().startsWith("$JS.ACK.")) {
+    if (refused.subject().startsWith(ACK)) {
       return false; // any reply would confirm the acknowledgement
     }
     // The Java client drops its connection at a header that is not ASCII.
