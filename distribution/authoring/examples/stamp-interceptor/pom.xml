@@ -97,7 +97,7 @@
               <Plugin-Id>stamp</Plugin-Id>
               <Plugin-Version>${project.version}</Plugin-Version>
               <Plugin-Class>com.example.stamp.StampPlugin</Plugin-Class>
-              <Plugin-Requires>&gt;=1.1.0 &amp; &lt;2.0.0</Plugin-Requires>
+              <Plugin-Requires>&gt;=1.3.0 &amp; &lt;2.0.0</Plugin-Requires>
               <Natrium-Java>17</Natrium-Java>
             </manifestEntries>
           </archive>
