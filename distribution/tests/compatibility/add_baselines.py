@@ -16,6 +16,7 @@ MODULES = [
     ("spi", "natrium-spi", "io/natrium/.*"),
     ("kernel", "natrium-kernel", EMBEDDING_API),
     ("plugins/tcp", "natrium-plugin-tcp", "io/natrium/tcp/(TcpPlugin|netty/LoopOptions)"),
+    ("distribution/authoring/transport", "natrium-transport", "io/natrium/.*"),
     ("distribution/libraries/junit", "natrium-junit", "io/natrium/.*"),
     ("distribution/libraries/spring-boot", "natrium-spring-boot-starter", "io/natrium/.*"),
 ]
