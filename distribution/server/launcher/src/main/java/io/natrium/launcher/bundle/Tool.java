@@ -2,6 +2,7 @@ package io.natrium.launcher.bundle;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.natrium.launcher.os.ExitStatus;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
@@ -24,7 +25,7 @@ final class Tool {
     process.getOutputStream().close();
     try (InputStream in = process.getInputStream()) {
       String output = new String(in.readAllBytes(), UTF_8).strip();
-      if (process.onExit().join().exitValue() != 0) {
+      if (ExitStatus.of(process) != 0) {
         throw new IOException(output.isEmpty() ? command.get(0) + " failed" : output);
       }
     }

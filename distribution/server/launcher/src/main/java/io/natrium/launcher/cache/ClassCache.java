@@ -1,6 +1,7 @@
 package io.natrium.launcher.cache;
 
 import io.natrium.kernel.plugin.pf4j.JarSigners;
+import io.natrium.launcher.os.ExitStatus;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -112,7 +113,7 @@ public final class ClassCache {
         Files.createDirectories(cache.getParent());
         copies.make(plugins);
         LOG.debug("Making the class cache {}", cache);
-        if (startChild(key).onExit().join().exitValue() != LOCKED || !lock.isHeld()) {
+        if (ExitStatus.of(startChild(key)) != LOCKED || !lock.isHeld()) {
           return;
         }
       }

@@ -22,7 +22,7 @@ public final class Systemd {
     Process notify =
         new ProcessBuilder("systemd-notify", "--ready").redirectErrorStream(true).start();
     String output = new String(notify.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    if (notify.onExit().join().exitValue() != 0) {
+    if (ExitStatus.of(notify) != 0) {
       throw new IOException(output.strip());
     }
   }
