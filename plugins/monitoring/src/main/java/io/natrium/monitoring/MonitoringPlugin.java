@@ -5,7 +5,6 @@ import io.natrium.monitoring.metrics.MetricsPage;
 import io.natrium.spi.auth.LoginThrottle;
 import io.natrium.spi.config.TlsOptions;
 import io.natrium.spi.json.JsonOut;
-import io.natrium.spi.memory.HeapCap;
 import io.natrium.spi.monitor.MonitorRequest;
 import io.natrium.spi.monitor.Monitoring;
 import io.natrium.spi.plugin.ConfigHandle;
@@ -67,7 +66,8 @@ public final class MonitoringPlugin implements ServerPlugin {
     checkEnvironment();
     NettyHost tcp = NettyHost.of(context);
     long heap = context.executors().memory().total();
-    int maxDocument = (int) HeapCap.DOCUMENT.of(heap);
+    long maxMetrics = Math.min(512 << 20, heap / 10);
+    int maxDocument = (int) Math.max(4 << 20, Math.min(256 << 20, heap / 32));
     Documents documents = new Documents(context.monitoring(), maxDocument);
     ClientAccess clients = new ClientAccess(options::get, () -> profile);
     GcPauses counted = new GcPauses();
@@ -84,11 +84,7 @@ public final class MonitoringPlugin implements ServerPlugin {
             documents,
             () ->
                 new MetricsPage(
-                    HeapCap.METRICS.of(heap),
-                    documents::write,
-                    documents::metrics,
-                    tcp::loops,
-                    counted),
+                    maxMetrics, documents::write, documents::metrics, tcp::loops, counted),
             tcp,
             context.executors());
     KeptLogins logins = new KeptLogins(context.executors()::nanoTime);

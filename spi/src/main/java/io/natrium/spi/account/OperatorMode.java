@@ -1,12 +1,15 @@
 package io.natrium.spi.account;
 
-import io.natrium.spi.Preview;
+import io.natrium.spi.Stable;
 
 /**
  * Whether accounts and users come from signed tokens instead of the configuration file. The value
  * of the section that reads the operators, so that others can tell while they read. Immutable.
+ *
+ * <p>The section is absent without a plugin that reads operators, which means that the mode is off.
+ * Stable since SPI 1.3.
  */
-@Preview
+@Stable
 public interface OperatorMode {
 
   /** Name of the section. */

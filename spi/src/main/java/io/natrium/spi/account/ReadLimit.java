@@ -3,7 +3,7 @@ package io.natrium.spi.account;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.natrium.spi.Preview;
+import io.natrium.spi.Stable;
 import io.natrium.spi.auth.SubjectRules;
 import io.natrium.spi.config.ConfigFields;
 import io.natrium.spi.config.ConfigMap;
@@ -19,8 +19,13 @@ import java.util.Optional;
  * The requester's server writes it into the headers of a request, and the server that has the
  * stream applies it. Each further limit in the header can only take subjects away, so a client
  * gains nothing by writing one. Immutable.
+ *
+ * <p>A plugin that serves stored messages takes the limit from {@link #in}, or from {@link #of} if
+ * it knows the user, and asks {@link #covers} or {@link #allows}. The constants keep their values,
+ * because servers of different releases exchange them. The text in the header is opaque. Stable
+ * since SPI 1.3.
  */
-@Preview
+@Stable
 public final class ReadLimit {
 
   /** The key in the {@code jetstream} block of an account that switches the checks on. */
@@ -101,7 +106,10 @@ public final class ReadLimit {
     return rules.stream().map(String::strip).filter(rule -> rule.split("\\s").length == 1).toList();
   }
 
-  /** The limit in the header block of a request; empty if it has none. */
+  /**
+   * The limit in the header block of a request; empty if it has none, and {@link #NOTHING} if it is
+   * cut off or too long.
+   */
   public static Optional<ReadLimit> in(String headers) {
     return Optional.ofNullable(headers.isEmpty() ? null : HeaderBlock.value(headers, HEADER))
         .map(text -> text.length() > MAX_LENGTH || !isWhole(text) ? NOTHING : new ReadLimit(text));

@@ -1,6 +1,6 @@
 package io.natrium.spi.config;
 
-import io.natrium.spi.Preview;
+import io.natrium.spi.Stable;
 import java.io.ByteArrayInputStream;
 import java.io.File;
 import java.io.IOException;
@@ -29,8 +29,11 @@ import javax.net.ssl.X509TrustManager;
 /**
  * The CAs that this host trusts beyond Java's trust store, for TLS without a {@code ca_file}.
  * Immutable.
+ *
+ * <p>Each read looks at the files again. One that is unreadable or damaged is skipped and fails no
+ * read. The places where a system keeps its CAs may grow with a release. Stable since SPI 1.3.
  */
-@Preview
+@Stable
 public final class HostAuthorities {
   /** Where Go looks on Linux and the BSDs. The first file counts, and all directories do. */
   private static final List<String> BUNDLES =

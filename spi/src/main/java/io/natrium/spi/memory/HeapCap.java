@@ -5,6 +5,9 @@ import io.natrium.spi.Preview;
 /**
  * A cache, a buffer or a single answer whose max size follows from the budget. They are not
  * counted, and use the part of the heap that the {@linkplain HeapShare shares} cannot take.
+ *
+ * <p>Plugins derive their own from {@link MemoryBudget#total}. The deprecated caps remain for
+ * compiled code.
  */
 @Preview
 public enum HeapCap {
@@ -21,34 +24,49 @@ public enum HeapCap {
   /** One monitoring document. */
   DOCUMENT(32, 4, 256),
   /** JetStream's metrics in one page. */
+  @Deprecated
   METRICS(10, 0, 512),
   /** The memory streams within {@link HeapShare#STREAMS}. */
+  @Deprecated
   MEMORY_STREAMS(2),
   /** One message on its way to a stream, or one file of a backup. */
+  @Deprecated
   STREAM_MESSAGE(8, 0, 1024),
   /** Reply subjects of publishers who will be told that too much waits. */
+  @Deprecated
   REFUSALS(64, 0, 4),
   /** Records that are not applied yet. */
+  @Deprecated
   IN_FLIGHT(32, 0, 8),
   /** Blocks of the local store. */
+  @Deprecated
   BLOCK_CACHE(16, 0, 64),
   /** The indexes of chunks, within {@link HeapShare#STREAMS}. */
+  @Deprecated
   INDEX_CACHE(24),
   /** Blocks of archives. */
+  @Deprecated
   ARCHIVE_CACHE(12, 0, 64),
   /** One chunk that is uploaded to an archive. */
+  @Deprecated
   ARCHIVE_CHUNK(40),
   /** One page of subjects, or one list of deleted sequences. */
+  @Deprecated
   LISTING(128, 0, 32),
   /** Deliveries that wait for a quorum. */
+  @Deprecated
   HELD_DELIVERIES(64, 0, 32),
   /** Raft entries that are kept for followers. */
+  @Deprecated
   RAFT_ENTRIES(16, 0, 64),
   /** What Raft peers have sent and the shards have not taken. */
+  @Deprecated
   RAFT_BACKLOG(24, 0, 128),
   /** One piece of a Raft snapshot. */
+  @Deprecated
   SNAPSHOT_PIECE(128, 0, 2),
   /** The definitions of a cluster's durable consumers. */
+  @Deprecated
   CONSUMER_CATALOG(32, 0, 16);
 
   private final int divisor;

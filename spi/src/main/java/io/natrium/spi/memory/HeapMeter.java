@@ -1,17 +1,37 @@
 package io.natrium.spi.memory;
 
-import io.natrium.spi.Preview;
+import io.natrium.spi.Stable;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Counts the bytes of a share, and tells its holder how many there may be. The holder enforces
  * that. Thread: any; it takes no lock.
+ *
+ * <p>Count an estimate before keeping something, and subtract the same number on letting go of it.
+ * Counting allocates nothing and never blocks. Limits follow the other shares in steps, so they may
+ * lag a little. Stable since SPI 1.3.
  */
-@Preview
+@Stable
 public final class HeapMeter {
+
+  /** How long counted bytes stay, which decides how much of the budget they can get. */
+  public enum Kind {
+    /** They stay for as long as a client wants, like a session. */
+    LASTING,
+    /** They go by themselves, like a request. They have room even when lasting shares are full. */
+    TRANSIENT,
+    /**
+     * As {@link #TRANSIENT}, for several holders. Each checks the max for itself, so the limit of
+     * the meter may be above the max.
+     */
+    EACH
+  }
+
   private static final int TIMES_FREE = 7;
 
-  final HeapShare share;
+  final String name;
+  final Kind kind;
+  private final long max;
   final MemoryBudget owner;
   private final HeapPool pool;
   private final AtomicLong used = new AtomicLong();
@@ -20,14 +40,16 @@ public final class HeapMeter {
   /** What was used when the pool was divided. Of the thread that divides it. */
   long counted;
 
-  HeapMeter(HeapShare share, MemoryBudget owner, HeapPool pool) {
-    this.share = share;
+  HeapMeter(String name, Kind kind, long max, MemoryBudget owner, HeapPool pool) {
+    this.name = name;
+    this.kind = kind;
+    this.max = max;
     this.owner = owner;
     this.pool = pool;
-    limit = max();
+    limit = max;
   }
 
-  /** Adds a signed number of bytes, and returns the sum. */
+  /** Adds a signed number of bytes, and returns the sum. It does not check the limit. */
   public long add(long bytes) {
     long now = used.addAndGet(bytes);
     pool.changed(now - bytes, now);
@@ -48,14 +70,14 @@ public final class HeapMeter {
     return used.get();
   }
 
-  /** See {@link HeapShare#of}. */
+  /** Bytes that the share may have while the others leave room. */
   public long max() {
-    return share.of(pool.total);
+    return max;
   }
 
   /**
    * Bytes that the share may have now. It falls while other shares use much, even below what is
-   * used.
+   * used, but a small part of the max always remains.
    */
   public long limit() {
     return limit;

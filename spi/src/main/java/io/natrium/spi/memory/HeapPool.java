@@ -50,6 +50,9 @@ final class HeapPool {
   }
 
   synchronized void add(HeapMeter meter) {
+    if (meter.owner.isClosed()) {
+      return;
+    }
     HeapMeter[] more = Arrays.copyOf(meters, meters.length + 1);
     more[meters.length] = meter;
     meters = more;
@@ -83,12 +86,12 @@ final class HeapPool {
       long own = meter.used();
       meter.counted = own;
       used += own;
-      usedLasting += meter.share.kind == HeapShare.Kind.LASTING ? own : 0;
+      usedLasting += meter.kind == HeapMeter.Kind.LASTING ? own : 0;
     }
     for (HeapMeter meter : all) {
       long room = meter.counted + limit() - used;
       long limit =
-          switch (meter.share.kind) {
+          switch (meter.kind) {
             case LASTING ->
                 Math.min(meter.max(), Math.min(room, meter.counted + lasting - usedLasting));
             case TRANSIENT -> Math.min(meter.max(), room);

@@ -2,25 +2,34 @@ package io.natrium.spi.memory;
 
 import io.natrium.spi.Preview;
 import io.natrium.spi.Registration;
+import io.natrium.spi.Stable;
 import io.natrium.spi.json.JsonOut;
-import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The heap that a server may use, or a plugin's access to it. Every limit that depends on the heap
  * comes from here. Thread: any.
+ *
+ * <p>A plugin gets its own from {@code PluginExecutors.memory()}. It counts what clients can make
+ * grow with a {@linkplain #meter(String, HeapMeter.Kind, long) meter}, and sizes a small cache as a
+ * fraction of {@link #total}. How the budget is divided may change with a release. Stable since SPI
+ * 1.3.
  */
-@Preview
+@Stable
 public final class MemoryBudget implements Registration {
+  private static final Pattern NAME = Pattern.compile("[a-z][a-z0-9_]*");
   private static final HeapPool JVM = new HeapPool(Runtime.getRuntime().maxMemory());
 
   private final HeapPool pool;
   private final @Nullable MemoryBudget parent;
-  private final Map<HeapShare, HeapMeter> meters = new EnumMap<>(HeapShare.class);
-  private boolean isClosed;
+  private final Map<String, HeapMeter> meters = new HashMap<>();
+  private volatile boolean isClosed;
 
   private MemoryBudget(HeapPool pool, @Nullable MemoryBudget parent) {
     this.pool = pool;
@@ -42,22 +51,49 @@ public final class MemoryBudget implements Registration {
     return new MemoryBudget(pool, this);
   }
 
-  /** Its bytes. */
+  /** Its bytes, which never change. */
   public long total() {
     return pool.total;
   }
 
-  /** The meter of a share; the same one each time. */
-  public synchronized HeapMeter meter(HeapShare share) {
-    HeapMeter meter = meters.get(share);
+  /**
+   * The meter of a share; in this scope, the same one for a name each time. What it counts is not
+   * available to other shares. For another max, close a {@link #scope} and open a new one.
+   *
+   * @param name a lowercase letter, then such letters, digits or underscores. Begin it with the
+   *     plugin's name, because {@code /varz} adds up the shares of one name
+   * @param max bytes, usually a fraction of the total; more counts as the total
+   * @throws IllegalArgumentException if the name is malformed or has another kind or max in this
+   *     scope, or if the max is negative
+   * @since 1.3
+   */
+  public synchronized HeapMeter meter(String name, HeapMeter.Kind kind, long max) {
+    if (max < 0) {
+      throw new IllegalArgumentException("the max of a share cannot be " + max);
+    }
+    long bounded = Math.min(max, total());
+    HeapMeter meter = meters.get(name);
     if (meter == null) {
-      meter = new HeapMeter(share, this, pool);
-      meters.put(share, meter);
-      if (!isClosed) {
-        pool.add(meter);
+      if (!NAME.matcher(name).matches()) {
+        throw new IllegalArgumentException("the share \"" + name + "\" must be named like " + NAME);
       }
+      meter = new HeapMeter(name, Objects.requireNonNull(kind, "kind"), bounded, this, pool);
+      meters.put(name, meter);
+      pool.add(meter);
+    } else if (meter.kind != kind || meter.max() != bounded) {
+      throw new IllegalArgumentException("the share " + name + " has another kind or max already");
     }
     return meter;
+  }
+
+  /** The meter of one of the kernel's shares; the same one each time. */
+  @Preview
+  public HeapMeter meter(HeapShare share) {
+    return meter(share.name().toLowerCase(Locale.ROOT), share.kind, share.of(total()));
+  }
+
+  boolean isClosed() {
+    return isClosed || (parent != null && parent.isClosed());
   }
 
   boolean has(HeapMeter meter) {
@@ -69,6 +105,7 @@ public final class MemoryBudget implements Registration {
   }
 
   /** Writes the use and the limit of all shares together, and of each one that is in operation. */
+  @Preview
   public void describe(JsonOut out) {
     List<HeapMeter> own = pool.meters().stream().filter(this::has).toList();
     out.beginObject()
@@ -79,17 +116,10 @@ public final class MemoryBudget implements Registration {
         .name("limit")
         .value(pool.limit());
     out.name("shares").beginObject();
-    for (HeapShare share : HeapShare.values()) {
-      List<HeapMeter> some = own.stream().filter(meter -> meter.share == share).toList();
-      if (!some.isEmpty()) {
-        out.name(share.name().toLowerCase(Locale.ROOT))
-            .beginObject()
-            .name("used")
-            .value(used(some))
-            .name("limit")
-            .value(some.get(0).limit())
-            .endObject();
-      }
+    for (String name : own.stream().map(meter -> meter.name).distinct().sorted().toList()) {
+      List<HeapMeter> some = own.stream().filter(meter -> meter.name.equals(name)).toList();
+      out.name(name).beginObject().name("used").value(used(some));
+      out.name("limit").value(some.get(0).limit()).endObject();
     }
     out.endObject().endObject();
   }
@@ -98,7 +128,10 @@ public final class MemoryBudget implements Registration {
     return meters.stream().mapToLong(HeapMeter::used).sum();
   }
 
-  /** Gives back what its meters and those of its scopes have counted. */
+  /**
+   * Gives back what its meters and those of its scopes have counted. They stay usable, but no
+   * longer affect other shares.
+   */
   @Override
   public synchronized void close() {
     isClosed = true;

@@ -1,7 +1,6 @@
 package io.natrium.spi.plugin;
 
 import io.natrium.spi.DoNotImplement;
-import io.natrium.spi.Preview;
 import io.natrium.spi.Stable;
 import io.natrium.spi.memory.MemoryBudget;
 import java.time.InstantSource;
@@ -56,9 +55,8 @@ public interface PluginExecutors {
 
   /**
    * The heap that the server may use. What the plugin counts there is given back when its threads
-   * end. Since SPI 1.1.
+   * end. Since SPI 1.1, and stable since 1.3.
    */
-  @Preview
   default MemoryBudget memory() {
     return MemoryBudget.of(MemoryBudget.ofJvm().total());
   }

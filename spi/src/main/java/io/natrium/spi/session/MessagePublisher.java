@@ -1,7 +1,6 @@
 package io.natrium.spi.session;
 
 import io.natrium.spi.DoNotImplement;
-import io.natrium.spi.Preview;
 import io.natrium.spi.Stable;
 
 /**
@@ -44,16 +43,17 @@ public interface MessagePublisher extends AutoCloseable {
    */
   boolean hasInterest(byte[] subject);
 
-  /** Whether anybody is subscribed to a subject in some account; false if there is no such one. */
-  @Preview
+  /**
+   * Whether anybody is subscribed to a subject in some account; false if there is no such one.
+   * Stable since SPI 1.3.
+   */
   boolean hasInterest(String account, byte[] subject);
 
   /**
-   * Whether somebody is subscribed to this very subject, without a wildcard.
+   * Whether somebody is subscribed to this very subject, without a wildcard. Stable since SPI 1.3.
    *
    * @param queue the queue group that the subscriber is in, null for none
    */
-  @Preview
   boolean hasSubscriber(byte[] subject, byte[] queue);
 
   /** Whether anybody is subscribed to a subject other than by a wildcard in the first token. */

@@ -2,7 +2,7 @@ package io.natrium.spi.store;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.natrium.spi.Preview;
+import io.natrium.spi.Stable;
 import io.natrium.spi.plugin.Handover;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -18,11 +18,14 @@ import java.util.List;
  * A file system may reuse the identity of a deleted file that nobody has open. Where it has no
  * identities, as on Windows, only absence shows. Immutable; methods that look at the file block.
  *
+ * <p>Compare identities only within one process, and do not store them: a restart of the machine
+ * may change the keys. Stable since SPI 1.3.
+ *
  * @param path where the file was found
  * @param key its device and inode, in no particular format
  * @since 1.2
  */
-@Preview
+@Stable
 public record FileIdentity(Path path, String key) {
 
   /** The identity of what a path leads to now. */
@@ -58,13 +61,19 @@ public record FileIdentity(Path path, String key) {
     }
   }
 
-  /** Leaves identities for the next start of a plugin, in place of those under that name. */
+  /**
+   * Leaves identities for the next start of a plugin in this server, in place of those under that
+   * name.
+   */
   public static void leave(Handover handover, String name, Collection<FileIdentity> files) {
     handover.exchange(
         name, files.stream().map(file -> UTF_8.encode(file.path + "\0" + file.key)).toList());
   }
 
-  /** The identities that were left under a name. They stay there. */
+  /**
+   * The identities that were left under a name. They stay there. Only {@link #leave} may write to
+   * that name.
+   */
   public static List<FileIdentity> left(Handover handover, String name) {
     List<ByteBuffer> left = handover.exchange(name, List.of());
     handover.exchange(name, left);

@@ -1,8 +1,12 @@
 package io.natrium.spi.memory;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertSame;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.natrium.spi.memory.HeapMeter.Kind;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -11,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@SuppressWarnings("deprecation") // Compiled plugins still use those shares.
 class MemoryBudgetTest {
   private static final long MIB = 1 << 20;
 
@@ -49,6 +54,36 @@ class MemoryBudgetTest {
       }
       assertTrue(used <= all.total() / 8 * 7 - 16 * MIB, used / MIB + " MiB for " + shares);
     }
+  }
+
+  @Test
+  void shouldLimitANamedShareByItsKind() {
+    HeapMeter rows = budget.scope().meter("rows", Kind.LASTING, 64 * MIB);
+    HeapMeter calls = budget.scope().meter("calls", Kind.TRANSIENT, 64 * MIB);
+    assertEquals(64 * MIB, rows.limit());
+    fill(budget.meter(HeapShare.STREAMS));
+    assertFalse(rows.tryAdd(14 * MIB));
+    assertTrue(rows.tryAdd(13 * MIB));
+    assertEquals(16 * MIB, calls.limit());
+  }
+
+  @Test
+  void shouldGiveOneMeterForAName() {
+    HeapMeter rows = budget.meter("rows", Kind.LASTING, Long.MAX_VALUE);
+    assertSame(rows, budget.meter("rows", Kind.LASTING, budget.total()));
+    assertTrue(rows.limit() < budget.total());
+    assertThrows(IllegalArgumentException.class, () -> budget.meter("rows", Kind.LASTING, MIB));
+    assertThrows(IllegalArgumentException.class, () -> budget.meter("rows", Kind.EACH, rows.max()));
+    assertThrows(IllegalArgumentException.class, () -> budget.meter("my rows", Kind.EACH, MIB));
+    assertThrows(IllegalArgumentException.class, () -> budget.meter("calls", Kind.EACH, -1));
+  }
+
+  @Test
+  void shouldNotCountALateMeterBelowAClosedScope() {
+    MemoryBudget plugin = budget.scope();
+    plugin.close();
+    fill(plugin.scope().meter("late", Kind.LASTING, 130 * MIB));
+    assertEquals(64 * MIB, budget.meter(HeapShare.SUBSCRIPTIONS).limit());
   }
 
   @Test

@@ -157,7 +157,7 @@ class PluginThreadsTest {
   @Test
   void shouldGiveBackTheMemoryOfThePlugin() {
     HeapMeter subscriptions = memory.meter(HeapShare.SUBSCRIPTIONS);
-    threads.memory().meter(HeapShare.STREAMS).add(130 << 20);
+    threads.memory().meter("own", HeapMeter.Kind.LASTING, 130 << 20).add(130 << 20);
     assertEquals(13 << 20, subscriptions.limit());
     threads.end(SHORT);
     assertEquals(subscriptions.max(), subscriptions.limit());

@@ -11,9 +11,9 @@ import io.natrium.jetstream.cold.LedgerEntry;
 import io.natrium.jetstream.cold.Standing;
 import io.natrium.jetstream.config.ArchivePolicy;
 import io.natrium.jetstream.config.ChunkCompression;
+import io.natrium.jetstream.heap.CappedHeap;
 import io.natrium.jetstream.stream.ArchiveRecord;
 import io.natrium.shared.log.chunk.ChunkDescriptor;
-import io.natrium.spi.memory.HeapCap;
 import io.natrium.spi.store.Archive;
 import java.io.IOException;
 import java.util.ArrayDeque;
@@ -218,7 +218,7 @@ final class Uploads {
 
   /** A few uploads and their copies have to fit into the heap. */
   private long maxChunk() {
-    return HeapCap.ARCHIVE_CHUNK.of(archiver.shard.heapSize());
+    return CappedHeap.ARCHIVE_CHUNK.of(archiver.shard.heapSize());
   }
 
   private long chunkSize(Archive archive) {

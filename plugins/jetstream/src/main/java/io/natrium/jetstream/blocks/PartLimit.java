@@ -1,6 +1,6 @@
 package io.natrium.jetstream.blocks;
 
-import io.natrium.spi.memory.HeapCap;
+import io.natrium.jetstream.heap.CappedHeap;
 import java.io.IOException;
 import org.jspecify.annotations.NullMarked;
 
@@ -12,7 +12,7 @@ public record PartLimit(long maxBytes) {
   public static final PartLimit NONE = new PartLimit(Integer.MAX_VALUE);
 
   public static PartLimit forHeap(long heap) {
-    return new PartLimit(HeapCap.STREAM_MESSAGE.of(heap));
+    return new PartLimit(CappedHeap.STREAM_MESSAGE.of(heap));
   }
 
   /** Returns a size, unless it is too large. */

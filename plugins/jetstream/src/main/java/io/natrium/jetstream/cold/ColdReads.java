@@ -1,5 +1,6 @@
 package io.natrium.jetstream.cold;
 
+import io.natrium.jetstream.heap.CappedHeap;
 import io.natrium.shared.log.ArrayPool;
 import io.natrium.shared.log.Record;
 import io.natrium.shared.log.RecordType;
@@ -7,7 +8,6 @@ import io.natrium.shared.log.chunk.ChunkMessage;
 import io.natrium.shared.log.chunk.CorruptChunkException;
 import io.natrium.shared.log.chunk.MessageBlock;
 import io.natrium.shared.log.chunk.Spans;
-import io.natrium.spi.memory.HeapCap;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -162,7 +162,7 @@ public final class ColdReads {
   public ColdReads(Buckets buckets, Executor shard, int shards, long heap) {
     this.buckets = buckets;
     this.shard = shard;
-    long all = HeapCap.ARCHIVE_CACHE.of(heap);
+    long all = CappedHeap.ARCHIVE_CACHE.of(heap);
     capacity = Math.max(4L * Spans.BYTES, all / shards);
     arrays = new ArrayPool(capacity / 4);
     run = (int) Math.max(1, Math.min(MAX_RUN, capacity / 10 / Spans.BYTES));

@@ -20,6 +20,7 @@ import io.natrium.jetstream.consumer.running.RetentionCheck;
 import io.natrium.jetstream.consumer.running.ScheduledConsumer;
 import io.natrium.jetstream.consumer.running.StreamConsumers;
 import io.natrium.jetstream.consumer.state.ConsumerRecord;
+import io.natrium.jetstream.heap.CappedHeap;
 import io.natrium.jetstream.messages.StreamListener;
 import io.natrium.jetstream.shard.Shard;
 import io.natrium.jetstream.stream.AccountStreams;
@@ -29,7 +30,6 @@ import io.natrium.jetstream.stream.ShardConsumers;
 import io.natrium.shared.log.Packed;
 import io.natrium.shared.log.Record;
 import io.natrium.shared.log.RecordType;
-import io.natrium.spi.memory.HeapCap;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -88,7 +88,7 @@ public final class HostedConsumers implements ShardConsumers {
     this.domain = domain;
     this.ackForms = ackForms;
     heldSends =
-        new HeldSends.Pool(HeapCap.HELD_DELIVERIES.of(shard.heapSize()) / shard.fileShards());
+        new HeldSends.Pool(CappedHeap.HELD_DELIVERIES.of(shard.heapSize()) / shard.fileShards());
     log = new ConsumerLog(shard.log());
   }
 

@@ -1,7 +1,7 @@
 package io.natrium.jetstream.index;
 
+import io.natrium.jetstream.heap.CappedHeap;
 import io.natrium.shared.log.SealedChunk;
-import io.natrium.spi.memory.HeapCap;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.stream.Stream;
@@ -68,7 +68,7 @@ public final class IndexCache {
   public static IndexCache forHeap(long heap, int caches) {
     return new IndexCache(
         Math.min(heap / 1024, MAX_FRESH) / caches,
-        HeapCap.INDEX_CACHE.of(heap) / Long.BYTES / caches);
+        CappedHeap.INDEX_CACHE.of(heap) / Long.BYTES / caches);
   }
 
   /** Whether a start should read no more entries. */

@@ -2,10 +2,10 @@ package io.natrium.jetstream.ingest;
 
 import io.natrium.jetstream.config.ErrorCode;
 import io.natrium.jetstream.config.Storage;
+import io.natrium.jetstream.heap.CappedHeap;
+import io.natrium.jetstream.heap.CountedHeap;
 import io.natrium.spi.json.JsonOut;
-import io.natrium.spi.memory.HeapCap;
 import io.natrium.spi.memory.HeapMeter;
-import io.natrium.spi.memory.HeapShare;
 import io.natrium.spi.memory.MemoryBudget;
 
 /**
@@ -52,9 +52,9 @@ public final class HeapBudget {
   private final long maxReplicated;
 
   public HeapBudget(MemoryBudget memory) {
-    meter = memory.meter(HeapShare.STREAMS);
+    meter = CountedHeap.STREAMS.meter(memory);
     max = meter.max();
-    maxInMemory = HeapCap.MEMORY_STREAMS.of(memory.total());
+    maxInMemory = CappedHeap.MEMORY_STREAMS.of(memory.total());
     maxReplicated = Math.max(max / 4 * 5, maxInMemory / 8 * 9);
   }
 

@@ -1,8 +1,8 @@
 package io.natrium.jetstream.ingest;
 
 import io.natrium.jetstream.config.BatchLimits;
+import io.natrium.jetstream.heap.CountedHeap;
 import io.natrium.spi.memory.HeapMeter;
-import io.natrium.spi.memory.HeapShare;
 import io.natrium.spi.memory.MemoryBudget;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
@@ -17,7 +17,7 @@ public final class OpenBatches {
 
   public OpenBatches(Supplier<BatchLimits> limits, MemoryBudget memory) {
     this.limits = limits;
-    heap = memory.meter(HeapShare.BATCHES);
+    heap = CountedHeap.BATCHES.meter(memory);
   }
 
   /** The limits in force. */

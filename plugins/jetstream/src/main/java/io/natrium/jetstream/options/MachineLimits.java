@@ -1,6 +1,6 @@
 package io.natrium.jetstream.options;
 
-import io.natrium.spi.memory.HeapCap;
+import io.natrium.jetstream.heap.CappedHeap;
 import java.io.File;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -22,7 +22,7 @@ public final class MachineLimits implements Supplier<JetStreamOptions> {
    * @param directory of the store, which need not exist
    */
   public MachineLimits(Supplier<JetStreamOptions> configured, Path directory, long heap) {
-    memory = HeapCap.MEMORY_STREAMS.of(heap);
+    memory = CappedHeap.MEMORY_STREAMS.of(heap);
     this.configured = configured;
     File present = directory.toAbsolutePath().toFile();
     while (!present.exists() && present.getParentFile() != null) {

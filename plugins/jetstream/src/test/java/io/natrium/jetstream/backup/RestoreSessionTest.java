@@ -6,9 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.fail;
 
 import io.natrium.jetstream.config.ErrorCode;
+import io.natrium.jetstream.heap.CountedHeap;
 import io.natrium.kernel.NatsServer;
 import io.natrium.spi.memory.HeapMeter;
-import io.natrium.spi.memory.HeapShare;
 import io.natrium.spi.memory.MemoryBudget;
 import io.natrium.spi.session.InternalClient;
 import io.natrium.spi.session.Message;
@@ -25,7 +25,7 @@ class RestoreSessionTest {
   private final NatsServer server =
       NatsServer.builder().configText("").withoutListener().build().start();
   private final InternalClient client = server.client("$G");
-  private final HeapMeter room = MemoryBudget.of(80).meter(HeapShare.RESTORES);
+  private final HeapMeter room = CountedHeap.RESTORES.meter(MemoryBudget.of(80));
 
   @AfterEach
   void stop() {

@@ -11,14 +11,14 @@ import io.natrium.mqtt.account.DueRecords.Reason;
 import io.natrium.mqtt.session.AllowedWill;
 import io.natrium.mqtt.will.WillHeap;
 import io.natrium.spi.memory.HeapMeter;
-import io.natrium.spi.memory.HeapShare;
 import io.natrium.spi.memory.MemoryBudget;
 import io.natrium.spi.session.Message;
 import org.junit.jupiter.api.Test;
 
 class DueRecordsTest {
 
-  private final HeapMeter meter = MemoryBudget.of(64 << 20).meter(HeapShare.MQTT_WILLS);
+  private final HeapMeter meter =
+      MemoryBudget.of(64 << 20).meter("wills", HeapMeter.Kind.EACH, 4 << 20);
   private final WillHeap heap = new WillHeap(meter);
   private final DueRecords records = new DueRecords(heap);
 

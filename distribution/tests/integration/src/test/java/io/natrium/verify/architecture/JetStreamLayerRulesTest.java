@@ -38,7 +38,7 @@ class JetStreamLayerRulesTest {
           List.of("shared.log.wal", "shared.log.read", "shared.log.seal"),
           List.of("shared.log.engine"),
           List.of("shared.log.tool"),
-          List.of("shared.raft", "jetstream.time"),
+          List.of("shared.raft", "jetstream.time", "jetstream.heap"),
           List.of("jetstream.config", "jetstream.advisory", "jetstream.schedule", "jetstream.work"),
           List.of("jetstream.declared"),
           List.of("jetstream.options", "jetstream.peer", "jetstream.cold"),

@@ -2,6 +2,7 @@ package io.natrium.verify.architecture;
 
 import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
+import static com.tngtech.archunit.core.domain.properties.CanBeAnnotated.Predicates.annotatedWith;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 
@@ -14,7 +15,7 @@ import com.tngtech.archunit.lang.ArchCondition;
 import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.lang.ConditionEvents;
 import com.tngtech.archunit.lang.SimpleConditionEvent;
-import io.natrium.spi.Preview;
+import io.natrium.verify.architecture.fixture.alpha.NeedsPreview;
 import io.natrium.verify.architecture.fixture.alpha.UsesBeta;
 import io.natrium.verify.architecture.fixture.alpha.UsesKernel;
 import io.natrium.verify.architecture.fixture.alpha.UsesNetty;
@@ -57,20 +58,23 @@ class ModuleRulesTest {
           "spi",
           "kernel");
 
-  @ArchTest
-  static final ArchRule HTTP_NEEDS_NO_PREVIEW =
-      noClasses()
-          .that(Codebase.NATRIUM.in("http"))
-          .should()
-          .dependOnClassesThat()
-          .areAnnotatedWith(Preview.class)
-          .orShould()
-          .accessTargetWhere(
-              DescribedPredicate.describe(
-                  "it is a preview", access -> access.getTarget().isAnnotatedWith(Preview.class)))
-          .because("it is the model for the transports of other authors");
+  @ArchTest static final ArchRule PLUGINS_NEED_NO_PREVIEW = pluginsNeedNoPreview(Codebase.NATRIUM);
 
   private final Bite bite = new Bite();
+
+  static ArchRule pluginsNeedNoPreview(Codebase code) {
+    String preview = code.name("spi.Preview");
+    return noClasses()
+        .that(code.plugins().or(code.in("shared")))
+        .and(DescribedPredicate.not(code.in("system"))) // a part of the kernel
+        .should()
+        .dependOnClassesThat(JavaClass.Predicates.belongTo(annotatedWith(preview)))
+        .orShould()
+        .accessTargetWhere(
+            DescribedPredicate.describe(
+                "it is a preview", access -> access.getTarget().isAnnotatedWith(preview)))
+        .because("other authors must be able to write their like");
+  }
 
   static ArchRule kernelKnowsNoPlugin(Codebase code) {
     return noClasses()
@@ -129,6 +133,11 @@ class ModuleRulesTest {
         }
       }
     };
+  }
+
+  @Test
+  void shouldCatchAPluginThatNeedsAPreview() {
+    bite.catches(pluginsNeedNoPreview(Codebase.FIXTURE), NeedsPreview.class);
   }
 
   @Test

@@ -2,6 +2,7 @@ package io.natrium.verify.plugins;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -38,7 +39,9 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -158,6 +161,33 @@ class GuidePluginsTest {
     configure("");
     server.reload();
     assertEquals("Hello", ask("greet", ""));
+  }
+
+  @Test
+  @Alone("Notes")
+  void keepsNotesWithinItsShareOfTheHeap() throws Exception {
+    CompletableFuture<PluginContext> context = new CompletableFuture<>();
+    builder.memoryBudget(64 << 20).plugin("observer", context::complete);
+    start("", "Notes");
+    Supplier<String> varz =
+        () -> {
+          JsonOut out = new JsonOut();
+          context
+              .join()
+              .monitoring()
+              .byName("VARZ")
+              .orElseThrow()
+              .answer(MonitorRequest.EMPTY, out);
+          return out.text();
+        };
+    try (InternalClient client = server.client()) {
+      client.publish("notes", new byte[600_000]);
+      client.publish("notes", new byte[500_000]);
+    }
+    String share = "\"notes_kept\":{\"used\":500032,\"limit\":1048576}";
+    Await.until("the older note is dropped", () -> varz.get().contains(share));
+    server.unloadPlugin("notes", Duration.ZERO).join();
+    assertFalse(varz.get().contains("notes_kept"));
   }
 
   @Test

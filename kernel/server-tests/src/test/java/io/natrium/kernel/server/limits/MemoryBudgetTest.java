@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.natrium.kernel.NatsServer;
 import io.natrium.spi.json.JsonOut;
 import io.natrium.spi.memory.HeapMeter;
-import io.natrium.spi.memory.HeapShare;
 import io.natrium.spi.monitor.MonitorRequest;
 import io.natrium.spi.plugin.PluginContext;
 import io.natrium.spi.plugin.ServerPlugin;
@@ -56,13 +55,18 @@ class MemoryBudgetTest {
   void shouldLeaveLessWhileAPluginHoldsMuch() throws IOException {
     CompletableFuture<PluginContext> context = new CompletableFuture<>();
     try (EmbeddedServer server = start(BUDGET, context::complete)) {
-      HeapMeter streams = context.join().executors().memory().meter(HeapShare.STREAMS);
-      streams.add(streams.max());
+      HeapMeter own =
+          context
+              .join()
+              .executors()
+              .memory()
+              .meter("holder_rows", HeapMeter.Kind.LASTING, BUDGET / 8 * 3);
+      own.add(own.max());
       assertEquals(16, subscribe(server));
       JsonOut varz = new JsonOut();
       context.join().monitoring().byName("VARZ").orElseThrow().answer(MonitorRequest.EMPTY, varz);
       assertTrue(varz.text().contains("\"memory_budget\":{\"total\":" + BUDGET), varz.text());
-      assertTrue(varz.text().contains("\"streams\":{\"used\":" + streams.max()), varz.text());
+      assertTrue(varz.text().contains("\"holder_rows\":{\"used\":" + own.max()), varz.text());
     }
   }
 

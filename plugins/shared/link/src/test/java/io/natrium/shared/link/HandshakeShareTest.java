@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.natrium.spi.memory.HeapMeter;
-import io.natrium.spi.memory.HeapShare;
 import io.natrium.spi.memory.MemoryBudget;
 import org.junit.jupiter.api.Test;
 
@@ -13,7 +12,7 @@ class HandshakeShareTest {
 
   @Test
   void shouldKeepRoomForUsualHandshakesAndGiveAllBack() {
-    HeapMeter all = MemoryBudget.of(800_000).meter(HeapShare.HANDSHAKES);
+    HeapMeter all = MemoryBudget.of(800_000).meter("handshakes", HeapMeter.Kind.TRANSIENT, 100_000);
     HandshakeShare large = new HandshakeShare(all);
     HandshakeShare usual = new HandshakeShare(all);
     large.add(30_000);
