@@ -1,6 +1,7 @@
 """Each reload costs what the manual's table says, and what the command announces."""
 # case: part=single args=single gate=rotation seconds=60 cpu=55
 # case: part=linked args=linked gate=rotation seconds=45 cpu=40
+# case: part=clustered args=clustered gate=rotation seconds=25 cpu=25
 
 import contextlib
 import json
@@ -18,7 +19,7 @@ from tempfile import mkdtemp
 from threading import Event
 from typing import Any
 
-from cluster_lib import ACCOUNTS, LOGINS, SECOND, Worker, port, problem, status
+from cluster_lib import ACCOUNTS, LOGINS, SECOND, Cluster, Worker, port, problem, status
 from edge_lib import Mqtt, crosses
 from operator_lib import Realm, admits
 from peer import Client, Key, Server, check, done
@@ -218,6 +219,17 @@ def check_link(plugin: str, first: Server, second: Server) -> None:
     check(f"{plugin}: no attempt to connect counts as a failure", not errors, errors)
 
 
+def clustered() -> None:
+    cluster = Cluster()
+    assert not problem(cluster.client().stream("S", num_replicas=3))
+    admin = cluster.client("a", "sys")
+    assert all(cluster.healthy(name) for name in "abc")
+    with repeating(lambda: "".join({cluster.health(name) for name in "abc"} - {"ok"})) as failures:
+        inboxes = [admin.post(f"$SYS.REQ.SERVER.{cluster.http(name, '/varz')['server_id']}.PLUGIN.RELOAD", "jetstream") for name in "abc"]
+        check("all servers reload jetstream at once", not any(problem(json.loads(admin.take(each, 1, 120)[0]["data"])) for each in inboxes))
+    check("all stay healthy", not any(failures), set(failures))
+
+
 check("each shipped plugin has a row", JARS.keys() == ROWS.keys(), JARS.keys() ^ ROWS.keys())
-{"single": single, "linked": linked}[sys.argv[2]]()
+{"single": single, "linked": linked, "clustered": clustered}[sys.argv[2]]()
 done()
