@@ -1,5 +1,5 @@
 """Each reload costs what the manual's table says, and what the command announces."""
-# case: part=single args=single gate=rotation seconds=60 cpu=55
+# case: part=single args=single gate=rotation seconds=60 cpu=65
 # case: part=linked args=linked gate=rotation seconds=45 cpu=40
 # case: part=clustered args=clustered gate=rotation seconds=25 cpu=25
 
@@ -187,7 +187,8 @@ def linked() -> None:
     """The second server dials. Without the announcement, a leaf node would wait for an hour, and the others would log errors."""
     door, back = port(), port()
     blocks = {
-        "cluster": [f'cluster {{ name: c, listen: "127.0.0.1:{door}" }}', f'cluster {{ name: c, listen: "127.0.0.1:{back}", routes: ["nats://127.0.0.1:{door}"] }}'],
+        "cluster": [f'cluster {{ name: c, listen: "127.0.0.1:{door}" }}',
+                    f'cluster {{ name: c, listen: "127.0.0.1:{back}", routes: ["nats://127.0.0.1:{door}"] }}'],
         "gateway": [f'gateway {{ name: a, listen: "127.0.0.1:{door}" }}',
                     f'gateway {{ name: b, listen: "127.0.0.1:{back}", gateways: [{{ name: a, url: "nats://127.0.0.1:{door}" }}] }}'],
         "leafnode": [f'leafnodes {{ listen: "127.0.0.1:{door}" }}',

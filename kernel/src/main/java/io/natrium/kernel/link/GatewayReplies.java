@@ -44,6 +44,9 @@ final class GatewayReplies {
 
   void remove(LinkSession link) {
     signposts.removeIf(signpost -> signpost.link() == link);
+    if (link.role() == LinkRole.GATEWAY || link.role() == LinkRole.HUB) {
+      waysBack.removeAll(link);
+    }
   }
 
   /** The gateway to the cluster of a prefix, or the route to its server; null if there is none. */

@@ -2,10 +2,11 @@ package io.natrium.kernel.link;
 
 import io.natrium.kernel.interest.SubscriptionEntry;
 import io.natrium.kernel.interest.SubscriptionIndex;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -20,7 +21,7 @@ final class PassingInterest {
 
   private final ScheduledExecutorService timers;
   private final long nanos;
-  private final AtomicInteger count = new AtomicInteger();
+  private final Set<SubscriptionEntry> entries = ConcurrentHashMap.newKeySet();
 
   PassingInterest(ScheduledExecutorService timers, long nanos) {
     this.timers = timers;
@@ -29,11 +30,11 @@ final class PassingInterest {
 
   /** Adds a subscription and removes it when its time is over. Does nothing beyond the limit. */
   void add(SubscriptionEntry entry, SubscriptionIndex index) {
-    if (count.get() >= MOST) {
+    if (entries.size() >= MOST) {
       return;
     }
-    count.incrementAndGet();
     index.add(entry);
+    entries.add(entry);
     try {
       timers.schedule(() -> remove(entry), nanos, TimeUnit.NANOSECONDS);
     } catch (RejectedExecutionException ended) {
@@ -41,9 +42,15 @@ final class PassingInterest {
     }
   }
 
+  /** Removes those of a link that has ended, which would take messages from its successor. */
+  void removeAll(LinkSession link) {
+    entries.stream().filter(entry -> entry.owner() == link).forEach(this::remove);
+  }
+
   private void remove(SubscriptionEntry entry) {
-    count.decrementAndGet();
-    entry.leave();
-    entry.disown();
+    if (entries.remove(entry)) {
+      entry.leave();
+      entry.disown();
+    }
   }
 }
