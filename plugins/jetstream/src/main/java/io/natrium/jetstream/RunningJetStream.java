@@ -12,6 +12,7 @@ import io.natrium.jetstream.consumer.HostedConsumers;
 import io.natrium.jetstream.consumer.protocol.AckForm;
 import io.natrium.jetstream.declared.DeclaredStream;
 import io.natrium.jetstream.declared.Provisioning;
+import io.natrium.jetstream.heap.CappedHeap;
 import io.natrium.jetstream.host.StreamHost;
 import io.natrium.jetstream.meta.StreamId;
 import io.natrium.jetstream.migration.ForeignStore;
@@ -26,7 +27,6 @@ import io.natrium.shared.log.journal.StoreGuard;
 import io.natrium.spi.Registration;
 import io.natrium.spi.config.GoDuration;
 import io.natrium.spi.link.LeaderHandover;
-import io.natrium.spi.memory.HeapCap;
 import io.natrium.spi.memory.MemoryBudget;
 import io.natrium.spi.monitor.Monitoring;
 import io.natrium.spi.plugin.FeatureFlags;
@@ -368,13 +368,13 @@ final class RunningJetStream {
 
   private void warnOfSmallHeap(long maxMemory) {
     long heap = memory.total();
-    if (maxMemory > HeapCap.MEMORY_STREAMS.of(heap)) {
+    if (maxMemory > CappedHeap.MEMORY_STREAMS.of(heap)) {
       LOG.warn(
           "max_memory_store is {} MB, but with a heap of {} MB, memory streams get at most {} MB;"
               + " raise -Xmx in conf/jvm.options",
           maxMemory >> 20,
           heap >> 20,
-          Math.min(HeapCap.MEMORY_STREAMS.of(heap), streams.heap().limit()) >> 20);
+          Math.min(CappedHeap.MEMORY_STREAMS.of(heap), streams.heap().limit()) >> 20);
     }
   }
 }

@@ -1,11 +1,11 @@
 package io.natrium.jetstream.api;
 
 import io.natrium.jetstream.api.Endpoint.Lane;
+import io.natrium.jetstream.heap.CountedHeap;
 import io.natrium.jetstream.work.FairQueue;
 import io.natrium.spi.Registration;
 import io.natrium.spi.json.JsonOut;
 import io.natrium.spi.memory.HeapMeter;
-import io.natrium.spi.memory.HeapShare;
 import io.natrium.spi.memory.MemoryBudget;
 import io.natrium.spi.monitor.Monitoring;
 import java.util.ArrayDeque;
@@ -97,7 +97,7 @@ final class ApiQueue {
   /** Makes a queue whose requests begin on an executor. */
   ApiQueue(Executor executor, MemoryBudget memory) {
     maxAtATime = Math.max(16, Math.min(256, memory.total() >> 22)); // each may hold a long answer
-    heap = memory.meter(HeapShare.API_REQUESTS);
+    heap = CountedHeap.API_REQUESTS.meter(memory);
     this.executor = executor;
   }
 

@@ -17,6 +17,7 @@ import io.natrium.jetstream.config.StreamConfig;
 import io.natrium.jetstream.config.StreamConfigJson;
 import io.natrium.jetstream.config.StreamRules;
 import io.natrium.jetstream.consumer.state.ConsumerSnapshot;
+import io.natrium.jetstream.heap.CountedHeap;
 import io.natrium.jetstream.messages.StreamInfo;
 import io.natrium.jetstream.stream.AccountStreams;
 import io.natrium.jetstream.stream.StreamLifecycle.Access;
@@ -24,7 +25,6 @@ import io.natrium.jetstream.time.WallClock;
 import io.natrium.shared.log.FailureText;
 import io.natrium.spi.json.JsonOut;
 import io.natrium.spi.memory.HeapMeter;
-import io.natrium.spi.memory.HeapShare;
 import io.natrium.spi.memory.MemoryBudget;
 import io.natrium.spi.subject.Subjects;
 import java.time.Instant;
@@ -59,7 +59,7 @@ final class BackupEndpoints {
       Function<ApiCall, StreamRules> rules,
       BackupWorkers workers,
       MemoryBudget memory) {
-    room = memory.meter(HeapShare.RESTORES);
+    room = CountedHeap.RESTORES.meter(memory);
     parts = PartLimit.forHeap(memory.total());
     this.json = json;
     this.rules = rules;

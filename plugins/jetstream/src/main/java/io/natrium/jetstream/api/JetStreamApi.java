@@ -8,6 +8,7 @@ import io.natrium.jetstream.cluster.JetStreamCluster;
 import io.natrium.jetstream.config.ErrorCode;
 import io.natrium.jetstream.config.Feature;
 import io.natrium.jetstream.consumer.ConsumerDirectory.Address;
+import io.natrium.jetstream.heap.CappedHeap;
 import io.natrium.jetstream.messages.StallError;
 import io.natrium.jetstream.options.JetStreamOptions;
 import io.natrium.jetstream.shard.OpenResults;
@@ -16,7 +17,6 @@ import io.natrium.spi.Registration;
 import io.natrium.spi.account.Accounts;
 import io.natrium.spi.account.ReadLimit;
 import io.natrium.spi.link.Advertisement;
-import io.natrium.spi.memory.HeapCap;
 import io.natrium.spi.memory.MemoryBudget;
 import io.natrium.spi.monitor.Monitoring;
 import io.natrium.spi.plugin.PluginContext;
@@ -125,7 +125,7 @@ public final class JetStreamApi {
             cluster.isEmpty() ? Optional.of(accounts) : Optional.empty(),
             hosted.archiving(),
             sorter,
-            HeapCap.LISTING.of(memory.total()));
+            CappedHeap.LISTING.of(memory.total()));
     all.addAll(ofStreams.all());
     all.addAll(new BackupEndpoints(streams, ofStreams::rules, backups, memory).all());
     all.addAll(MessageEndpoints.all());

@@ -3,13 +3,13 @@ package io.natrium.jetstream.cluster;
 import io.natrium.jetstream.config.DurableConsumer;
 import io.natrium.jetstream.config.Storage;
 import io.natrium.jetstream.config.StreamConfig;
+import io.natrium.jetstream.heap.CappedHeap;
 import io.natrium.jetstream.meta.Assignment;
 import io.natrium.jetstream.meta.MetaChange;
 import io.natrium.jetstream.meta.MetaState;
 import io.natrium.jetstream.meta.StreamId;
 import io.natrium.jetstream.peer.Deadline;
 import io.natrium.spi.json.JsonObject;
-import io.natrium.spi.memory.HeapCap;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -159,7 +159,7 @@ public final class DurableRecorder {
   /** Streams on several disks leave most of the room to those that one failure can empty. */
   private static long budget(Assignment stream, long heap) {
     // Every server keeps the catalog on its heap and writes it with each checkpoint.
-    long maxBytes = HeapCap.CONSUMER_CATALOG.of(heap);
+    long maxBytes = CappedHeap.CONSUMER_CATALOG.of(heap);
     StreamConfig config = stream.config();
     return config.storage() == Storage.FILE && config.numReplicas() > 1 ? maxBytes / 4 : maxBytes;
   }

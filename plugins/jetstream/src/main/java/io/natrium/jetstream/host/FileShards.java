@@ -1,5 +1,6 @@
 package io.natrium.jetstream.host;
 
+import io.natrium.jetstream.heap.CappedHeap;
 import io.natrium.jetstream.options.JetStreamOptions;
 import io.natrium.jetstream.shard.Shard;
 import io.natrium.jetstream.stream.StoreHasGroupsException;
@@ -14,7 +15,6 @@ import io.natrium.shared.log.journal.StoreGuard;
 import io.natrium.shared.log.loss.LossReport;
 import io.natrium.shared.log.tool.PinnedFiles;
 import io.natrium.shared.log.tool.StoreBackup;
-import io.natrium.spi.memory.HeapCap;
 import io.natrium.spi.plugin.PluginExecutors;
 import io.natrium.spi.store.JournalProvider;
 import java.io.IOException;
@@ -398,7 +398,7 @@ final class FileShards {
                   chunks,
                   limit,
                   readers,
-                  HeapCap.BLOCK_CACHE.of(settings.memory().total()) * segmentSize / whole,
+                  CappedHeap.BLOCK_CACHE.of(settings.memory().total()) * segmentSize / whole,
                   settings.memory().total()),
               owner,
               workers);

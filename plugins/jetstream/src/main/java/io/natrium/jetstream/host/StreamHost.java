@@ -4,6 +4,7 @@ import io.natrium.jetstream.archive.Archiving;
 import io.natrium.jetstream.config.AccountLimits;
 import io.natrium.jetstream.config.Storage;
 import io.natrium.jetstream.config.StreamConfig;
+import io.natrium.jetstream.heap.CappedHeap;
 import io.natrium.jetstream.ingest.HeapBudget;
 import io.natrium.jetstream.ingest.OpenBatches;
 import io.natrium.jetstream.ingest.StorageUsage;
@@ -26,8 +27,6 @@ import io.natrium.shared.log.journal.StoreGuard;
 import io.natrium.shared.log.memory.MemoryLog;
 import io.natrium.shared.raft.LocalPeer;
 import io.natrium.shared.raft.UncleanElection;
-import io.natrium.spi.config.Problem;
-import io.natrium.spi.memory.HeapCap;
 import io.natrium.spi.memory.MemoryBudget;
 import io.natrium.spi.monitor.HealthCheck;
 import io.natrium.spi.monitor.MonitorRequest;
@@ -391,7 +390,7 @@ public final class StreamHost extends ReplicaHost implements HealthCheck {
     if (kind == Storage.FILE) {
       return configured;
     }
-    long room = HeapCap.MEMORY_STREAMS.of(heapSize);
+    long room = CappedHeap.MEMORY_STREAMS.of(heapSize);
     return configured < 0 ? room : Math.min(configured, room);
   }
 

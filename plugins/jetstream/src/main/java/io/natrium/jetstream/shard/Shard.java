@@ -3,6 +3,7 @@ package io.natrium.jetstream.shard;
 import io.natrium.jetstream.config.ApiError;
 import io.natrium.jetstream.config.ApiException;
 import io.natrium.jetstream.config.ErrorCode;
+import io.natrium.jetstream.heap.CountedHeap;
 import io.natrium.jetstream.index.IndexCache;
 import io.natrium.jetstream.index.ReadQueue;
 import io.natrium.jetstream.ingest.Answer;
@@ -21,7 +22,6 @@ import io.natrium.jetstream.time.ShardTime;
 import io.natrium.shared.log.FailureText;
 import io.natrium.shared.log.RecordLog;
 import io.natrium.shared.log.StoreError;
-import io.natrium.spi.memory.HeapShare;
 import io.natrium.spi.memory.MemoryBudget;
 import io.natrium.spi.session.InternalClient;
 import io.natrium.spi.session.MessageSink;
@@ -162,7 +162,8 @@ public final class Shard implements Executor {
     this.takesGuests = takesGuests;
     limits = ShardLimits.of(heapSize(), takesGuests ? MEMORY_SHARDS : fileShards(), fileShards());
     queues =
-        new StreamQueues(limits, setting.memory().meter(HeapShare.STREAM_QUEUES), readers.meter());
+        new StreamQueues(
+            limits, CountedHeap.STREAM_QUEUES.meter(setting.memory()), readers.meter());
     outboxes = new Outboxes(setting::client);
     clock = setting.clock();
     turn = new Turn(new TurnWork(), threads, !takesGuests);

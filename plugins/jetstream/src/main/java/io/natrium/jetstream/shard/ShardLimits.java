@@ -1,7 +1,7 @@
 package io.natrium.jetstream.shard;
 
-import io.natrium.spi.memory.HeapCap;
-import io.natrium.spi.memory.HeapShare;
+import io.natrium.jetstream.heap.CappedHeap;
+import io.natrium.jetstream.heap.CountedHeap;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -19,10 +19,10 @@ record ShardLimits(long inbox, long message, long refusals, long parking, long i
 
   static ShardLimits of(long heap, int inboxes, int fileShards) {
     return new ShardLimits(
-        Math.max(2 << 20, HeapShare.STREAM_QUEUES.of(heap) / inboxes),
-        HeapCap.STREAM_MESSAGE.of(heap),
-        HeapCap.REFUSALS.of(heap) / fileShards,
-        Math.min(64 << 20, HeapShare.STREAM_QUEUES.of(heap)) / fileShards,
-        HeapCap.IN_FLIGHT.of(heap) / fileShards);
+        Math.max(2 << 20, CountedHeap.STREAM_QUEUES.of(heap) / inboxes),
+        CappedHeap.STREAM_MESSAGE.of(heap),
+        CappedHeap.REFUSALS.of(heap) / fileShards,
+        Math.min(64 << 20, CountedHeap.STREAM_QUEUES.of(heap)) / fileShards,
+        CappedHeap.IN_FLIGHT.of(heap) / fileShards);
   }
 }

@@ -5,10 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.natrium.jetstream.config.ApiError;
+import io.natrium.jetstream.heap.CountedHeap;
 import io.natrium.jetstream.ingest.Receiver;
 import io.natrium.jetstream.work.WorkMeter;
 import io.natrium.shared.log.RecordLog;
-import io.natrium.spi.memory.HeapShare;
 import io.natrium.spi.memory.MemoryBudget;
 import io.natrium.spi.session.Message;
 import io.natrium.spi.session.MessageSink;
@@ -30,7 +30,7 @@ class StreamQueuesTest {
 
   private final WorkMeter work = new WorkMeter();
   private final StreamQueues queues =
-      new StreamQueues(LIMITS, MemoryBudget.of(1 << 30).meter(HeapShare.STREAM_QUEUES), work);
+      new StreamQueues(LIMITS, CountedHeap.STREAM_QUEUES.meter(MemoryBudget.of(1 << 30)), work);
   private final List<Writer> writers = new ArrayList<>();
   private final List<String> passed = new ArrayList<>();
   private boolean isThrottled;

@@ -7,7 +7,7 @@ import io.natrium.spi.account.UserDirectory;
 import io.natrium.spi.account.UserSpec;
 import io.natrium.spi.json.JsonOut;
 import io.natrium.spi.memory.HeapMeter;
-import io.natrium.spi.memory.HeapShare;
+import io.natrium.spi.memory.MemoryBudget;
 import io.natrium.spi.plugin.PluginContext;
 import io.natrium.spi.session.Sessions;
 import io.natrium.spi.subject.AccountHash;
@@ -55,8 +55,10 @@ public final class MqttAccounts {
   /** Makes it, without an account, and starts the plugin's thread. */
   public MqttAccounts(PluginContext context, Supplier<MqttOptions> options) {
     this.options = options;
-    waiting = new WaitingPackets(context.executors().memory().meter(HeapShare.MQTT_PACKETS));
-    wills = context.executors().memory().meter(HeapShare.MQTT_WILLS);
+    MemoryBudget memory = context.executors().memory();
+    long heap = memory.total();
+    waiting = new WaitingPackets(memory.meter("mqtt_packets", HeapMeter.Kind.LASTING, heap / 8));
+    wills = memory.meter("mqtt_wills", HeapMeter.Kind.EACH, Math.min(128 << 20, heap / 16));
     String name = context.server().name();
     server =
         (name.equals(context.server().id()) ? ClientIdentifiers.UNNAMED : "")

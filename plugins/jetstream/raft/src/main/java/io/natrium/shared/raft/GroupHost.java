@@ -1,7 +1,6 @@
 package io.natrium.shared.raft;
 
 import io.natrium.shared.log.RecordLog;
-import io.natrium.spi.memory.HeapCap;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -52,12 +51,12 @@ public final class GroupHost {
     public static Limits of(
         long maxCatchup, long maxPending, long metaEntries, long metaBytes, int shards, long heap) {
 
-      long retained = HeapCap.RAFT_ENTRIES.of(heap) / shards;
-      long piece = maxCatchup > 0 ? maxCatchup / MOST_FETCHES : HeapCap.SNAPSHOT_PIECE.of(heap);
+      long retained = Math.min(64 << 20, heap / 16) / shards;
+      long piece = maxCatchup > 0 ? maxCatchup / MOST_FETCHES : Math.min(2 << 20, heap / 128);
       long entry = maxPending > 0 ? Math.min(maxPending / 4 * 3, LARGEST_ENTRY) : LARGEST_ENTRY;
       return new Limits(
           retained,
-          Math.max(MIN_BACKLOG, HeapCap.RAFT_BACKLOG.of(heap) / shards),
+          Math.max(MIN_BACKLOG, Math.min(128 << 20, heap / 24) / shards),
           (int) Math.max(1, Math.min(piece, entry / 6)),
           entry,
           metaEntries,

@@ -12,7 +12,7 @@ import io.natrium.spi.auth.LoginThrottle.Result;
 import io.natrium.spi.config.TlsOptions;
 import io.natrium.spi.link.LinkPort;
 import io.natrium.spi.link.LinkTraffic;
-import io.natrium.spi.memory.HeapShare;
+import io.natrium.spi.memory.HeapMeter;
 import io.natrium.spi.memory.MemoryBudget;
 import io.natrium.spi.session.CloseReason;
 import io.natrium.spi.session.WireSink;
@@ -88,7 +88,9 @@ public abstract class LinkConnection implements StreamHandler, FrameParser.Frame
    * @param kind its name in the log, such as {@code Route}
    */
   protected LinkConnection(String kind, MemoryBudget memory) {
-    share = new HandshakeShare(memory.meter(HeapShare.HANDSHAKES));
+    share =
+        new HandshakeShare(
+            memory.meter("handshakes", HeapMeter.Kind.TRANSIENT, memory.total() / 8));
     this.kind = kind;
   }
 
