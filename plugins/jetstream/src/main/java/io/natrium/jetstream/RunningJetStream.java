@@ -63,13 +63,18 @@ final class RunningJetStream {
 
   private static final Duration MAX_STEP = Duration.ofSeconds(6);
 
+  /** A backup or a restore cannot be carried over, so a reload waits so long for them. */
+  private static final Duration MAX_BACKUP = Duration.ofSeconds(30);
+
   /** More than all steps of {@link #pause} together. */
-  static final Duration MAX_DELAY = ReloadTurn.MAX_WAIT.plus(MAX_STEP.multipliedBy(9));
+  static final Duration MAX_DELAY =
+      ReloadTurn.MAX_WAIT.plus(MAX_STEP.multipliedBy(9)).plus(MAX_BACKUP);
 
   private final MemoryBudget memory;
   private final StreamHost streams;
   private final StoreDisk disk;
   private final Pause pause;
+  private final BackupWorkers backups;
   private final JetStreamApi api;
   private final Optional<JetStreamCluster> cluster;
   private final List<Registration> services = new ArrayList<>();
@@ -139,6 +144,7 @@ final class RunningJetStream {
 
     streams.use(meter.around(journals));
 
+    backups = new BackupWorkers(context.executors().pool("backup", BACKUPS), directory.getParent());
     api =
         new JetStreamApi(
             context.server(),
@@ -146,7 +152,7 @@ final class RunningJetStream {
             context.executors().pool("api", 1),
             context.executors().pool("listing", 1),
             memory,
-            new BackupWorkers(context.executors().pool("backup", BACKUPS), directory.getParent()),
+            backups,
             options,
             accounts,
             consumers.problems(),
@@ -187,6 +193,7 @@ final class RunningJetStream {
 
   /** Has the kernel hold all further messages, answers the earlier ones, and hands over. Blocks. */
   void pause() {
+    finish("complete its backups and restores", backups.whenIdle(), MAX_BACKUP);
     boolean mayHold =
         turn()
             .map(
@@ -199,7 +206,8 @@ final class RunningJetStream {
             .orElse(true);
     if (mayHold) {
       pause.begin();
-      finish("answer its requests", api.whenIdle(), MAX_STEP);
+      finish(
+          "answer its requests", api.whenIdle().thenCompose(idle -> backups.whenIdle()), MAX_STEP);
     } else {
       LOG.warn(
           "JetStream turns clients away during this reload: it leads streams that other servers would not leave to it");
@@ -213,6 +221,7 @@ final class RunningJetStream {
 
   /** Waits for a step of a reload, which goes on whatever comes of that. */
   private static <T> Optional<T> finish(String what, CompletionStage<T> step, Duration max) {
+    LOG.debug("JetStream begins to {}", what);
     try {
       return Optional.ofNullable(
           step.toCompletableFuture().get(max.toNanos(), TimeUnit.NANOSECONDS));

@@ -7,7 +7,6 @@ import io.natrium.kernel.plugin.source.PluginSource;
 import io.natrium.kernel.plugin.source.PluginUnit;
 import io.natrium.kernel.plugin.source.PreparedJars;
 import io.natrium.kernel.plugin.source.Strays;
-import io.natrium.spi.auth.Refusal;
 import io.natrium.spi.plugin.ServerPlugin;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -108,8 +108,7 @@ final class BackupEndpoints {
         (all, info) -> {
           byte[] state = state(info, all.size());
           StreamBackup backup = new StreamBackup(streams, info, state, all);
-          call.extras()
-              .afterwards(() -> workers.threads().execute(() -> send(call, backup, state, wanted)));
+          call.extras().afterwards(() -> workers.run(() -> send(call, backup, state, wanted)));
           return out -> {
             StreamConfigJson.write(info.config(), out.name("config"));
             StreamInfoJson.state(info.state(), StreamInfoJson.Details.NONE, out);
@@ -197,24 +196,22 @@ final class BackupEndpoints {
     Instant start = WallClock.instant();
     tell(call, "restore_create", out -> {});
     CompletableFuture<StreamInfo> created = restores.create(call, config);
-    workers
-        .threads()
-        .execute(
-            () ->
-                session.run(
-                    created::join,
-                    () -> restores.discard(call),
-                    () -> restores.open(call, restored, rules.apply(call)),
-                    (info, problem) -> {
-                      if (problem == null) {
-                        StreamEndpoints.tell(call.advisories(), "CREATED", "create", call.stream());
-                      }
-                      tell(
-                          call,
-                          "restore_complete",
-                          out -> since(start, out).name("bytes").value(session.received()));
-                      return answer(call, info, problem);
-                    }));
+    workers.run(
+        () ->
+            session.run(
+                created::join,
+                () -> restores.discard(call),
+                () -> restores.open(call, restored, rules.apply(call)),
+                (info, problem) -> {
+                  if (problem == null) {
+                    StreamEndpoints.tell(call.advisories(), "CREATED", "create", call.stream());
+                  }
+                  tell(
+                      call,
+                      "restore_complete",
+                      out -> since(start, out).name("bytes").value(session.received()));
+                  return answer(call, info, problem);
+                }));
     return created.thenApply(info -> out -> out.name("deliver_subject").value(subject));
   }
 
