@@ -47,7 +47,7 @@ class KernelLayerRulesTest {
    * The packages of the plugin host, each of which knows those below it; the root is known by all.
    */
   private static final List<String> PLUGIN_HOST =
-      List.of("lifecycle", "context", "execution", "source", "");
+      List.of("lifecycle", "context", "pause", "execution", "source", "");
 
   /** Ways to find plugins, which know what a source is, and which the host does not know. */
   private static final List<String> PLUGIN_SOURCES = List.of("classpath", "pf4j");
