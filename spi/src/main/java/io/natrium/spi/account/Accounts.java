@@ -77,8 +77,20 @@ public interface Accounts {
    * @param except subjects within it that the service does not take
    * @param toldWhoAsks whether a request tells who sent it, as a JSON object in the header {@code
    *     Nats-Request-Info}; that costs a copy of the request
+   * @param isLasting whether it outlasts the plugin during a {@link io.natrium.spi.session.Pause}.
+   *     The next start takes it over with an equal offer, and is asked for the sinks of the
+   *     accounts that have it or had it. Since SPI 1.3
    */
-  record Offer(String subject, List<String> except, boolean toldWhoAsks) {
+  record Offer(String subject, List<String> except, boolean toldWhoAsks, boolean isLasting) {
+    /** An offer that ends with its plugin. */
+    public Offer(String subject, List<String> except, boolean toldWhoAsks) {
+      this(subject, except, toldWhoAsks, false);
+    }
+
+    /** The same offer as a lasting one. Since SPI 1.3. */
+    public Offer lasting() {
+      return new Offer(subject, except, toldWhoAsks, true);
+    }
 
     public Offer {
       Objects.requireNonNull(subject, "subject");
@@ -95,16 +107,6 @@ public interface Accounts {
    * @throws IllegalArgumentException if a subject is invalid
    */
   Registration offer(Offer offer, Function<String, Optional<MessageSink>> sinks);
-
-  /**
-   * Offers a service in every account, with an offer that outlasts the plugin during a {@link
-   * io.natrium.spi.session.Pause}. The next start takes it over by making an equal offer.
-   *
-   * @param sinks may then also be asked for an account that was removed
-   */
-  default Registration offerLasting(Offer offer, Function<String, MessageSink> sinks) {
-    return offer(offer, sinks.andThen(Optional::of));
-  }
 
   /** Offers a service that takes everything on a subject and is not told who asks. */
   default Registration offer(String subject, Function<String, Optional<MessageSink>> sinks) {

@@ -52,14 +52,6 @@ public interface InternalClient extends AutoCloseable {
    */
   Subscription subscribe(String subject, String queue, Executor executor, MessageSink sink);
 
-  /**
-   * Subscribes like {@link #subscribe(String, String, MessageSink)}, with a subscription that
-   * outlasts the plugin during a {@link Pause}.
-   */
-  default Subscription subscribeLasting(String subject, String queue, MessageSink sink) {
-    return subscribe(subject, queue, sink);
-  }
-
   /** Opens a publisher for many messages from one thread. It ends with the client. */
   MessagePublisher publisher();
 

@@ -6,9 +6,9 @@ import java.util.concurrent.CompletionStage;
 
 /**
  * Makes a reload of a plugin a pause for its clients. While the pause lasts, the server keeps the
- * plugin's {@linkplain InternalClient#subscribeLasting lasting subscriptions}, its lasting offers
- * and its advertisements, even if the plugin ends them or stops. Their messages wait. They have
- * passed permissions, mappings and interceptors, and are not routed again.
+ * plugin's {@linkplain LastingSink lasting subscriptions}, its lasting offers and its
+ * advertisements, even if the plugin ends them or stops. Their messages wait. They have passed
+ * permissions, mappings and interceptors, and are not routed again.
  *
  * <p>A pause ends when the next {@code start} of the plugin returns, unless that start has called
  * {@link #begin} too. It also ends when the plugin is removed or stays failed, and after 30
@@ -18,7 +18,8 @@ import java.util.concurrent.CompletionStage;
  *
  * <p>The other messages are dropped, as are those that exceed the room: an eighth of the heap, up
  * to 128 MiB, of which an account gets half of what the others leave. The log counts them, and a
- * request that has no other subscriber gets "no responders". Thread: any but that of a sink.
+ * request that has no other subscriber gets "no responders". Thread: any but that of a sink. Since
+ * SPI 1.3.
  */
 @Stable
 @DoNotImplement

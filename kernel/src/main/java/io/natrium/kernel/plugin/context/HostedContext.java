@@ -179,30 +179,18 @@ public record HostedContext(
     @Override
     public Registration offer(Offer offer, Function<String, Optional<MessageSink>> sinks) {
       var guarded = guard("its offer of " + offer.subject(), sinks, Optional.empty());
-      return enter(offer, guard -> target.offer(offer, name -> guarded.apply(name).map(guard)));
-    }
 
-    @Override
-    public Registration offerLasting(Offer offer, Function<String, MessageSink> sinks) {
-      Function<String, Optional<MessageSink>> guarded =
-          guard("its offer of " + offer.subject(), sinks.andThen(Optional::of), Optional.empty());
-      return enter(
-          offer,
-          guard ->
-              sessions
-                  .scope()
-                  .pause()
-                  .offer(target, offer, name -> guarded.apply(name).map(guard)));
-    }
-
-    private Registration enter(
-        Offer offer, Function<Function<MessageSink, MeteredSink>, Registration> maker) {
       return ledger.enter(
           Kind.SUBSCRIPTION,
           offer.subject(),
           () -> {
             LingeringCode offered = new LingeringCode();
-            Registration made = maker.apply(sink -> sessions.guard(sink, offered));
+            Function<String, Optional<MeteredSink>> metered =
+                name -> guarded.apply(name).map(sink -> sessions.guard(sink, offered));
+            Registration made =
+                offer.isLasting()
+                    ? sessions.scope().pause().offer(target, offer, metered)
+                    : target.offer(offer, name -> metered.apply(name).map(MessageSink.class::cast));
             return (Registration)
                 () -> {
                   made.close();

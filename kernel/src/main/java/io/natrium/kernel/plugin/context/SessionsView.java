@@ -7,6 +7,7 @@ import io.natrium.kernel.plugin.pause.LastingSubscriptions;
 import io.natrium.spi.Registration;
 import io.natrium.spi.session.ClientSession;
 import io.natrium.spi.session.InternalClient;
+import io.natrium.spi.session.LastingSink;
 import io.natrium.spi.session.Message;
 import io.natrium.spi.session.MessagePublisher;
 import io.natrium.spi.session.MessageSink;
@@ -144,6 +145,9 @@ record SessionsView(Sessions sessions, StartScope scope) implements Sessions {
 
     @Override
     public Subscription subscribe(String subject, String queue, MessageSink sink) {
+      if (sink instanceof LastingSink lasting) {
+        return subscribeLasting(subject, queue, lasting.sink());
+      }
       Sink guarded = new Sink(scope, sink);
       return keep(target.subscribe(subject, queue, guarded), guarded);
     }
@@ -151,13 +155,15 @@ record SessionsView(Sessions sessions, StartScope scope) implements Sessions {
     @Override
     public Subscription subscribe(
         String subject, String queue, Executor executor, MessageSink sink) {
+      if (sink instanceof LastingSink) {
+        throw new IllegalArgumentException("a lasting subscription has no executor");
+      }
       Sink guarded = new Sink(scope, sink);
       guarded.executor = Objects.requireNonNull(executor, "executor");
       return keep(target.subscribe(subject, queue, guarded::execute, guarded), guarded);
     }
 
-    @Override
-    public Subscription subscribeLasting(String subject, String queue, MessageSink sink) {
+    private Subscription subscribeLasting(String subject, String queue, MessageSink sink) {
       Sink guarded = new Sink(scope, sink);
       synchronized (sinks) {
         if (isClosed) {

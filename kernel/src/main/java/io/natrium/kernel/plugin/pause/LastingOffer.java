@@ -34,8 +34,12 @@ final class LastingOffer {
   }
 
   private synchronized Optional<MessageSink> slot(String account) {
+    Optional<MeteredSink> sink = sinks.apply(account);
+    if (sink.isEmpty() && !held.isHolding()) {
+      return Optional.empty();
+    }
     Slot slot = new Slot(held, account, false);
-    slot.sink(sinks.apply(account).orElse(null));
+    slot.sink(sink.orElse(null));
     slots.add(slot);
     return Optional.of(slot);
   }

@@ -13,6 +13,7 @@ import io.natrium.spi.session.PublishResult;
 import io.natrium.spi.subject.Subjects;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
@@ -86,11 +87,11 @@ final class ApiSubjects {
 
   private void offer(Accounts.Offer offer, Function<String, MessageSink> sinks) {
     offers.add(
-        accounts.offerLasting(
-            offer,
+        accounts.offer(
+            offer.lasting(),
             name -> {
               MessageSink sink = sinks.apply(name);
-              return message -> passOn(name, message, sink);
+              return Optional.of(message -> passOn(name, message, sink));
             }));
   }
 

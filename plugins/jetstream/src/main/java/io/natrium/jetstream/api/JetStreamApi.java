@@ -21,6 +21,7 @@ import io.natrium.spi.memory.MemoryBudget;
 import io.natrium.spi.monitor.Monitoring;
 import io.natrium.spi.plugin.PluginContext;
 import io.natrium.spi.plugin.ServerIdentity;
+import io.natrium.spi.session.LastingSink;
 import io.natrium.spi.session.MessageSink;
 import io.natrium.spi.session.Sessions;
 import java.util.ArrayList;
@@ -195,10 +196,11 @@ public final class JetStreamApi {
   private void serveLent(ClusterResponder clustered, ApiAccount system, String prefix) {
     system
         .client()
-        .subscribeLasting(
+        .subscribe(
             prefix + '>',
             "natrium",
-            message -> takeLent(clustered, system, ApiRequest.of(message, prefix.length())));
+            new LastingSink(
+                message -> takeLent(clustered, system, ApiRequest.of(message, prefix.length()))));
   }
 
   private void takeLent(ClusterResponder clustered, ApiAccount system, ApiRequest request) {

@@ -7,6 +7,7 @@ import io.natrium.jetstream.consumer.running.ConsumerTraffic;
 import io.natrium.jetstream.ingest.Receiver;
 import io.natrium.jetstream.shard.Junction;
 import io.natrium.jetstream.shard.Shard;
+import io.natrium.spi.session.LastingSink;
 import io.natrium.spi.session.Message;
 import io.natrium.spi.session.MessageSink;
 import io.natrium.spi.session.Subscription;
@@ -94,7 +95,7 @@ final class ConsumerSubscriptions {
   }
 
   private void subscribe(String subject, MessageSink sink) {
-    subscriptions.add(outlet.outbox().client().subscribeLasting(subject, null, sink));
+    subscriptions.add(outlet.outbox().client().subscribe(subject, null, new LastingSink(sink)));
   }
 
   private MessageSink sink(Receiver receiver) {

@@ -73,11 +73,6 @@ public final class AccountClient implements InternalClient {
         new Interest(subject, queue, () -> client.subscribe(subject, queue, executor, sink)));
   }
 
-  @Override
-  public Subscription subscribeLasting(String subject, String queue, MessageSink sink) {
-    return add(new Interest(subject, queue, () -> client.subscribeLasting(subject, queue, sink)));
-  }
-
   private synchronized Subscription add(Interest interest) {
     if (!isSuspended) {
       interest.subscribe();

@@ -18,6 +18,7 @@ import io.natrium.jetstream.stream.Stream;
 import io.natrium.jetstream.stream.StreamState;
 import io.natrium.jetstream.stream.StreamTable;
 import io.natrium.spi.session.InternalClient;
+import io.natrium.spi.session.LastingSink;
 import io.natrium.spi.session.MessageSink;
 import io.natrium.spi.session.Subscription;
 import java.util.HashMap;
@@ -147,8 +148,10 @@ final class Subscriptions implements StreamTable.Listener {
             present.computeIfAbsent(
                 subject,
                 any ->
-                    client.subscribeLasting(
-                        subject, sink == interest.publishes() ? null : READERS, sink)));
+                    client.subscribe(
+                        subject,
+                        sink == interest.publishes() ? null : READERS,
+                        new LastingSink(sink))));
     for (String subject : List.copyOf(present.keySet())) {
       if (!wanted.containsKey(subject)) {
         end(client, stream, present.remove(subject));

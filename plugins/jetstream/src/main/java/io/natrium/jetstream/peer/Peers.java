@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.natrium.spi.json.JsonException;
 import io.natrium.spi.json.JsonObject;
 import io.natrium.spi.session.InternalClient;
+import io.natrium.spi.session.LastingSink;
 import io.natrium.spi.session.Message;
 import java.util.List;
 import java.util.Map;
@@ -124,7 +125,7 @@ public final class Peers {
    * for as long as the pause, so it also goes if the plugin fails or the server dies.
    */
   public void showReload() {
-    system.subscribeLasting(prefix + ".RELOAD." + self, null, message -> {});
+    system.subscribe(prefix + ".RELOAD." + self, null, new LastingSink(message -> {}));
   }
 
   public boolean isReloading(String id) {

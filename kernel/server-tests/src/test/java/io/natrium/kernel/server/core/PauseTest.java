@@ -15,6 +15,7 @@ import io.natrium.spi.plugin.PluginContext;
 import io.natrium.spi.plugin.ServerPlugin;
 import io.natrium.spi.session.HeaderBlock;
 import io.natrium.spi.session.InternalClient;
+import io.natrium.spi.session.LastingSink;
 import io.natrium.spi.session.Message;
 import io.natrium.spi.session.MessageSink;
 import io.natrium.spi.session.Pause;
@@ -24,6 +25,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -56,10 +58,15 @@ class PauseTest {
       meanwhile.run();
       if (subscribes) {
         MessageSink sink = message -> taken.add(new String(message.payload(), UTF_8).trim());
-        given.sessions().internal("A", "service").subscribeLasting("subscribed", null, sink);
+        given
+            .sessions()
+            .internal("A", "service")
+            .subscribe("subscribed", null, new LastingSink(sink));
         given
             .accounts()
-            .offerLasting(new Accounts.Offer("offered", List.of(), false), account -> sink);
+            .offer(
+                new Accounts.Offer("offered", List.of(), false).lasting(),
+                account -> Optional.of(sink));
         given.links().advertise(Advertisement.jetStream("hub"));
       }
       afterwards.run();
