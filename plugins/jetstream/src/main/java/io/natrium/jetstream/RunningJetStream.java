@@ -12,6 +12,7 @@ import io.natrium.jetstream.consumer.HostedConsumers;
 import io.natrium.jetstream.consumer.protocol.AckForm;
 import io.natrium.jetstream.declared.DeclaredStream;
 import io.natrium.jetstream.declared.Provisioning;
+import io.natrium.jetstream.heap.CappedHeap;
 import io.natrium.jetstream.host.StreamHost;
 import io.natrium.jetstream.meta.StreamId;
 import io.natrium.jetstream.migration.ForeignStore;
@@ -26,7 +27,6 @@ import io.natrium.shared.log.journal.StoreGuard;
 import io.natrium.spi.Registration;
 import io.natrium.spi.config.GoDuration;
 import io.natrium.spi.link.LeaderHandover;
-import io.natrium.spi.memory.HeapCap;
 import io.natrium.spi.memory.MemoryBudget;
 import io.natrium.spi.monitor.Monitoring;
 import io.natrium.spi.plugin.FeatureFlags;
@@ -63,13 +63,18 @@ final class RunningJetStream {
 
   private static final Duration MAX_STEP = Duration.ofSeconds(6);
 
+  /** A backup or a restore cannot be carried over, so a reload waits so long for them. */
+  private static final Duration MAX_BACKUP = Duration.ofSeconds(30);
+
   /** More than all steps of {@link #pause} together. */
-  static final Duration MAX_DELAY = ReloadTurn.MAX_WAIT.plus(MAX_STEP.multipliedBy(9));
+  static final Duration MAX_DELAY =
+      ReloadTurn.MAX_WAIT.plus(MAX_STEP.multipliedBy(9)).plus(MAX_BACKUP);
 
   private final MemoryBudget memory;
   private final StreamHost streams;
   private final StoreDisk disk;
   private final Pause pause;
+  private final BackupWorkers backups;
   private final JetStreamApi api;
   private final Optional<JetStreamCluster> cluster;
   private final List<Registration> services = new ArrayList<>();
@@ -139,6 +144,7 @@ final class RunningJetStream {
 
     streams.use(meter.around(journals));
 
+    backups = new BackupWorkers(context.executors().pool("backup", BACKUPS), directory.getParent());
     api =
         new JetStreamApi(
             context.server(),
@@ -146,7 +152,7 @@ final class RunningJetStream {
             context.executors().pool("api", 1),
             context.executors().pool("listing", 1),
             memory,
-            new BackupWorkers(context.executors().pool("backup", BACKUPS), directory.getParent()),
+            backups,
             options,
             accounts,
             consumers.problems(),
@@ -187,6 +193,7 @@ final class RunningJetStream {
 
   /** Has the kernel hold all further messages, answers the earlier ones, and hands over. Blocks. */
   void pause() {
+    finish("complete its backups and restores", backups.whenIdle(), MAX_BACKUP);
     boolean mayHold =
         turn()
             .map(
@@ -199,7 +206,8 @@ final class RunningJetStream {
             .orElse(true);
     if (mayHold) {
       pause.begin();
-      finish("answer its requests", api.whenIdle(), MAX_STEP);
+      finish(
+          "answer its requests", api.whenIdle().thenCompose(idle -> backups.whenIdle()), MAX_STEP);
     } else {
       LOG.warn(
           "JetStream turns clients away during this reload: it leads streams that other servers would not leave to it");
@@ -213,6 +221,7 @@ final class RunningJetStream {
 
   /** Waits for a step of a reload, which goes on whatever comes of that. */
   private static <T> Optional<T> finish(String what, CompletionStage<T> step, Duration max) {
+    LOG.debug("JetStream begins to {}", what);
     try {
       return Optional.ofNullable(
           step.toCompletableFuture().get(max.toNanos(), TimeUnit.NANOSECONDS));
@@ -368,13 +377,13 @@ final class RunningJetStream {
 
   private void warnOfSmallHeap(long maxMemory) {
     long heap = memory.total();
-    if (maxMemory > HeapCap.MEMORY_STREAMS.of(heap)) {
+    if (maxMemory > CappedHeap.MEMORY_STREAMS.of(heap)) {
       LOG.warn(
           "max_memory_store is {} MB, but with a heap of {} MB, memory streams get at most {} MB;"
               + " raise -Xmx in conf/jvm.options",
           maxMemory >> 20,
           heap >> 20,
-          Math.min(HeapCap.MEMORY_STREAMS.of(heap), streams.heap().limit()) >> 20);
+          Math.min(CappedHeap.MEMORY_STREAMS.of(heap), streams.heap().limit()) >> 20);
     }
   }
 }

@@ -8,6 +8,7 @@ import io.natrium.jetstream.cluster.JetStreamCluster;
 import io.natrium.jetstream.config.ErrorCode;
 import io.natrium.jetstream.config.Feature;
 import io.natrium.jetstream.consumer.ConsumerDirectory.Address;
+import io.natrium.jetstream.heap.CappedHeap;
 import io.natrium.jetstream.messages.StallError;
 import io.natrium.jetstream.options.JetStreamOptions;
 import io.natrium.jetstream.shard.OpenResults;
@@ -16,11 +17,11 @@ import io.natrium.spi.Registration;
 import io.natrium.spi.account.Accounts;
 import io.natrium.spi.account.ReadLimit;
 import io.natrium.spi.link.Advertisement;
-import io.natrium.spi.memory.HeapCap;
 import io.natrium.spi.memory.MemoryBudget;
 import io.natrium.spi.monitor.Monitoring;
 import io.natrium.spi.plugin.PluginContext;
 import io.natrium.spi.plugin.ServerIdentity;
+import io.natrium.spi.session.LastingSink;
 import io.natrium.spi.session.MessageSink;
 import io.natrium.spi.session.Sessions;
 import java.util.ArrayList;
@@ -125,7 +126,7 @@ public final class JetStreamApi {
             cluster.isEmpty() ? Optional.of(accounts) : Optional.empty(),
             hosted.archiving(),
             sorter,
-            HeapCap.LISTING.of(memory.total()));
+            CappedHeap.LISTING.of(memory.total()));
     all.addAll(ofStreams.all());
     all.addAll(new BackupEndpoints(streams, ofStreams::rules, backups, memory).all());
     all.addAll(MessageEndpoints.all());
@@ -195,10 +196,11 @@ public final class JetStreamApi {
   private void serveLent(ClusterResponder clustered, ApiAccount system, String prefix) {
     system
         .client()
-        .subscribeLasting(
+        .subscribe(
             prefix + '>',
             "natrium",
-            message -> takeLent(clustered, system, ApiRequest.of(message, prefix.length())));
+            new LastingSink(
+                message -> takeLent(clustered, system, ApiRequest.of(message, prefix.length()))));
   }
 
   private void takeLent(ClusterResponder clustered, ApiAccount system, ApiRequest request) {
