@@ -13,6 +13,7 @@ import io.natrium.spi.config.HostPort;
 import io.natrium.spi.config.TlsOptions;
 import io.natrium.spi.json.JsonOut;
 import io.natrium.spi.plugin.PluginContext;
+import io.natrium.spi.plugin.PluginReloads;
 import io.natrium.spi.plugin.ServerProfile;
 import io.natrium.spi.transport.IoLoop;
 import io.natrium.spi.transport.Listener;
@@ -79,6 +80,7 @@ final class ApiServer implements Connection.Service {
   private volatile Settings settings = new Settings(HttpOptions.NONE, null);
   private volatile State state = State.SERVING;
   private volatile Optional<ServerProfile> profile = Optional.empty();
+  private volatile Optional<PluginReloads> reloads = Optional.empty();
   private @Nullable Listener listener;
   private @Nullable Listener prepared;
   private Registration announcement = () -> {};
@@ -92,10 +94,12 @@ final class ApiServer implements Connection.Service {
         new Logins(
             context.sessions(),
             () -> settings.options.maxRequestsPerUser(),
-            this::clientsNeedCertificates);
+            this::clientsNeedCertificates,
+            timeout -> reloads.filter(all -> all.isReloading("jetstream", timeout)).isPresent());
     sweeper = new ChunkSweeper(context.sessions(), context.executors().pool("sweeper", 1));
     router = new Router(() -> settings.options.rules(), logins, sweeper);
     context.whenAvailable(ServerProfile.class, found -> profile = found);
+    context.whenAvailable(PluginReloads.class, found -> reloads = found);
     context.monitoring().describe(NAME, this::describe);
   }
 

@@ -5,6 +5,7 @@ import io.natrium.spi.plugin.ConfigHandle;
 import io.natrium.spi.plugin.Declaration;
 import io.natrium.spi.plugin.DrainReason;
 import io.natrium.spi.plugin.PluginContext;
+import io.natrium.spi.plugin.PluginReloads;
 import io.natrium.spi.plugin.ServerPlugin;
 import io.natrium.spi.plugin.ServerProfile;
 import io.natrium.tcp.api.NettyHost;
@@ -28,6 +29,7 @@ public final class HttpPlugin implements ServerPlugin {
     options = declaration.section(new HttpSection(() -> server));
     declaration
         .uses(ServerProfile.class, true)
+        .uses(PluginReloads.class, false)
         .drainsFirst(); // it needs JetStream to clean up after uploads
   }
 

@@ -21,6 +21,11 @@ public interface PluginControl extends PluginDirectories {
   /** SHA-256 of the jar of a plugin, in hexadecimal. May read the file. */
   Optional<String> checksum(String id);
 
+  /** What a reload or an unload of a plugin would disturb now. */
+  default Cost cost(String id) {
+    return new Cost(List.of(), false);
+  }
+
   /** What was not taken in and is still there. */
   List<Refused> refused();
 
@@ -75,6 +80,14 @@ public interface PluginControl extends PluginDirectories {
       Duration longest,
       long loopHolds,
       Optional<Instant> startedAt) {}
+
+  /**
+   * What goes with a plugin.
+   *
+   * @param dependents the other running plugins that stop
+   * @param hasConnections whether the plugin itself listens or dials through the server
+   */
+  record Cost(List<String> dependents, boolean hasConnections) {}
 
   /** A jar that was not taken in; the id is its file name if it has none. */
   record Refused(String id, String source, String reason) {}

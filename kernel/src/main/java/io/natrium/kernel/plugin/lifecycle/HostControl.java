@@ -32,6 +32,11 @@ public record HostControl(PluginHost host, List<Path> directories, boolean watch
   }
 
   @Override
+  public Cost cost(String id) {
+    return new Cost(host.dependents(id), host.hasConnections(id));
+  }
+
+  @Override
   public List<Refused> refused() {
     return host.refused().stream()
         .map(one -> new Refused(one.id(), one.source(), one.reason()))

@@ -34,6 +34,9 @@ final class PluginService implements AutoCloseable {
   /** So an answer waits half a minute for the way back to the requester. */
   private static final int MAX_RETRIES = 300;
 
+  /** Before the links are back, another subscriber or a closing link could use up the answer. */
+  private static final long RELINK_MILLIS = 500;
+
   private final PluginControl host;
   private final List<Path> directories;
   private final PluginAnswers answers;
@@ -141,7 +144,10 @@ final class PluginService implements AutoCloseable {
   private CompletableFuture<byte[]> reload(byte[] request) throws BadPluginRequest {
     PluginRequest asked = PluginRequest.read("id", request);
     LOG.info("Plugin {} is reloaded on request", asked.target());
-    return answer(host.reload(asked.target(), asked.grace()));
+    long delay = host.cost(asked.target()).hasConnections() ? RELINK_MILLIS : 0;
+    return answer(host.reload(asked.target(), asked.grace()))
+        .thenApplyAsync(
+            answer -> answer, task -> thread.schedule(task, delay, TimeUnit.MILLISECONDS));
   }
 
   private CompletableFuture<byte[]> answer(CompletableFuture<Result> operation) {

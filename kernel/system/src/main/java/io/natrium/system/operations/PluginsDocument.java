@@ -34,7 +34,7 @@ public record PluginsDocument(PluginControl host) {
     out.name("refused_messages").value(host.refusedMessages());
   }
 
-  private static void write(PluginControl.Status plugin, Optional<String> checksum, JsonOut out) {
+  private void write(PluginControl.Status plugin, Optional<String> checksum, JsonOut out) {
     out.beginObject().name("id").value(plugin.id());
     out.name("version").value(plugin.version());
     out.name("source").value(plugin.source());
@@ -48,6 +48,9 @@ public record PluginsDocument(PluginControl host) {
     out.name("longest").value(plugin.longest().toNanos());
     out.name("loop_holds").value(plugin.loopHolds());
     plugin.startedAt().ifPresent(at -> out.name("started").value(at.toString()));
+    PluginControl.Cost cost = host.cost(plugin.id());
+    out.name("dependents").values(cost.dependents());
+    out.name("has_connections").value(cost.hasConnections());
     out.endObject();
   }
 

@@ -36,7 +36,7 @@ public record StreamClient(Caller caller, String name) {
 
   CompletableFuture<JsonObject> call(String subject, Map<String, ?> body, Duration timeout) {
     return caller
-        .request(subject, Headers.NONE, new JsonOut().tree(body).bytes(), timeout)
+        .askJetStream(subject, Headers.NONE, new JsonOut().tree(body).bytes(), timeout)
         .thenApply(ApiErrors::read);
   }
 
@@ -62,7 +62,7 @@ public record StreamClient(Caller caller, String name) {
   /** Publishes once, and gives the PubAck. */
   CompletableFuture<JsonObject> publish(String subject, Headers headers, byte[] payload) {
     return caller
-        .request(subject, headers, payload, TIMEOUT)
+        .askJetStream(subject, headers, payload, TIMEOUT)
         .thenApply(
             reply -> {
               JsonObject ack = ApiErrors.read(reply);
@@ -179,7 +179,8 @@ public record StreamClient(Caller caller, String name) {
               }
               return Stages.recover(
                   caller
-                      .request(direct, Headers.NONE, new byte[0], mayAsk ? SHORT_TIMEOUT : TIMEOUT)
+                      .askJetStream(
+                          direct, Headers.NONE, new byte[0], mayAsk ? SHORT_TIMEOUT : TIMEOUT)
                       .thenApply(StreamClient::ofDirectGet),
                   problem -> {
                     if (problem.status() < 500) {

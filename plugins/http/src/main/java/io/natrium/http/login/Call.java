@@ -9,6 +9,7 @@ import io.natrium.spi.wire.Quoted;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,6 +35,7 @@ final class Call {
   private byte[] headers;
   private byte[] payload;
   private Registration timer = () -> {};
+  private Predicate<Duration> waitsAgain = time -> false;
 
   Call(IoLoop caller, String subject, byte[] headers, byte[] payload, Duration timeout) {
     this.caller = caller;
@@ -58,18 +60,22 @@ final class Call {
    */
   synchronized void awaitReply(IoLoop loop) {
     if (state == State.SENT) {
-      timer =
-          loop.schedule(
-              () ->
-                  interrupt(
-                      new Problem(
-                          504,
-                          "no reply to "
-                              + Quoted.of(subject)
-                              + " within "
-                              + GoDuration.format(timeout))),
-              timeout.toNanos(),
-              TimeUnit.NANOSECONDS);
+      timer = loop.schedule(() -> expire(loop), timeout.toNanos(), TimeUnit.NANOSECONDS);
+    }
+  }
+
+  /** Sets who is asked, with the timeout, whenever that is over. */
+  synchronized void waitAgainIf(Predicate<Duration> condition) {
+    waitsAgain = condition;
+  }
+
+  private synchronized void expire(IoLoop loop) {
+    if (waitsAgain.test(timeout)) {
+      awaitReply(loop);
+    } else {
+      interrupt(
+          new Problem(
+              504, "no reply to " + Quoted.of(subject) + " within " + GoDuration.format(timeout)));
     }
   }
 

@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,11 +32,13 @@ public final class Caller {
 
   private final Login login;
   private final Exchange exchange;
+  private final Predicate<Duration> hasPaused;
   private final Set<Call> calls = new HashSet<>();
   private final Map<Mailbox, Subscription> subscriptions = new HashMap<>();
   private boolean isClosed;
 
-  Caller(Login login, Exchange exchange) {
+  Caller(Login login, Exchange exchange, Predicate<Duration> hasPaused) {
+    this.hasPaused = hasPaused;
     this.login = login;
     this.exchange = exchange;
     exchange.onAbort(this::interrupt);
@@ -108,12 +111,23 @@ public final class Caller {
 
   public CompletableFuture<Message> request(
       String subject, Headers headers, byte[] payload, Duration timeout) {
+    return replyTo(new Call(exchange.loop(), subject, headers.bytes(), payload, timeout));
+  }
+
+  /** Sends a request whose timeout does not expire because of a reload of JetStream. */
+  public CompletableFuture<Message> askJetStream(
+      String subject, Headers headers, byte[] payload, Duration timeout) {
     Call call = new Call(exchange.loop(), subject, headers.bytes(), payload, timeout);
+    call.waitAgainIf(hasPaused);
+    return replyTo(call);
+  }
+
+  private CompletableFuture<Message> replyTo(Call call) {
     return send(call, login.replies().expect(call))
         .thenApply(
             reply -> {
               if (statusOf(reply).startsWith("503")) {
-                throw noResponders(subject);
+                throw noResponders(call.subject);
               }
               return reply;
             });

@@ -6,6 +6,7 @@ import io.natrium.http.wire.Stages;
 import io.natrium.spi.auth.Credentials;
 import io.natrium.spi.session.CloseReason;
 import io.natrium.spi.session.Sessions;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -14,6 +15,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
+import java.util.function.Predicate;
 
 /**
  * Finds or makes the login of each request, so that a password is not hashed for each. Thread: any
@@ -34,13 +36,21 @@ public final class Logins {
   private final Sessions sessions;
   private final IntSupplier maxRequestsPerUser;
   private final BooleanSupplier clientsNeedCertificates;
+
+  /** Whether JetStream has paused for a reload within a time. */
+  private final Predicate<Duration> hasPaused;
+
   private final Map<Identity, Login> cached = new ConcurrentHashMap<>();
   private final Set<Login> all = ConcurrentHashMap.newKeySet();
   private final Map<User, Integer> requests = new ConcurrentHashMap<>();
   private final AtomicInteger checking = new AtomicInteger();
 
   public Logins(
-      Sessions sessions, IntSupplier maxRequestsPerUser, BooleanSupplier clientsNeedCertificates) {
+      Sessions sessions,
+      IntSupplier maxRequestsPerUser,
+      BooleanSupplier clientsNeedCertificates,
+      Predicate<Duration> hasPaused) {
+    this.hasPaused = hasPaused;
     this.sessions = sessions;
     this.maxRequestsPerUser = maxRequestsPerUser;
     this.clientsNeedCertificates = clientsNeedCertificates;
@@ -88,7 +98,7 @@ public final class Logins {
     while (true) {
       Login known = cached.get(identity);
       if (known != null) {
-        Caller caller = new Caller(known, exchange);
+        Caller caller = new Caller(known, exchange, hasPaused);
         if (known.join(caller)) {
           return caller;
         }
@@ -100,7 +110,7 @@ public final class Logins {
         throw new Problem(503, "too many logins wait to be checked");
       }
       Login login = new Login(identity, exchange.loop(), exchange.connection().peer().port());
-      Caller caller = new Caller(login, exchange);
+      Caller caller = new Caller(login, exchange, hasPaused);
       if (login.join(caller) && cached.putIfAbsent(identity, login) == null) {
         all.add(login);
         checking.incrementAndGet();

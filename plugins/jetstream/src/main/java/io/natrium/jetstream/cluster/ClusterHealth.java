@@ -19,7 +19,11 @@ import java.util.stream.Stream;
  * Thread: any.
  */
 record ClusterHealth(
-    Node node, MetaMembership membership, Reconciler reconciler, Admission admission)
+    Node node,
+    MetaMembership membership,
+    Reconciler reconciler,
+    Admission admission,
+    ReloadTurn reload)
     implements HealthCheck {
 
   /** Time for a new stream to open and elect a leader, as in nats-server. */
@@ -56,6 +60,9 @@ record ClusterHealth(
     Optional<String> trouble = meta.group().flatMap(group -> group.status().trouble());
     if (trouble.isPresent()) {
       return problem("is not current with the meta leader: " + trouble.get(), "");
+    }
+    if (reload.movesLeaders()) {
+      return Optional.empty(); // clients only wait, so a probe must not take the server away
     }
     if (!node.peers().isOnline(meta.leader()) || !meta.isEstablished()) {
       return problem(
@@ -123,7 +130,11 @@ record ClusterHealth(
       return trouble.map(text -> text + reconciler.failure(id).map(why -> "; " + why).orElse(""));
     }
     Optional<GroupStatus> status = replica.get().group().map(ConsensusGroup::status);
-    if (status.filter(group -> !node.peers().isOnline(group.leader())).isPresent()) {
+    if (reload.hasTurn()) {
+      return Optional.empty();
+    }
+    if (!reload.movesLeaders()
+        && status.filter(group -> !node.peers().isOnline(group.leader())).isPresent()) {
       return Optional.of(
           "group has no leader" + reconciler.failure(id).map(why -> "; " + why).orElse(""));
     }

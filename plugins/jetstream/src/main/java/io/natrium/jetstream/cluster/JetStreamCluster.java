@@ -206,7 +206,8 @@ public final class JetStreamCluster {
         monitoring.register(json()),
         monitoring.describe("replication", summary::write),
         monitoring.health(
-            "jetstream cluster", new ClusterHealth(node, membership, reconciler, admission)));
+            "jetstream cluster",
+            new ClusterHealth(node, membership, reconciler, admission, reloadTurn)));
   }
 
   private Peer describe() {

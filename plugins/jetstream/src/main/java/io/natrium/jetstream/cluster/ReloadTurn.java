@@ -60,7 +60,7 @@ public final class ReloadTurn {
   private final Leadership leadership;
   private final Admission admission;
   private final PeerReload others;
-  private State state = State.IDLE;
+  private volatile State state = State.IDLE;
 
   ReloadTurn(Node node, Leadership leadership, Admission admission, PeerReload others) {
     this.node = node;
@@ -82,7 +82,12 @@ public final class ReloadTurn {
     state = next;
   }
 
-  private boolean hasTurn() {
+  /** Whether leaders may be changing because this server or another one reloads. */
+  boolean movesLeaders() {
+    return hasTurn() || (others.isUnderWay() && admission.isOpen());
+  }
+
+  boolean hasTurn() {
     return state == State.LEAVING || state == State.RETURNING;
   }
 

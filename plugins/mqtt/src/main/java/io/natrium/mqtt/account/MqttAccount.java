@@ -33,6 +33,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -49,6 +50,7 @@ public final class MqttAccount {
   private final InternalClient client;
   private final InternalClient onBehalf;
   private final Supplier<MqttOptions> options;
+  private final BooleanSupplier isPatient;
   private final Executor thread;
   private final Requests requests;
   private final StreamApi api;
@@ -69,18 +71,21 @@ public final class MqttAccount {
    * Makes it; the first client opens its streams.
    *
    * @param server what tells this server from others in subjects
+   * @param isPatient whether requests to JetStream wait beyond their timeout for now
    */
   MqttAccount(
       String name,
       String server,
       Sessions sessions,
       Supplier<MqttOptions> options,
+      BooleanSupplier isPatient,
       HeapMeter willsHeap,
       ScheduledExecutorService thread) {
     this.name = name;
     client = sessions.internal(name, "mqtt");
     onBehalf = sessions.onBehalf(name, "mqtt");
     this.options = options;
+    this.isPatient = isPatient;
     this.thread = thread;
     String domain = options.get().sessions().domain();
     requests = new Requests(client, newInbox(), thread);
@@ -333,7 +338,9 @@ public final class MqttAccount {
   public LoopPublisher publisher(IoLoop loop) {
     return publishers.computeIfAbsent(
         loop,
-        first -> new LoopPublisher(client, newInbox(), loop, this::timeout, requests::domain));
+        first ->
+            new LoopPublisher(
+                client, newInbox(), loop, this::timeout, isPatient, requests::domain));
   }
 
   /** Thread: the plugin's. */
@@ -343,7 +350,9 @@ public final class MqttAccount {
 
   /** Does what is due. Thread: the plugin's. */
   void onTime() {
-    requests.expire();
+    if (!isPatient.getAsBoolean()) {
+      requests.expire();
+    }
     if (!open) {
       return;
     }

@@ -9,6 +9,7 @@ import io.natrium.spi.json.JsonOut;
 import io.natrium.spi.memory.HeapMeter;
 import io.natrium.spi.memory.MemoryBudget;
 import io.natrium.spi.plugin.PluginContext;
+import io.natrium.spi.plugin.PluginReloads;
 import io.natrium.spi.session.Sessions;
 import io.natrium.spi.subject.AccountHash;
 import io.natrium.spi.transport.IoLoop;
@@ -48,6 +49,7 @@ public final class MqttAccounts {
   private final Map<String, MqttAccount> byName = new ConcurrentHashMap<>();
   private volatile Optional<UserDirectory> directory = Optional.empty();
   private volatile boolean allowsNonTls;
+  private volatile Optional<PluginReloads> reloads = Optional.empty();
 
   /** The users at the last tick, null before the first. Owned by the plugin's thread. */
   private List<UserSpec> users;
@@ -75,12 +77,20 @@ public final class MqttAccounts {
         });
     context.whenAvailable(
         TlsPolicy.class, found -> allowsNonTls = found.filter(TlsPolicy::allowsNonTls).isPresent());
+    context.whenAvailable(PluginReloads.class, found -> reloads = found);
     thread.scheduleWithFixedDelay(this::tick, 0, TICK_MILLIS, TimeUnit.MILLISECONDS);
   }
 
   /** The heap for packets that wait for clients. */
   public WaitingPackets waiting() {
     return waiting;
+  }
+
+  /** Whether no request may time out, because jetstream reloads or answers what has waited. */
+  private boolean isPatient() {
+    return reloads
+        .filter(all -> all.isReloading("jetstream", options().sessions().apiTimeout()))
+        .isPresent();
   }
 
   private synchronized void tick() {
@@ -211,6 +221,7 @@ public final class MqttAccounts {
   /** An account by its name. */
   public MqttAccount of(String name) {
     return byName.computeIfAbsent(
-        name, first -> new MqttAccount(name, server, sessions, options, wills, thread));
+        name,
+        first -> new MqttAccount(name, server, sessions, options, this::isPatient, wills, thread));
   }
 }

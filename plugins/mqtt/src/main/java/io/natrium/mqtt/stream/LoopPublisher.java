@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -43,6 +44,7 @@ public final class LoopPublisher {
   private final MessagePublisher publisher;
   private final IoLoop loop;
   private final Supplier<Duration> timeout;
+  private final BooleanSupplier isPatient;
   private final Supplier<Domain> domain;
   private final byte[] reply;
 
@@ -59,13 +61,16 @@ public final class LoopPublisher {
    * Subscribes to the acknowledgements.
    *
    * @param inbox a subject that nobody else uses
+   * @param isPatient whether publishes wait beyond the timeout for now
    */
   public LoopPublisher(
       InternalClient client,
       String inbox,
       IoLoop loop,
       Supplier<Duration> timeout,
+      BooleanSupplier isPatient,
       Supplier<Domain> domain) {
+    this.isPatient = isPatient;
     this.domain = domain;
     this.publisher = client.publisher();
     this.loop = loop;
@@ -113,7 +118,7 @@ public final class LoopPublisher {
   }
 
   private void expire(int end) {
-    while (oldest - end < 0) {
+    while (oldest - end < 0 && !isPatient.getAsBoolean()) {
       settle(oldest, "the stream did not answer in time");
     }
     watching = false;

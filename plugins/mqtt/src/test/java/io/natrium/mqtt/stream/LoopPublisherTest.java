@@ -61,7 +61,12 @@ class LoopPublisherTest {
           request -> other.publish(Message.of(request.reply(), null, status, new byte[0])));
       LoopPublisher publisher =
           new LoopPublisher(
-              server.client(), "acks", device, () -> Duration.ZERO, () -> fail("no PubAck comes"));
+              server.client(),
+              "acks",
+              device,
+              () -> Duration.ZERO,
+              () -> false,
+              () -> fail("no PubAck comes"));
       publisher.store(Message.of("here", null, null, new byte[0]), device, 1);
       publisher.store(Message.of("there", null, null, new byte[0]), device, 2);
       publisher.flush();
