@@ -35,7 +35,12 @@ public final class PeerReload {
   static final String PEER = "peer";
   static final Duration MAX_STEP = Duration.ofSeconds(5);
 
-  private record Absence(String peer, CompletableFuture<Void> over) {}
+  /**
+   * Longer than the handover and the longest pause. A server that hangs keeps its subscriptions.
+   */
+  private static final Duration MAX_ABSENCE = Duration.ofMinutes(1);
+
+  private record Absence(String peer, Deadline latest, CompletableFuture<Void> over) {}
 
   private final Node node;
   private final Set<Object> requests = ConcurrentHashMap.newKeySet();
@@ -96,7 +101,9 @@ public final class PeerReload {
         .thenCompose(
             isShown -> {
               ErrorCode.CLUSTER_NOT_AVAILABLE.when(!isShown || isUnderWay());
-              absence = new Absence(peer, new CompletableFuture<>());
+              absence =
+                  new Absence(
+                      peer, node.environment().deadline(MAX_ABSENCE), new CompletableFuture<>());
               Set<Object> earlier = Set.copyOf(requests);
               return node.control()
                   .await(
@@ -142,7 +149,7 @@ public final class PeerReload {
     if (now == null) {
       return;
     }
-    if (node.peers().isReloading(now.peer())) {
+    if (node.peers().isReloading(now.peer()) && !now.latest().isOver()) {
       node.peers().beat(); // its next start waits until it has heard all servers
     } else {
       node.control().execute(() -> end(now)); // behind the heartbeat that shows it online
