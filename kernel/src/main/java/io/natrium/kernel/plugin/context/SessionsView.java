@@ -156,7 +156,8 @@ record SessionsView(Sessions sessions, StartScope scope) implements Sessions {
     public Subscription subscribe(
         String subject, String queue, Executor executor, MessageSink sink) {
       if (sink instanceof LastingSink) {
-        throw new IllegalArgumentException("a lasting subscription has no executor");
+        throw new IllegalArgumentException(
+            "a LastingSink cannot run on an executor; subscribe it without one");
       }
       Sink guarded = new Sink(scope, sink);
       guarded.executor = Objects.requireNonNull(executor, "executor");

@@ -1,7 +1,7 @@
 package io.natrium.jetstream.backup;
 
 import java.nio.file.Path;
-import java.util.Set;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -11,7 +11,7 @@ import java.util.concurrent.ScheduledExecutorService;
 public final class BackupWorkers {
   private final ScheduledExecutorService threads;
   private final Path folder;
-  private final Set<CompletableFuture<Void>> running = ConcurrentHashMap.newKeySet();
+  private final Map<Runnable, CompletableFuture<Void>> running = new ConcurrentHashMap<>();
 
   /**
    * Makes the workers.
@@ -35,13 +35,13 @@ public final class BackupWorkers {
   /** Runs a backup or a restore. */
   public void run(Runnable transfer) {
     CompletableFuture<Void> ended = new CompletableFuture<>();
-    running.add(ended);
+    running.put(transfer, ended);
     threads.execute(
         () -> {
           try {
             transfer.run();
           } finally {
-            running.remove(ended);
+            running.remove(transfer);
             ended.complete(null);
           }
         });
@@ -49,6 +49,6 @@ public final class BackupWorkers {
 
   /** Completes when those that run or wait now have ended. */
   public CompletionStage<Void> whenIdle() {
-    return CompletableFuture.allOf(running.toArray(CompletableFuture<?>[]::new));
+    return CompletableFuture.allOf(running.values().toArray(CompletableFuture<?>[]::new));
   }
 }

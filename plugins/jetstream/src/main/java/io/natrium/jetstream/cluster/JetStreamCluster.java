@@ -154,9 +154,10 @@ public final class JetStreamCluster {
             node, reconciler, durables.catchUp(), host, membership.notices(), isServerReady);
     leaders = new StreamLeaders(node, admission::isOpen);
     survey = new BalanceSurvey(node);
-    balancer = new LeaderBalancer(node, survey);
-    leadership = new Leadership(node, survey);
     peerReload = new PeerReload(node);
+    balancer = new LeaderBalancer(node, survey, peerReload);
+    leadership = new Leadership(node, survey);
+
     reloadTurn = new ReloadTurn(node, leadership, admission, peerReload);
     usage = new ClusterUsage(node);
     events = new ClusterEvents(node, system, account, reconciler::stalled);

@@ -40,7 +40,7 @@ final class LeaderBalancer {
   private CompletableFuture<?> work = CompletableFuture.completedFuture(null);
   private Deadline rest = Deadline.PAST;
 
-  LeaderBalancer(Node node, BalanceSurvey survey) {
+  LeaderBalancer(Node node, BalanceSurvey survey, PeerReload reload) {
     this.node = node;
     this.survey = survey;
     node.calls()
@@ -50,7 +50,7 @@ final class LeaderBalancer {
               String to = arguments.text("to");
               StreamId id = StreamId.read(arguments);
               ErrorCode.CLUSTER_NOT_LEADER.when(
-                  !node.leads(id) || !node.isStaying(to) || node.peers().isReloading(to));
+                  !node.leads(id) || !node.isStaying(to) || reload.isUnderWay());
               return node.group(id)
                   .orElseThrow(ErrorCode.CLUSTER_NOT_LEADER::exception)
                   .transferLeadership(to)

@@ -142,6 +142,9 @@ record Node(
   /** Why a stream on these servers cannot use a feature; empty if it can. Thread: any. */
   Optional<String> obstacle(List<String> servers, Feature feature) {
     return servers.stream()
+
+        // A relay leaves no record, and a server that was never heard is no successor.
+        .filter(peer -> feature != Feature.RELAY || peers.get(peer).isPresent())
         .filter(peer -> !supports(peer, feature))
         .findFirst()
         .map(

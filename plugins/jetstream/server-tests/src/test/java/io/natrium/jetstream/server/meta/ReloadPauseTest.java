@@ -375,6 +375,27 @@ class ReloadPauseTest {
     }
   }
 
+  /** A new start has not heard the third server, and must still relay when it hands over. */
+  @Test
+  void shouldFailNoPublishWhileOneOfThreeServersIsDown() {
+    try (ClusterApi api = ClusterApi.start(3, number -> "jetstream {}")) {
+      Await.until(
+          "all servers take streams",
+          () -> !api.create(0, "READY", "'num_replicas':3").has("error"));
+      User user = new User(api.cluster().server(0).server().client(), "S", "'num_replicas':3");
+      api.cluster().server(2).stop();
+      long last = api.publish(0, "S");
+      for (int i = 0; i < 2; i++) {
+        CompletableFuture<Void> reload = reload(api.cluster().server(i).server());
+        while (!reload.isDone()) {
+          assertEquals(++last, ok(user.ask("S", "x")).number("seq"));
+        }
+        reload.join();
+      }
+      assertEquals(++last, ok(user.ask("S", "x")).number("seq"));
+    }
+  }
+
   @Test
   void shouldKeepReplicasInMemoryWhileNoServerRunsThePlugin() {
     List<Delayed> plugins = List.of(new Delayed(), new Delayed());
