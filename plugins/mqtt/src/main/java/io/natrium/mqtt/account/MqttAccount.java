@@ -71,7 +71,7 @@ public final class MqttAccount {
    * Makes it; the first client opens its streams.
    *
    * @param server what tells this server from others in subjects
-   * @param isPatient whether requests to JetStream wait beyond their timeout for now
+   * @param isPatient whether requests to JetStream may wait beyond their timeout
    */
   MqttAccount(
       String name,

@@ -61,7 +61,7 @@ public final class LoopPublisher {
    * Subscribes to the acknowledgements.
    *
    * @param inbox a subject that nobody else uses
-   * @param isPatient whether publishes wait beyond the timeout for now
+   * @param isPatient whether publishes may wait beyond the timeout
    */
   public LoopPublisher(
       InternalClient client,
