@@ -1,6 +1,7 @@
 package io.natrium.http;
 
 import io.natrium.http.jetstream.ChunkSweeper;
+import io.natrium.http.jetstream.JetStreams;
 import io.natrium.http.login.Logins;
 import io.natrium.http.route.Router;
 import io.natrium.http.wire.BufferBudget;
@@ -22,6 +23,7 @@ import io.natrium.tcp.api.NettyHost;
 import io.netty.channel.ChannelPipeline;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
@@ -85,7 +87,7 @@ final class ApiServer implements Connection.Service {
   private @Nullable Listener prepared;
   private Registration announcement = () -> {};
 
-  ApiServer(PluginContext context) throws IOException {
+  ApiServer(PluginContext context, Path uploadsFolder) throws IOException {
     this.context = context;
     tcp = NettyHost.of(context);
     long usualPending = context.executors().maxHeap() / 4;
@@ -96,8 +98,9 @@ final class ApiServer implements Connection.Service {
             () -> settings.options.maxRequestsPerUser(),
             this::clientsNeedCertificates,
             timeout -> reloads.filter(all -> all.isReloading("jetstream", timeout)).isPresent());
-    sweeper = new ChunkSweeper(context.sessions(), context.executors().pool("sweeper", 1));
-    router = new Router(() -> settings.options.rules(), logins, sweeper);
+    JetStreams jetStreams = new JetStreams(context, () -> settings.options.server().hasLeafNodes());
+    sweeper = new ChunkSweeper(jetStreams, context.executors().pool("sweeper", 1), uploadsFolder);
+    router = new Router(() -> settings.options.rules(), logins, jetStreams, sweeper);
     context.whenAvailable(ServerProfile.class, found -> profile = found);
     context.whenAvailable(PluginReloads.class, found -> reloads = found);
     context.monitoring().describe(NAME, this::describe);

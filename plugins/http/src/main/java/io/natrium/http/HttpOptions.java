@@ -6,6 +6,7 @@ import io.natrium.http.route.ReverseProxies;
 import io.natrium.http.route.Router;
 import io.natrium.spi.config.HostPort;
 import io.natrium.spi.config.TlsOptions;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -17,6 +18,7 @@ import java.util.Set;
  *
  * @param listen empty without the block
  * @param maxPending empty for a part of the heap
+ * @param server what the rest of the configuration says
  */
 record HttpOptions(
     Optional<HostPort> listen,
@@ -25,7 +27,14 @@ record HttpOptions(
     int maxConnections,
     int maxRequestsPerUser,
     OptionalLong maxPending,
-    Duration idleTimeout) {
+    Duration idleTimeout,
+    Server server) {
+  /**
+   * The options of other parts that concern the plugin.
+   *
+   * @param storeDir empty for none
+   */
+  record Server(String storeDir, boolean hasLeafNodes) {}
 
   /**
    * The idle timeout is above the minute for which nginx and AWS load balancers keep a connection.
@@ -37,10 +46,21 @@ record HttpOptions(
           new Router.Rules(
               new OriginPolicy(Set.of()),
               new ReverseProxies(List.of()),
-              new HeaderMapping(List.of()),
-              2048),
+              new HeaderMapping(List.of(), List.of()),
+              2048,
+              false),
           4096,
           1024,
           OptionalLong.empty(),
-          Duration.ofSeconds(65));
+          Duration.ofSeconds(65),
+          new Server("", false));
+
+  /** Where open uploads are recorded. Without a store, the port keeps a machine's servers apart. */
+  Path uploadsFolder() {
+    return server.storeDir.isEmpty()
+        ? Path.of(
+            System.getProperty("java.io.tmpdir"),
+            "natrium-http-uploads-" + listen.map(HostPort::port).orElse(0))
+        : Path.of(server.storeDir, "http-uploads");
+  }
 }

@@ -1,6 +1,7 @@
 package io.natrium.http;
 
 import io.natrium.http.wire.Stages;
+import io.natrium.spi.link.LeafDomains;
 import io.natrium.spi.plugin.ConfigHandle;
 import io.natrium.spi.plugin.Declaration;
 import io.natrium.spi.plugin.DrainReason;
@@ -30,6 +31,7 @@ public final class HttpPlugin implements ServerPlugin {
     declaration
         .uses(ServerProfile.class, true)
         .uses(PluginReloads.class, false)
+        .uses(LeafDomains.class, false)
         .drainsFirst(); // it needs JetStream to clean up after uploads
   }
 
@@ -41,9 +43,10 @@ public final class HttpPlugin implements ServerPlugin {
   @Override
   public void start(PluginContext context) throws IOException {
     checkEnvironment();
-    ApiServer started = new ApiServer(context);
+    HttpOptions configured = Objects.requireNonNull(options).get();
+    ApiServer started = new ApiServer(context, configured.uploadsFolder());
     server = Optional.of(started);
-    started.prepare(Objects.requireNonNull(options).get()).run();
+    started.prepare(configured).run();
   }
 
   @Override

@@ -7,6 +7,7 @@ import io.natrium.http.route.Router;
 import io.natrium.spi.config.ConfigFields;
 import io.natrium.spi.config.ConfigMap;
 import io.natrium.spi.config.ConfigSection;
+import io.natrium.spi.config.ConfigText;
 import io.natrium.spi.config.ConfigView;
 import io.natrium.spi.config.HostPort;
 import io.natrium.spi.config.Position;
@@ -57,10 +58,20 @@ final class HttpSection implements ConfigSection<HttpOptions> {
     if (block.isPresent() && !block.get().has("listen")) {
       fields.error(KEY, "http_api needs listen, such as \"127.0.0.1:8080\"");
     }
-    return block.map(HttpSection::readBlock).orElse(HttpOptions.NONE);
+    return block.map(own -> readBlock(own, readServer(fields.root()))).orElse(HttpOptions.NONE);
   }
 
-  private static HttpOptions readBlock(ConfigFields block) {
+  private static HttpOptions.Server readServer(ConfigMap root) {
+    String storeDir =
+        root.block("jetstream")
+            .flatMap(block -> block.findLast("store", "store_dir", "storedir"))
+            .or(() -> root.findLast("store_dir", "storedir"))
+            .map(entry -> entry.value() instanceof ConfigText text ? text.value() : "")
+            .orElse("");
+    return new HttpOptions.Server(storeDir, root.findLast("leaf", "leafnodes").isPresent());
+  }
+
+  private static HttpOptions readBlock(ConfigFields block, HttpOptions.Server server) {
     HttpOptions usual = HttpOptions.NONE;
     Optional<HostPort> listen =
         block
@@ -89,8 +100,16 @@ final class HttpSection implements ConfigSection<HttpOptions> {
                     block,
                     "forward_headers",
                     name -> Optional.of(name).filter(HeaderMapping::mayForward),
-                    "cannot be a message header")),
-            positive(block, "max_event_streams", usual.rules().maxEventStreams()));
+                    "cannot be a message header"),
+                list(
+                    block,
+                    "idempotency_headers",
+                    name ->
+                        Optional.of(name)
+                            .filter(one -> HeaderMapping.mayForward(one) && !one.contains("*")),
+                    "cannot be an idempotency key")),
+            positive(block, "max_event_streams", usual.rules().maxEventStreams()),
+            block.bool("unique_ids").orElse(usual.rules().uniqueIds()));
     HttpOptions options =
         new HttpOptions(
             listen,
@@ -99,7 +118,8 @@ final class HttpSection implements ConfigSection<HttpOptions> {
             positive(block, "max_connections", usual.maxConnections()),
             positive(block, "max_requests_per_user", usual.maxRequestsPerUser()),
             block.size("max_pending"),
-            block.durationOrSeconds("idle_timeout").orElse(usual.idleTimeout()));
+            block.durationOrSeconds("idle_timeout").orElse(usual.idleTimeout()),
+            server);
     if (options.maxPending().orElse(MIN_PENDING) < MIN_PENDING) {
       block.error("max_pending", "max_pending is at least 4MB");
     }

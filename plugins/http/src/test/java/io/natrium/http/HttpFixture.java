@@ -122,6 +122,23 @@ abstract class HttpFixture {
     }
   }
 
+  long messages(String stream) {
+    return api("STREAM.INFO." + stream, "").object("state").number("messages");
+  }
+
+  /** Creates a key-value bucket, with more fields for its stream. */
+  void bucket(String name, String more) {
+    api(
+        "STREAM.CREATE.KV_" + name,
+        "{'name':'KV_"
+            + name
+            + "','subjects':['$KV."
+            + name
+            + ".>'],'allow_direct':true,'allow_rollup_hdrs':true"
+            + more
+            + '}');
+  }
+
   long figure(String name) {
     JsonOut out = new JsonOut();
     context.monitoring().byName("VARZ").orElseThrow().answer(MonitorRequest.EMPTY, out);

@@ -42,6 +42,83 @@ class MessagingTest extends HttpFixture {
   }
 
   @Test
+  void shouldReturnWhatDescribesTheContent() throws Exception {
+    start("forward_headers: [\"X-Git*-*\", \"*o*\"]", "");
+    InternalClient service = server.client();
+    service.subscribe(
+        "echo",
+        null,
+        request ->
+            service.publish(
+                Message.of(request.reply(), null, request.headers(), request.payload())));
+    Map<String, String> got =
+        call(
+                "POST request/echo",
+                "",
+                "Ce-Id: 7",
+                "x-github-event: push",
+                "X-Git: no",
+                "Cookie: a=b",
+                HttpPeer.basic("a:b"),
+                "Content-Encoding: gzip")
+            .is(200)
+            .headers();
+    assertEquals(
+        List.of("Nats-Header-ce-id", "Nats-Header-Content-Encoding", "Nats-Header-x-github-event"),
+        got.keySet().stream().filter(name -> name.startsWith("Nats-")).toList());
+    assertEquals("7", got.get("ce-id"));
+    assertEquals("gzip", got.get("Content-Encoding"));
+    for (String type :
+        List.of(
+            "application/pdf",
+            "application/json; charset=\"utf-8\"",
+            "application/cloudevents+json")) {
+      assertEquals(
+          type,
+          call(
+                  "POST request/echo",
+                  "",
+                  "Nats-Header-A: " + "x".repeat(2000),
+                  "Content-Type: " + type)
+              .headers()
+              .get("Content-Type"));
+    }
+    for (String type :
+        List.of(
+            "text/plain; a=b, text/html",
+            "application/xhtml+xml",
+            "application/json\r\nContent-Encoding: own")) {
+      assertEquals(
+          "application/octet-stream",
+          call("POST request/echo", "", "Content-Type: " + type).headers().get("Content-Type"));
+    }
+  }
+
+  @Test
+  void shouldTakeWhatSendersAndAppsAdd() throws Exception {
+    start(
+        "allowed_origins: [\"capacitor://localhost\", \"https://app.example\"]",
+        "authorization { token: t }");
+    String route = "POST publish/a?" + "tag=%E4&%=&".repeat(20) + "access_token=t";
+    for (String header :
+        List.of("Origin: capacitor://localhost", "Referer: https://app.example/page")) {
+      assertEquals(
+          "cross-origin",
+          call(route, "", header).is(204).headers().get("Cross-Origin-Resource-Policy"));
+    }
+    assertEquals(
+        "same-origin",
+        call(route, "", "Origin: emitter.example")
+            .is(204)
+            .headers()
+            .get("Cross-Origin-Resource-Policy"));
+    call(route, "", "Origin: tauri://localhost").is(403);
+    call(route + "&access_token=t", "").is(400);
+    call(route, "", "Host: second").is(400);
+    open().send("GET /v1/openapi.json HTTP/1.1\r\n\r\n").answer().is(400);
+  }
+
+  @Test
   void shouldGiveTheReplyOrSayWhyNot() throws Exception {
     start("", "");
     InternalClient service = server.client();

@@ -9,6 +9,7 @@ import io.nats.client.ObjectStore;
 import io.nats.client.api.ObjectStoreConfiguration;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -121,9 +122,64 @@ class ObjectsTest extends HttpFixture {
     call("GET objects/o/n", "").is(409);
     call("POST streams/OBJ_o/$O.o.C." + bucket.getInfo("n").getNuid(), "?").is(200);
     assertEquals(CHUNK, call("GET objects/o/n", "").body().length());
+    call("GET objects/o/n", "", "Range: bytes=" + CHUNK + '-').is(502);
     call("POST streams/OBJ_o/$O.o.M.eA==", "{\"name\":\"x\",\"nuid\":\">\"}").is(200);
     call("DELETE objects/o/x", "").is(502);
     assertEquals(4, messages());
+  }
+
+  @Test
+  void shouldSendRanges() throws Exception {
+    int size = 2 * CHUNK + 10;
+    String content = content(size);
+    String tag = call("PUT objects/o/n", content).is(201).headers().get("ETag");
+    int[] edges = {0, 1, CHUNK - 1, CHUNK, size - 1};
+    for (int first : edges) {
+      assertEquals(
+          content.substring(first),
+          call("GET objects/o/n", "", "Range: bytes=" + first + '-', "If-Range: " + tag, ANN)
+              .is(206)
+              .body());
+      for (int last : Arrays.stream(edges).filter(edge -> edge >= first).toArray()) {
+        var part = call("GET objects/o/n", "", "Range: bytes=" + first + '-' + last).is(206);
+        assertEquals(content.substring(first, last + 1), part.body());
+        assertEquals(
+            "bytes " + first + '-' + last + '/' + size, part.headers().get("Content-Range"));
+      }
+    }
+    assertEquals(
+        content.substring(size - 3), call("GET objects/o/n", "", "Range: bytes=-3").is(206).body());
+    assertEquals(
+        content, call("GET objects/o/n", "", "Range: bytes=0-" + "9".repeat(30)).is(206).body());
+    for (String beyond : List.of(size + "-", "-0")) {
+      assertEquals(
+          "bytes */" + size,
+          call("GET objects/o/n", "", "Range: bytes=" + beyond)
+              .is(416)
+              .headers()
+              .get("Content-Range"));
+    }
+    for (String ignored :
+        List.of("bytes=5-1", "bytes=0-1,5-6", "lines=1-", "bytes=1-\r\nIf-Range: \"other\"")) {
+      assertEquals(content, call("GET objects/o/n", "", "Range: " + ignored).is(200).body());
+    }
+  }
+
+  @Test
+  void shouldKnowTheNamesAndLinksOfOtherClients() throws Exception {
+    String nuid = bucket.put("ab?", "of Java".getBytes(ISO_8859_1)).getNuid();
+    for (String own : List.of("", "'nuid':'" + nuid + "',")) {
+      call(
+              "POST streams/OBJ_o/$O.o.M.eA==",
+              ("{'name':'x'," + own + "'options':{'link':{'bucket':'o','name':'ab?'}}}")
+                  .replace('\'', '"'))
+          .is(200);
+      assertEquals("of Java", call("GET objects/o/x", "").is(200).body());
+      call("DELETE objects/o/x", "").is(204);
+    }
+    assertEquals("of Java", call("GET objects/o/ab%3F", "").is(200).body());
+    call("PUT objects/o/ab%3F", "new").is(200);
+    assertEquals(3, bucket.getInfo("ab?").getSize());
   }
 
   @Test

@@ -56,6 +56,14 @@ class RightsTest extends HttpFixture {
           proxy.call("POST publish/x", "denied", ANN).is(403).json().text("detail"));
       proxy.call("POST request/ann", "no inbox", ANN).is(403);
       proxy.call("GET subscribe/x", "", ANN).is(403);
+      proxy.call("OPTIONS publish/x", "", ANN, "WebHook-Request-Origin: a.example").is(403);
+      assertEquals(
+          "a.example",
+          proxy
+              .call("OPTIONS publish/ann", "", ANN, "WebHook-Request-Origin: a.example")
+              .is(200)
+              .headers()
+              .get("WebHook-Allowed-Origin"));
       proxy.call("POST publish/ann", "good", ANN).is(204);
       assertEquals("good", events.data().text("data"));
     }
@@ -115,6 +123,8 @@ class RightsTest extends HttpFixture {
     reload("trusted_proxies: [\"127.0.0.0/8\"]", "");
     HttpPeer events = events("subscribe/a", "X-Forwarded-For: 192.0.2.2, 192.0.2.1");
     call("POST publish/a", "", "X-Forwarded-For: 192.0.2.1, 192.0.2.2").is(401);
+    call("POST publish/a", "", "X-Forwarded-For: [2001:db8::1]:4711").is(401);
+    events("subscribe/b", "X-Forwarded-For: 192.0.2.1:4711", "Authorization: Bearer own");
     assertEquals("Authentication Expired", events.data().text("detail"));
   }
 

@@ -139,12 +139,18 @@ class StreamsTest extends HttpFixture {
   }
 
   @Test
-  void shouldReadAMirrorAndNameItsOriginToWriters() throws Exception {
+  void shouldReadAMirrorAndWriteToItsOrigin() throws Exception {
     api("STREAM.CREATE.KV_b", "{'name':'KV_b','subjects':['$KV.b.>']}");
     api("STREAM.CREATE.KV_m", "{'name':'KV_m','mirror':{'name':'KV_b'}}");
     call("PUT kv/b/k", "v").is(200);
     assertEquals(1, events("streams/KV_m").data().number("seq"));
     assertEquals("v", call("GET kv/m/k", "").is(200).body());
-    assertTrue(call("PUT kv/m/k", "").is(409).body().contains("KV_b"));
+    call("PUT kv/m/k", "second").is(200);
+    call("PUT kv/m/k", "third", "If-Match: *").is(200);
+    call("PUT kv/m/k", "stale", "If-Match: \"2\"").is(412);
+    assertEquals("third", call("GET kv/b/k", "").is(200).body());
+    call("DELETE kv/m/k", "").is(204);
+    call("GET kv/b/k", "").is(404);
+    assertTrue(call("POST streams/KV_m/$KV.b.k", "").is(409).body().contains("KV_b"));
   }
 }

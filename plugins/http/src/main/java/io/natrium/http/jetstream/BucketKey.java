@@ -1,32 +1,76 @@
 package io.natrium.http.jetstream;
 
-import io.natrium.http.login.Caller;
 import io.natrium.http.wire.Problem;
 import io.natrium.http.wire.Stages;
+import io.natrium.shared.jetstream.PubAck;
+import io.natrium.shared.jetstream.Stored;
+import io.natrium.spi.json.JsonObject;
 import io.natrium.spi.session.Headers;
+import io.natrium.spi.session.Message;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.LongFunction;
 
 /**
  * One key of a key-value bucket, in the format of the client libraries. Owner: the request's loop.
  */
 public final class BucketKey {
+  public static final String STREAM_PREFIX = "KV_";
   private static final String OPERATION = "KV-Operation";
   private static final int MAX_CONFLICTS = 8;
 
+  /** A value, and whether the client has it already. */
+  public record Value(Message message, String etag, boolean isKnown) {}
+
+  /** A write that is stored, now or before. */
+  public record Written(long revision, String etag, boolean isDuplicate) {}
+
+  private record Write(
+      Headers headers, byte[] value, Precondition condition, Optional<KeyTtl> ttl) {}
+
   private final StreamClient stream;
   private final String key;
+  private final boolean uniqueIds;
   private final String subject;
 
-  public BucketKey(Caller caller, String bucket, String key) {
-    stream = new StreamClient(caller, "KV_" + bucket);
+  public BucketKey(StreamClient stream, String key, boolean uniqueIds) {
+    this.stream = stream;
     this.key = key;
-    subject = "$KV." + bucket + '.' + key;
+    this.uniqueIds = uniqueIds;
+    subject = "$KV." + stream.name().substring(STREAM_PREFIX.length()) + '.' + key;
   }
 
-  public CompletableFuture<Stored> get() {
+  public CompletableFuture<Value> get(Precondition condition) {
+    boolean needsMark = uniqueIds || condition.hasMarks();
+    // The info comes first: an old value with a new bucket's mark would hide a later one.
+    return infoIf(needsMark)
+        .thenCompose(
+            info ->
+                read()
+                    .thenApply(
+                        entry -> {
+                          String mark = needsMark ? MessageId.markOf(info) : "";
+                          return new Value(
+                              entry.message(),
+                              etag(entry.sequence(), mark),
+                              condition
+                                  .withoutMark(mark)
+                                  .isKnown(Precondition.etag(entry.sequence())));
+                        }));
+  }
+
+  private CompletableFuture<Optional<JsonObject>> infoIf(boolean isNeeded) {
+    return isNeeded
+        ? stream.inspect(Map.of())
+        : CompletableFuture.completedFuture(Optional.empty());
+  }
+
+  private String etag(long revision, String mark) {
+    return Precondition.etag(new MessageId(revision, uniqueIds ? mark : "").text());
+  }
+
+  private CompletableFuture<Stored> read() {
     return stream
         .last(subject)
         .thenCompose(
@@ -40,12 +84,19 @@ public final class BucketKey {
   /** A mirror has the subjects of its origin. */
   private CompletableFuture<Optional<Stored>> lastOfOrigin() {
     return stream
-        .origin()
+        .checkExists()
         .thenCompose(
-            origin ->
-                origin.startsWith("KV_")
-                    ? stream.last("$KV." + origin.substring("KV_".length()) + '.' + key)
-                    : CompletableFuture.completedFuture(Optional.empty()));
+            info ->
+                origin(info)
+                    .map(origin -> stream.last(origin.subject))
+                    .orElse(CompletableFuture.completedFuture(Optional.empty())));
+  }
+
+  /** The same key in the bucket that this one mirrors. */
+  private Optional<BucketKey> origin(Optional<JsonObject> info) {
+    return info.map(found -> found.object("config").object("mirror"))
+        .filter(mirror -> mirror.text("name").startsWith(STREAM_PREFIX))
+        .map(mirror -> new BucketKey(stream.origin(mirror), key, uniqueIds));
   }
 
   private static boolean isValue(Stored entry) {
@@ -56,54 +107,139 @@ public final class BucketKey {
         .orElse(headers.first("Nats-Marker-Reason").isPresent());
   }
 
-  public CompletableFuture<Long> delete(Precondition condition) {
-    return put(Headers.NONE.plus(OPERATION, "DEL"), new byte[0], condition);
+  public CompletableFuture<Written> delete(String id, Precondition condition) {
+    return put(id, Headers.NONE.plus(OPERATION, "DEL"), new byte[0], condition);
   }
 
   /**
-   * Gives the new revision. The stream checks the condition, so of concurrent writers only one
-   * meets it.
+   * Writes to the bucket, or to its origin. The stream checks the condition, so of concurrent
+   * writers only one meets it.
+   *
+   * @param id the same for each retry, empty for none
    */
-  public CompletableFuture<Long> put(Headers headers, byte[] value, Precondition condition) {
-    if (condition.isEmpty()) {
-      return store(headers, value);
+  public CompletableFuture<Written> put(
+      String id, Headers given, byte[] value, Precondition condition) {
+    if (Publication.isStaged(given)) {
+      throw new Problem(400, "the messages of an atomic batch go to /v1/streams");
     }
-    LongFunction<CompletableFuture<Long>> write =
-        revision ->
-            store(headers.with(StreamClient.EXPECTED_SEQUENCE, Long.toString(revision)), value);
-    // An update or a first put needs no permission to read.
-    if (condition.revision().isPresent()) {
-      return write.apply(condition.revision().getAsLong());
-    }
-    return condition.ifMatch().isEmpty()
-        ? retryConflict(write.apply(0), write, condition, 0)
-        : readAndWrite(write, condition, 0);
-  }
-
-  private CompletableFuture<Long> store(Headers headers, byte[] value) {
-    return stream.store(subject, headers, value).thenApply(ack -> ack.number("seq"));
-  }
-
-  private CompletableFuture<Long> readAndWrite(
-      LongFunction<CompletableFuture<Long>> write, Precondition condition, int conflicts) {
-    return stream
-        .last(subject)
+    Headers headers = id.isEmpty() ? given : given.with(StreamClient.MESSAGE_ID, id);
+    boolean needsMark = uniqueIds || condition.hasMarks();
+    // A mirror has to be known before a condition is checked against it. Others find out by trying.
+    return infoIf(needsMark || readsFirst(condition))
         .thenCompose(
-            last -> {
-              condition.checkWrite(
-                  last.filter(BucketKey::isValue)
-                      .map(entry -> Precondition.etag(entry.sequence()))
-                      .orElse(null));
-              return retryConflict(
-                  write.apply(last.map(Stored::sequence).orElse(0L)), write, condition, conflicts);
+            info -> {
+              BucketKey target = origin(info).orElse(this);
+              CompletableFuture<Void> permitted =
+                  needsMark && info.isEmpty()
+                      ? stream.caller().requirePublish(stream.api().forKey(subject))
+                      : Stages.done();
+              return permitted.thenCompose(
+                  may -> {
+                    String mark = needsMark ? MessageId.markOf(info) : "";
+                    return target
+                        .writeOrForward(headers, value, condition.withoutMark(mark))
+                        .thenApply(
+                            ack ->
+                                new Written(
+                                    ack.sequence(), etag(ack.sequence(), mark), ack.isDuplicate()));
+                  });
             });
   }
 
-  private CompletableFuture<Long> retryConflict(
-      CompletableFuture<Long> written,
-      LongFunction<CompletableFuture<Long>> write,
-      Precondition condition,
-      int conflicts) {
+  /** An update or a first put needs no permission to read. */
+  private static boolean readsFirst(Precondition condition) {
+    return !condition.ifMatch().isEmpty() && condition.revision().isEmpty();
+  }
+
+  private CompletableFuture<PubAck> writeOrForward(
+      Headers headers, byte[] value, Precondition condition) {
+    return Stages.recover(
+        write(headers, value, condition),
+        problem -> {
+          if (problem.status() != 409) {
+            throw problem;
+          }
+          return stream
+              .checkExists()
+              .thenCompose(
+                  info -> origin(info).orElseThrow(() -> problem).write(headers, value, condition));
+        });
+  }
+
+  private CompletableFuture<PubAck> write(Headers headers, byte[] value, Precondition condition) {
+    return infoIf(headers.first(KeyTtl.HEADER).isPresent())
+        .thenCompose(
+            info ->
+                Stages.recover(
+                    write(
+                        new Write(
+                            headers,
+                            value,
+                            condition,
+                            origin(info).isPresent()
+                                ? Optional.empty()
+                                : KeyTtl.of(headers, info))),
+                    problem -> {
+                      // The first try of a retried write may be what has changed the key.
+                      if (problem.fate() != Problem.Fate.REFUSED
+                          || !Set.of(400, 403, 412).contains(problem.status())) {
+                        throw problem;
+                      }
+                      return stream
+                          .findOriginal(
+                              Publication.Scope.KEYS,
+                              subject,
+                              headers.first(StreamClient.MESSAGE_ID).orElse(""))
+                          .thenApply(original -> original.orElseThrow(() -> problem));
+                    }));
+  }
+
+  private CompletableFuture<PubAck> write(Write write) {
+    if (write.ttl.isEmpty() && write.condition.isEmpty()) {
+      return stream.store(Publication.Scope.KEYS, subject, write.headers, write.value);
+    }
+    if (write.ttl.isEmpty() && write.condition.revision().isPresent()) {
+      return replace(write, write.condition.revision().getAsLong());
+    }
+    return write.condition.ifMatch().isEmpty() && ownExpectation(write).isEmpty()
+        ? retryConflict(replace(write, 0), write, 0)
+        : readAndWrite(write, 0);
+  }
+
+  /** The revision that a write expects by JetStream's header, which a condition overrides. */
+  private static Optional<String> ownExpectation(Write write) {
+    return write
+        .headers
+        .first(StreamClient.EXPECTED_SEQUENCE)
+        .filter(any -> write.condition.isEmpty());
+  }
+
+  private CompletableFuture<PubAck> replace(Write write, long revision) {
+    return stream.store(
+        Publication.Scope.KEYS,
+        subject,
+        write.headers.with(StreamClient.EXPECTED_SEQUENCE, Long.toString(revision)),
+        write.value);
+  }
+
+  private CompletableFuture<PubAck> readAndWrite(Write write, int conflicts) {
+    return stream
+        .lastOfLeader(subject)
+        .thenCompose(
+            last -> {
+              Optional<Stored> current = last.filter(BucketKey::isValue);
+              long revision = last.map(Stored::sequence).orElse(0L);
+              write.condition.checkWrite(current.isPresent() ? Precondition.etag(revision) : null);
+              if (!ownExpectation(write).map(Long.toString(revision)::equals).orElse(true)) {
+                throw Precondition.failed();
+              }
+              write.ttl.ifPresent(ttl -> current.ifPresent(ttl::checkReplaces));
+              return retryConflict(replace(write, revision), write, conflicts);
+            });
+  }
+
+  private CompletableFuture<PubAck> retryConflict(
+      CompletableFuture<PubAck> written, Write write, int conflicts) {
     return Stages.recover(
         written,
         problem -> {
@@ -115,7 +251,7 @@ public final class BucketKey {
           }
           // The winner's put may not be readable yet.
           return (conflicts == 0 ? Stages.done() : stream.pause())
-              .thenCompose(over -> readAndWrite(write, condition, conflicts + 1));
+              .thenCompose(over -> readAndWrite(write, conflicts + 1));
         });
   }
 }

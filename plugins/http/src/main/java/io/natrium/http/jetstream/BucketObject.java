@@ -2,9 +2,9 @@ package io.natrium.http.jetstream;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.natrium.http.login.Caller;
 import io.natrium.http.wire.Problem;
 import io.natrium.http.wire.Stages;
+import io.natrium.shared.jetstream.Stored;
 import io.natrium.spi.json.JsonObject;
 import io.natrium.spi.json.JsonOut;
 import io.natrium.spi.session.Headers;
@@ -12,6 +12,8 @@ import io.natrium.spi.wire.Quoted;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
@@ -22,6 +24,7 @@ import org.slf4j.LoggerFactory;
 
 /** One name in an object bucket. Owner: the request's loop. */
 public final class BucketObject {
+  public static final String STREAM_PREFIX = "OBJ_";
   private static final Logger LOG = LoggerFactory.getLogger(BucketObject.class);
   private static final Pattern BUCKET = Pattern.compile("[\\w-]{1,251}");
   private static final int MAX_NAME_BYTES = 1024;
@@ -36,19 +39,24 @@ public final class BucketObject {
   public record Found(BucketObject place, ObjectInfo info) {}
 
   private final StreamClient stream;
-  private final ChunkSweeper sweeper;
   private final String bucket;
   private final String name;
+  private final String id;
 
-  public BucketObject(Caller caller, ChunkSweeper sweeper, String bucket, String name) {
+  /** The name as the subject of its description has it. */
+  private String token;
+
+  /** The ID is the same for each retry of a write, and empty for none. */
+  public BucketObject(StreamClient stream, String name, String id) {
+    bucket = stream.name().substring(STREAM_PREFIX.length());
     checkBucket(bucket);
     if (name.getBytes(UTF_8).length > MAX_NAME_BYTES) {
       throw new Problem(400, "an object's name has at most " + MAX_NAME_BYTES + " bytes");
     }
-    stream = new StreamClient(caller, "OBJ_" + bucket);
-    this.sweeper = sweeper;
-    this.bucket = bucket;
+    this.stream = stream;
     this.name = name;
+    this.id = id;
+    token = Base64.getUrlEncoder().encodeToString(name.getBytes(UTF_8));
   }
 
   /** The rule for buckets of both kinds. */
@@ -67,13 +75,70 @@ public final class BucketObject {
   }
 
   String infoSubject() {
-    return "$O." + bucket + ".M." + Base64.getUrlEncoder().encodeToString(name.getBytes(UTF_8));
+    return "$O." + bucket + ".M." + token;
   }
 
+  String bucket() {
+    return bucket;
+  }
+
+  /** The description that a write replaces. */
   CompletableFuture<ObjectInfo> info() {
+    return info(stream::lastOfLeader);
+  }
+
+  /** The Java client encodes names with the other alphabet of Base64. */
+  private CompletableFuture<ObjectInfo> info(
+      Function<String, CompletableFuture<Optional<Stored>>> get) {
+    String other = Base64.getEncoder().encodeToString(name.getBytes(UTF_8));
+    return get.apply(infoSubject())
+        .thenApply(last -> last.map(ObjectInfo::of).orElse(ObjectInfo.NONE))
+        .thenCompose(
+            usual -> {
+              if (usual.exists() || other.equals(token)) {
+                return CompletableFuture.completedFuture(usual);
+              }
+              return Stages.recover(
+                      get.apply("$O." + bucket + ".M." + other),
+                      problem ->
+                          problem.status() == 403
+                              ? CompletableFuture.completedFuture(Optional.empty())
+                              : CompletableFuture.failedFuture(problem))
+                  .thenApply(
+                      last -> {
+                        Optional<ObjectInfo> found =
+                            last.map(ObjectInfo::of).filter(ObjectInfo::exists);
+                        token = found.isPresent() ? other : token;
+                        return found.orElse(usual);
+                      });
+            });
+  }
+
+  /** Whether a description was written by an earlier try of this request. */
+  boolean hasWritten(ObjectInfo info) {
+    return !id.isEmpty() && id.equals(info.id());
+  }
+
+  /** Whether the bucket remembers an earlier write with this request's ID. */
+  CompletableFuture<Boolean> isRetry() {
     return stream
-        .last(infoSubject())
-        .thenApply(last -> last.map(ObjectInfo::of).orElse(ObjectInfo.NONE));
+        .findOriginal(Publication.Scope.OBJECTS, infoSubject(), id)
+        .thenApply(Optional::isPresent);
+  }
+
+  /** Fails with a problem, unless an earlier try is what has changed or filled the bucket. */
+  CompletableFuture<Void> failUnlessRetry(Problem problem) {
+    if (problem.fate() != Problem.Fate.REFUSED
+        || !Set.of(403, 404, 412, 507).contains(problem.status())) {
+      throw problem;
+    }
+    return isRetry()
+        .thenAccept(
+            isRetry -> {
+              if (!isRetry) {
+                throw problem;
+              }
+            });
   }
 
   public CompletableFuture<Found> find() {
@@ -81,21 +146,21 @@ public final class BucketObject {
   }
 
   private CompletableFuture<Found> find(int linksLeft) {
-    return info()
+    return info(stream::last)
         .thenCompose(
             info -> {
               if (!info.exists()) {
                 throw new Problem(404, "object not found");
               }
-              JsonObject link = info.json().object("options").object("link");
-              if (link.text("bucket").isEmpty()) {
+              JsonObject link = info.link();
+              if (info.ownsChunks()) {
                 return CompletableFuture.completedFuture(new Found(this, info));
               }
               if (link.text("name").isEmpty() || linksLeft == 0) {
                 throw new Problem(409, "the object is a link that leads to no object");
               }
               return new BucketObject(
-                      stream.caller(), sweeper, link.text("bucket"), link.text("name"))
+                      stream.sibling(STREAM_PREFIX + link.text("bucket")), link.text("name"), "")
                   .find(linksLeft - 1);
             });
   }
@@ -119,8 +184,14 @@ public final class BucketObject {
   }
 
   public CompletableFuture<Void> delete(Precondition condition) {
-    return require(stream.subject("STREAM.PURGE"))
-        .thenCompose(may -> info())
+    return stream
+        .caller()
+        .requirePublish(stream.subject("STREAM.PURGE"))
+        .thenCompose(may -> Stages.recover(markDeleted(condition), this::failUnlessRetry));
+  }
+
+  private CompletableFuture<Void> markDeleted(Precondition condition) {
+    return info()
         .thenCompose(
             current ->
                 replace(
@@ -139,32 +210,20 @@ public final class BucketObject {
         .thenRun(() -> {});
   }
 
-  /** Refuses before anything has changed. */
-  CompletableFuture<Void> require(String subject) {
-    return stream
-        .caller()
-        .mayPublish(subject)
-        .thenAccept(
-            may -> {
-              if (!may) {
-                throw new Problem(
-                    403, "Permissions Violation for Publish to " + Quoted.of(subject));
-              }
-            });
-  }
-
   /**
-   * Stores a description, purges the chunks of the one that it replaces, and gives that one. The
-   * stream checks which one that is, or concurrent puts would leave chunks behind. A problem's fate
-   * is unknown only if the description may be stored.
+   * Stores a description, purges the chunks of the one that it replaces, and gives that one, or
+   * nothing if an earlier write had the same ID. The stream checks which one that is, or concurrent
+   * puts would leave chunks behind. A problem's fate is unknown only if the description may be
+   * stored.
    */
-  CompletableFuture<ObjectInfo> replace(
+  CompletableFuture<Optional<ObjectInfo>> replace(
       ObjectInfo former, Function<ObjectInfo, JsonObject> change) {
     return swap(former, change, MAX_ATTEMPTS)
-        .thenCompose(replaced -> purge(replaced).thenApply(purged -> replaced));
+        .thenCompose(
+            replaced -> purge(replaced.orElse(ObjectInfo.NONE)).thenApply(purged -> replaced));
   }
 
-  private CompletableFuture<ObjectInfo> swap(
+  private CompletableFuture<Optional<ObjectInfo>> swap(
       ObjectInfo former, Function<ObjectInfo, JsonObject> change, int attemptsLeft) {
     JsonObject next = change.apply(former);
     return Stages.recover(
@@ -185,21 +244,26 @@ public final class BucketObject {
           return withFate(
                   Stages.after(stream.loop(), backoff).thenCompose(over -> info()),
                   Problem.Fate.REFUSED)
-              .thenCompose(current -> swap(current, change, attemptsLeft - 1));
+              .thenCompose(
+                  current ->
+                      current.exists() && isStored(next, current)
+                          ? CompletableFuture.completedFuture(Optional.of(former))
+                          : swap(current, change, attemptsLeft - 1));
         });
   }
 
   /** After a lost PubAck: the expected sequence lets at most one of two tries be stored. */
-  private CompletableFuture<ObjectInfo> confirm(ObjectInfo former, JsonObject next) {
+  private CompletableFuture<Optional<ObjectInfo>> confirm(ObjectInfo former, JsonObject next) {
     return Stages.recover(
-        store(former, next),
+        // The duplicate may be of the first try, whose chunks have to stay.
+        store(former, next)
+            .thenApply(replaced -> Optional.of(replaced.orElseThrow(Precondition::failed))),
         problem ->
             info()
                 .thenApply(
                     current -> {
-                      if (current.nuid().equals(next.text("nuid"))
-                          && current.exists() != next.flag("deleted")) {
-                        return former;
+                      if (isStored(next, current)) {
+                        return Optional.of(former);
                       }
                       throw problem.status() == 412
                           ? new Problem(409, "the object was changed meanwhile")
@@ -207,14 +271,26 @@ public final class BucketObject {
                     }));
   }
 
-  private CompletableFuture<ObjectInfo> store(ObjectInfo former, JsonObject next) {
+  private static boolean isStored(JsonObject description, ObjectInfo current) {
+    return current.nuid().equals(description.text("nuid"))
+        && current.exists() != description.flag("deleted");
+  }
+
+  private CompletableFuture<Optional<ObjectInfo>> store(ObjectInfo former, JsonObject next) {
     Headers headers = Headers.NONE.plus("Nats-Rollup", "sub");
+    if (!id.isEmpty()) {
+      headers = headers.plus(StreamClient.MESSAGE_ID, id);
+    }
     if (!VERSION_NAME.matcher(name).find()) {
       headers = headers.plus(StreamClient.EXPECTED_SEQUENCE, Long.toString(former.sequence()));
     }
     return stream
-        .store(infoSubject(), headers, new JsonOut().tree(next.members()).bytes())
-        .thenApply(ack -> former);
+        .store(
+            Publication.Scope.OBJECTS,
+            infoSubject(),
+            headers,
+            new JsonOut().tree(next.members()).bytes())
+        .thenApply(ack -> ack.isDuplicate() ? Optional.empty() : Optional.of(former));
   }
 
   private static <T> CompletableFuture<T> withFate(CompletableFuture<T> stage, Problem.Fate fate) {
@@ -222,7 +298,7 @@ public final class BucketObject {
   }
 
   private CompletableFuture<Void> purge(ObjectInfo replaced) {
-    return replaced.exists() ? purge(chunkSubject(replaced.nuid()), 1) : Stages.done();
+    return replaced.ownsChunks() ? purge(chunkSubject(replaced.nuid()), 1) : Stages.done();
   }
 
   /** With the user's rights: the chunks are not this request's. */
@@ -245,12 +321,5 @@ public final class BucketObject {
           }
           return Stages.done();
         });
-  }
-
-  /** Removes the chunks of this request's own upload, which no description names. */
-  CompletableFuture<Void> discard(String nuid) {
-    return sweeper
-        .sweep(stream.caller().account(), stream.subject("STREAM.PURGE"), chunkSubject(nuid))
-        .whenCompleteAsync((done, failure) -> {}, stream.loop());
   }
 }

@@ -3,15 +3,18 @@ package io.natrium.http.jetstream;
 import io.natrium.http.wire.Exchange;
 import io.natrium.http.wire.Problem;
 import io.natrium.http.wire.Stages;
+import io.natrium.shared.jetstream.Stored;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
  * Sends the chunks of an object. The last one waits for the digest, so that a damaged object never
- * arrives whole. Owner: the request's loop.
+ * arrives whole, not in ranges either: the chunks before a range are read too. Owner: the request's
+ * loop.
  */
 public final class Download {
   private static final long MAX_WAIT_NANOS = TimeUnit.SECONDS.toNanos(30);
@@ -19,26 +22,29 @@ public final class Download {
   private final ObjectInfo info;
   private final Exchange exchange;
   private final StreamReader reader;
+  private final ByteRange range;
   private final Runnable begin;
   private final MessageDigest digest = ObjectInfo.newDigest();
   private long size;
+  private long chunksLeft;
   private long lastWritten = System.nanoTime();
 
   /**
    * The task begins the response. It runs at the first chunk, when it is clear that the user may
    * read.
    */
-  public Download(BucketObject.Found found, Runnable begin) {
+  public Download(BucketObject.Found found, ByteRange range, Runnable begin) {
     StreamClient stream = found.place().stream();
     info = found.info();
     exchange = stream.caller().exchange();
     reader =
         new StreamReader(stream, found.place().chunkSubject(info.nuid()), StreamReader.Start.at(1));
+    this.range = range;
     this.begin = begin;
   }
 
   public CompletableFuture<Void> run() {
-    return reader.closeAfter(
+    return Stages.andFinally(
         reader
             .open()
             .thenCompose(
@@ -46,9 +52,11 @@ public final class Download {
                   if (pending < info.json().number("chunks")) {
                     throw incomplete();
                   }
+                  chunksLeft = pending;
                   return Stages.repeat(
                       exchange.loop(), () -> reader.next().thenCompose(this::write));
-                }));
+                }),
+        reader::close);
   }
 
   private static Problem incomplete() {
@@ -56,6 +64,12 @@ public final class Download {
   }
 
   private CompletableFuture<Boolean> write(List<Stored> chunks) {
+    chunksLeft -= chunks.size();
+    // A range that ends early has no digest to reveal a chunk that was skipped.
+    if (range.end() < info.size()
+        && reader.consumer().filter(source -> source.pending() < chunksLeft).isPresent()) {
+      throw incomplete();
+    }
     ByteBuffer bytes =
         ByteBuffer.allocate(
             chunks.stream().mapToInt(chunk -> chunk.message().payloadLength()).sum());
@@ -72,20 +86,30 @@ public final class Download {
       return CompletableFuture.completedFuture(true);
     }
     digest.update(bytes.array());
+    long offset = size;
     size += bytes.capacity();
     if (size > info.size() || (size == info.size() && !info.hasDigest(digest))) {
       throw new Problem(502, "the chunks do not match the object's size and digest");
     }
+    lastWritten = System.nanoTime();
+    if (size <= range.start()) {
+      return CompletableFuture.completedFuture(true);
+    }
+    int from = (int) Math.max(0, range.start() - offset);
+    int to = (int) (Math.min(size, range.end()) - offset);
     if (!exchange.response().hasBegun()) {
       begin.run();
     }
     return exchange
         .response()
-        .write(bytes.array())
+        .write(
+            to - from == bytes.capacity()
+                ? bytes.array()
+                : Arrays.copyOfRange(bytes.array(), from, to))
         .thenApply(
             sent -> {
               lastWritten = System.nanoTime();
-              return size < info.size();
+              return size < range.end();
             });
   }
 }

@@ -3,34 +3,47 @@ package io.natrium.http.jetstream;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.natrium.http.wire.Problem;
+import io.natrium.shared.jetstream.Stored;
 import io.natrium.spi.json.JsonObject;
+import io.natrium.spi.session.HeaderBlock;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.regex.Pattern;
 
-/** The description of an object, as the client libraries store it. Immutable. */
-public record ObjectInfo(long sequence, JsonObject json) {
+/**
+ * The description of an object, as the client libraries store it. Immutable.
+ *
+ * @param id the message ID of its write, empty for none
+ */
+public record ObjectInfo(long sequence, String id, JsonObject json) {
   private static final Pattern NUID = Pattern.compile("[\\w-]{1,128}");
 
   /** Before the first put of a name. */
-  static final ObjectInfo NONE = new ObjectInfo(0, new JsonObject(Map.of("deleted", true)));
+  static final ObjectInfo NONE = new ObjectInfo(0, "", new JsonObject(Map.of("deleted", true)));
 
   static ObjectInfo of(Stored stored) {
+    if (stored.message().payloadLength() == 0) { // the marker of an expired description
+      return new ObjectInfo(stored.sequence(), "", NONE.json);
+    }
     ObjectInfo info =
         new ObjectInfo(
-            stored.sequence(), JsonObject.read(new String(stored.message().payload(), UTF_8)));
+            stored.sequence(),
+            Objects.requireNonNullElse(
+                HeaderBlock.value(HeaderBlock.of(stored.message()), StreamClient.MESSAGE_ID), ""),
+            JsonObject.read(new String(stored.message().payload(), UTF_8)));
     // Any writer of the bucket can store this, and a wildcard would have other objects purged.
-    if (info.exists() && (!NUID.matcher(info.nuid()).matches() || info.size() < 0)) {
+    if (info.ownsChunks() && (!NUID.matcher(info.nuid()).matches() || info.size() < 0)) {
       throw new Problem(502, "the description of the object is invalid");
     }
     return info;
   }
 
-  static MessageDigest newDigest() {
+  public static MessageDigest newDigest() {
     try {
       return MessageDigest.getInstance("SHA-256");
     } catch (NoSuchAlgorithmException e) {
@@ -52,7 +65,16 @@ public record ObjectInfo(long sequence, JsonObject json) {
     return !json.flag("deleted");
   }
 
-  String nuid() {
+  JsonObject link() {
+    return json.object("options").object("link");
+  }
+
+  /** A link has no NUID, one without chunks, or that of its target, depending on the client. */
+  boolean ownsChunks() {
+    return exists() && link().text("bucket").isEmpty();
+  }
+
+  public String nuid() {
     return json.text("nuid");
   }
 

@@ -4,6 +4,9 @@ import io.natrium.http.login.Caller;
 import io.natrium.http.login.Mailbox;
 import io.natrium.http.wire.Problem;
 import io.natrium.http.wire.Stages;
+import io.natrium.shared.jetstream.AckSubject;
+import io.natrium.shared.jetstream.Leadership;
+import io.natrium.shared.jetstream.Stored;
 import io.natrium.spi.json.JsonObject;
 import io.natrium.spi.json.JsonOut;
 import io.natrium.spi.session.Headers;
@@ -16,8 +19,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -40,16 +41,12 @@ final class OrderedConsumer {
 
   private static final int MAX_BATCH = 2048;
 
-  /** The stream sequence, the consumer sequence and the time, in both forms of an ack subject. */
-  private static final Pattern ACK =
-      Pattern.compile(
-          "\\$JS\\.ACK(?:\\.[^.]+\\.[^.]+){1,2}\\.\\d+\\.(\\d{1,18})\\.(\\d{1,18})\\.([0-8]?\\d{1,18})\\.\\d+(?:\\..*)?$");
-
   private final StreamClient stream;
   private final JsonObject info;
   private final Mailbox inbox;
   private long delivered;
   private long deliveredBeforePull;
+  private long pending;
   private long window;
   private long neededWindow;
   private long messagesLeft;
@@ -61,6 +58,7 @@ final class OrderedConsumer {
     this.stream = stream;
     this.info = info;
     this.inbox = inbox;
+    pending = info.number("num_pending");
   }
 
   /** Creates a consumer; the filter is empty for none. */
@@ -85,8 +83,6 @@ final class OrderedConsumer {
                                   "none",
                                   "mem_storage",
                                   true,
-                                  "num_replicas",
-                                  1,
                                   "filter_subject",
                                   filter));
                           if (!mayPull) { // the client libraries need no such permission to get an
@@ -123,9 +119,27 @@ final class OrderedConsumer {
     return info.object("delivered").number("stream_seq");
   }
 
-  /** The messages that it had to deliver when it was created. */
+  /** The messages that it had yet to deliver when it last said so. */
   long pending() {
-    return info.number("num_pending");
+    return pending;
+  }
+
+  /** Whether it has nothing left to deliver, and all its deliveries are taken. */
+  CompletableFuture<Boolean> isDrained() {
+    return StreamClient.orNothing(stream.inspect(subject("INFO"), Map.of()))
+        .thenApply(
+            answer -> {
+              boolean isDrained =
+                  answer
+                      .filter(
+                          now ->
+                              !Leadership.isLeaderless(now)
+                                  && now.number("num_pending") == 0
+                                  && now.object("delivered").number("consumer_seq") == delivered)
+                      .isPresent();
+              pending = isDrained ? 0 : pending;
+              return isDrained;
+            });
   }
 
   boolean isBroken() {
@@ -205,16 +219,15 @@ final class OrderedConsumer {
   }
 
   private Stored delivery(Message message) {
-    Matcher ack = ACK.matcher(message.reply());
-    if (!ack.find() || Long.parseLong(ack.group(2)) != ++delivered) {
+    AckSubject ack = AckSubject.read(message.reply()).orElse(null);
+    if (ack == null || ack.consumerSequence() != ++delivered) {
       throw new Problem(503, "a delivery is missing");
     }
+    pending = ack.pending();
     messagesLeft--;
     bytesLeft -= message.buffer().length;
     return new Stored(
-        Long.parseLong(ack.group(1)),
-        Instant.EPOCH.plusNanos(Long.parseLong(ack.group(3))).toString(),
-        message);
+        ack.streamSequence(), Instant.EPOCH.plusNanos(ack.time()).toString(), message);
   }
 
   private void status(Message message) {

@@ -5,6 +5,7 @@ import io.netty.handler.codec.http.HttpHeaders;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -15,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record Precondition(List<String> ifMatch, List<String> ifNoneMatch) {
   private static final Pattern TAG = Pattern.compile("\\*|(W/)?\"[^\"]*\"");
-  private static final Pattern BARE_TAG = Pattern.compile("\\w+");
+  private static final Pattern BARE_TAG = Pattern.compile("[\\w-]+");
   private static final Pattern REVISION = Pattern.compile("\"[1-9][0-9]{0,17}\"");
 
   public static Precondition of(HttpHeaders headers) {
@@ -47,6 +48,20 @@ public record Precondition(List<String> ifMatch, List<String> ifNoneMatch) {
 
   boolean isEmpty() {
     return ifMatch.isEmpty() && ifNoneMatch.isEmpty();
+  }
+
+  /** Whether it names a revision together with the mark of its bucket. */
+  boolean hasMarks() {
+    return Stream.concat(ifMatch.stream(), ifNoneMatch.stream()).anyMatch(tag -> tag.contains("-"));
+  }
+
+  /** The same condition on plain revisions. Tags with another mark stay, and match nothing. */
+  Precondition withoutMark(String mark) {
+    UnaryOperator<String> plain = tag -> tag.replace('-' + mark + '"', "\"");
+    return mark.isEmpty()
+        ? this
+        : new Precondition(
+            ifMatch.stream().map(plain).toList(), ifNoneMatch.stream().map(plain).toList());
   }
 
   /** The only revision that meets the condition, if it names one. */

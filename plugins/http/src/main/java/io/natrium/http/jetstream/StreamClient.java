@@ -3,22 +3,34 @@ package io.natrium.http.jetstream;
 import io.natrium.http.login.Caller;
 import io.natrium.http.wire.Problem;
 import io.natrium.http.wire.Stages;
+import io.natrium.shared.jetstream.ApiError;
+import io.natrium.shared.jetstream.ApiPrefix;
+import io.natrium.shared.jetstream.Leadership;
+import io.natrium.shared.jetstream.PubAck;
+import io.natrium.shared.jetstream.Stored;
 import io.natrium.spi.json.JsonObject;
 import io.natrium.spi.json.JsonOut;
 import io.natrium.spi.session.Headers;
 import io.natrium.spi.session.Message;
-import io.natrium.spi.subject.Subjects;
 import io.natrium.spi.transport.IoLoop;
 import io.natrium.spi.wire.Quoted;
 import java.time.Duration;
-import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** One stream as a request may use it. Owner: the request's loop. */
-public record StreamClient(Caller caller, String name) {
+/**
+ * One stream as a request may use it. Owner: the request's loop.
+ *
+ * @param domain the one that the request names, empty for none
+ */
+public record StreamClient(
+    Caller caller, JetStreams all, ApiPrefix api, String domain, String name) {
+  private static final Logger LOG = LoggerFactory.getLogger(StreamClient.class);
+  static final String MESSAGE_ID = "Nats-Msg-Id";
   static final Duration TIMEOUT = Duration.ofSeconds(5);
   static final Duration RETRY_DELAY = Duration.ofMillis(250);
   static final String EXPECTED_SEQUENCE = "Nats-Expected-Last-Subject-Sequence";
@@ -26,12 +38,26 @@ public record StreamClient(Caller caller, String name) {
   /** For a request that has an alternative, or only explains a failure. */
   private static final Duration SHORT_TIMEOUT = Duration.ofSeconds(1);
 
+  public StreamClient(Caller caller, JetStreams all, String domain, String name) {
+    this(caller, all, ApiPrefix.ofDomain(domain), domain, name);
+  }
+
+  /** Another stream of the same JetStream. */
+  StreamClient sibling(String other) {
+    return new StreamClient(caller, all, api, domain, other);
+  }
+
+  /** The stream that a mirror's configuration names. */
+  StreamClient origin(JsonObject mirror) {
+    return new StreamClient(caller, all, api.ofOrigin(mirror), "", mirror.text("name"));
+  }
+
   IoLoop loop() {
     return caller.exchange().loop();
   }
 
   String subject(String operation) {
-    return "$JS.API." + operation + '.' + name;
+    return api.subject(operation + '.' + name);
   }
 
   CompletableFuture<JsonObject> call(String subject, Map<String, ?> body, Duration timeout) {
@@ -48,69 +74,77 @@ public record StreamClient(Caller caller, String name) {
         .thenCompose(
             may ->
                 may
-                    ? call(subject, request, timeout).thenApply(StreamClient::ofLeader)
+                    ? call(subject, request, timeout).thenApply(info -> Optional.of(ofLeader(info)))
                     : CompletableFuture.completedFuture(Optional.empty()));
   }
 
-  private static Optional<JsonObject> ofLeader(JsonObject info) {
-    if (info.object("cluster").has("name") && info.object("cluster").text("leader").isEmpty()) {
+  static JsonObject ofLeader(JsonObject info) {
+    if (Leadership.isLeaderless(info)) {
       throw new Problem(503, "the stream has no leader");
     }
-    return Optional.of(info);
-  }
-
-  /** Publishes once, and gives the PubAck. */
-  CompletableFuture<JsonObject> publish(String subject, Headers headers, byte[] payload) {
-    return caller
-        .askJetStream(subject, headers, payload, TIMEOUT)
-        .thenApply(
-            reply -> {
-              JsonObject ack = ApiErrors.read(reply);
-              if (!ack.text("stream").equals(name) || !ack.has("seq")) {
-                throw new Problem(502, "the reply is not a PubAck of stream " + Quoted.of(name))
-                    .with(Problem.Fate.UNKNOWN);
-              }
-              return ack;
-            });
+    return info;
   }
 
   /**
-   * Publishes, and gives the PubAck. It tries again only while nobody takes the message, as during
-   * an election.
+   * Asks for the info of a stream or consumer on which a guarantee depends. If the user may not,
+   * the server asks; a failure then gives nothing, since it would reveal which streams exist.
    */
-  public CompletableFuture<JsonObject> store(String subject, Headers headers, byte[] payload) {
-    return store(subject, headers, payload, System.nanoTime() + TIMEOUT.toNanos());
+  CompletableFuture<Optional<JsonObject>> inspect(String subject, Map<String, ?> request) {
+    return caller
+        .mayPublish(subject)
+        .thenCompose(
+            may ->
+                may
+                    ? call(subject, request, TIMEOUT).thenApply(Optional::of)
+                    : orNothing(all.ask(caller.account(), subject, request).thenApply(Optional::of))
+                        .whenCompleteAsync((info, failure) -> {}, loop()));
   }
 
-  private CompletableFuture<JsonObject> store(
-      String subject, Headers headers, byte[] payload, long deadline) {
+  CompletableFuture<Optional<JsonObject>> inspect(Map<String, ?> request) {
+    return inspect(subject("STREAM.INFO"), request);
+  }
+
+  static <T> CompletableFuture<Optional<T>> orNothing(CompletableFuture<Optional<T>> asked) {
     return Stages.recover(
-        publish(subject, headers, payload),
+        asked,
         problem -> {
-          boolean isUnheard = problem.fate() == Problem.Fate.NO_RESPONDERS;
-          if (!isUnheard
-              && problem.status() != 502
-              && problem.status() != 504
-              && problem.errorCode() != ApiErrors.OTHER_STREAM) {
-            throw problem;
-          }
-          return checkTakes(subject, problem.fate())
-              .thenCompose(
-                  takes -> {
-                    if (!isUnheard) {
-                      throw problem;
-                    }
-                    if (System.nanoTime() - deadline > 0) {
-                      throw new Problem(
-                              503,
-                              "nothing stores "
-                                  + Quoted.of(subject)
-                                  + ": JetStream is off, or the stream is missing or has no leader")
-                          .with(problem.fate());
-                    }
-                    return pause().thenCompose(over -> store(subject, headers, payload, deadline));
-                  });
+          LOG.debug(
+              "An HTTP request goes on without an answer of JetStream: {}",
+              Quoted.of(problem.detail()));
+          return CompletableFuture.completedFuture(Optional.empty());
         });
+  }
+
+  /** Gives the PubAck; nothing for a message that waits for the commit of its atomic batch. */
+  public CompletableFuture<Optional<PubAck>> post(String subject, Headers headers, byte[] payload) {
+    return new Publication(this, Publication.Scope.ANYWHERE, subject, headers, payload).store();
+  }
+
+  CompletableFuture<PubAck> store(
+      Publication.Scope scope, String subject, Headers headers, byte[] payload) {
+    return new Publication(this, scope, subject, headers, payload)
+        .store()
+        .thenApply(Optional::orElseThrow);
+  }
+
+  /**
+   * The PubAck of an earlier write with an ID, if the duplicate window has one. A stream checks the
+   * expected sequence before the ID, so it refuses the retry of a conditional write. It checks a
+   * rollup after the ID, so a message with an invalid one asks for the ID and is never stored.
+   */
+  CompletableFuture<Optional<PubAck>> findOriginal(
+      Publication.Scope scope, String subject, String id) {
+    if (id.isEmpty()) {
+      return CompletableFuture.completedFuture(Optional.empty());
+    }
+    Headers probe = Headers.NONE.plus(MESSAGE_ID, id).plus("Nats-Rollup", "no");
+    return Stages.recover(
+        store(scope, subject, probe, new byte[0])
+            .thenApply(ack -> Optional.of(ack).filter(PubAck::isDuplicate)),
+        problem ->
+            problem.fate() == Problem.Fate.REFUSED && !problem.isTemporary()
+                ? CompletableFuture.completedFuture(Optional.empty())
+                : CompletableFuture.failedFuture(problem));
   }
 
   CompletableFuture<Void> pause() {
@@ -118,46 +152,13 @@ public record StreamClient(Caller caller, String name) {
     return Stages.after(loop(), RETRY_DELAY).thenRun(caller.exchange()::checkNotAborted);
   }
 
-  /**
-   * Fails if the stream is missing or does not have the subject. A publisher sees only that there
-   * is no PubAck.
-   */
-  private CompletableFuture<Void> checkTakes(String subject, Problem.Fate fate) {
-    return checkExists(fate)
-        .thenAccept(
-            info -> {
-              String origin = originOf(info);
-              if (!origin.isEmpty()) {
-                throw new Problem(
-                        409, Quoted.of(name) + " is a mirror; write to " + Quoted.of(origin))
-                    .with(fate);
-              }
-              String mapped = caller.mapped(subject);
-              if (info.isPresent()
-                  && info.get().object("config").texts("subjects").stream()
-                      .noneMatch(filter -> Subjects.covers(filter, mapped))) {
-                throw new Problem(
-                        404, "stream " + Quoted.of(name) + " does not store " + Quoted.of(subject))
-                    .with(fate);
-              }
-            });
-  }
-
-  /** The stream that this one mirrors; empty for none, or if the user may not ask. */
-  CompletableFuture<String> origin() {
-    return checkExists(Problem.Fate.REFUSED).thenApply(StreamClient::originOf);
-  }
-
-  private static String originOf(Optional<JsonObject> info) {
-    return info.map(found -> found.object("config").object("mirror").text("name")).orElse("");
-  }
-
-  private CompletableFuture<Optional<JsonObject>> checkExists(Problem.Fate fate) {
+  /** Fails only if JetStream denies the stream. Gives its info, if that is to be had soon. */
+  CompletableFuture<Optional<JsonObject>> checkExists() {
     return Stages.recover(
         info(Map.of(), SHORT_TIMEOUT),
         problem -> {
           if (problem.errorCode() != 0 && !problem.isTemporary()) {
-            throw problem.with(fate);
+            throw problem;
           }
           return CompletableFuture.completedFuture(Optional.empty());
         });
@@ -188,11 +189,27 @@ public record StreamClient(Caller caller, String name) {
                     }
                     return mayAsk
                         ? lastByApi(subject)
-                        : checkExists(problem.fate())
+                        : checkExists()
                             .thenCompose(exists -> CompletableFuture.failedFuture(problem));
                   });
             })
         .thenCompose(found -> found);
+  }
+
+  /** For a write, which a replica or mirror that lags must not mislead. */
+  CompletableFuture<Optional<Stored>> lastOfLeader(String subject) {
+    return caller
+        .mayPublish(subject("STREAM.MSG.GET"))
+        .thenCompose(
+            may ->
+                may
+                    ? Stages.recover(
+                        lastByApi(subject),
+                        problem ->
+                            problem.fate() == Problem.Fate.NO_RESPONDERS
+                                ? last(subject)
+                                : CompletableFuture.failedFuture(problem))
+                    : last(subject));
   }
 
   private static Optional<Stored> ofDirectGet(Message reply) {
@@ -219,24 +236,15 @@ public record StreamClient(Caller caller, String name) {
   }
 
   private CompletableFuture<Optional<Stored>> lastByApi(String subject) {
+    return messageOf(call(subject("STREAM.MSG.GET"), Map.of("last_by_subj", subject), TIMEOUT));
+  }
+
+  /** What a {@code STREAM.MSG.GET} has found. */
+  static CompletableFuture<Optional<Stored>> messageOf(CompletableFuture<JsonObject> get) {
     return Stages.recover(
-        call(subject("STREAM.MSG.GET"), Map.of("last_by_subj", subject), TIMEOUT)
-            .thenApply(
-                response -> {
-                  JsonObject found = response.object("message");
-                  Base64.Decoder base64 = Base64.getDecoder();
-                  return Optional.of(
-                      new Stored(
-                          found.number("seq"),
-                          found.text("time"),
-                          Message.of(
-                              subject,
-                              null,
-                              base64.decode(found.text("hdrs")),
-                              base64.decode(found.text("data")))));
-                }),
+        get.thenApply(response -> Optional.of(Stored.in(response))),
         problem ->
-            problem.errorCode() == ApiErrors.NO_MESSAGE
+            problem.errorCode() == ApiError.NO_MESSAGE
                 ? CompletableFuture.completedFuture(Optional.empty())
                 : CompletableFuture.failedFuture(problem));
   }

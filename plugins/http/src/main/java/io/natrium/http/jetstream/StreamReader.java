@@ -2,6 +2,7 @@ package io.natrium.http.jetstream;
 
 import io.natrium.http.wire.Problem;
 import io.natrium.http.wire.Stages;
+import io.natrium.shared.jetstream.Stored;
 import io.natrium.spi.json.JsonObject;
 import java.time.Instant;
 import java.util.List;
@@ -20,10 +21,7 @@ public final class StreamReader {
   private static final long MAX_OUTAGE_NANOS = TimeUnit.SECONDS.toNanos(30);
 
   /** The cursor while only the consumer knows where the reader begins. */
-  private static final long UNKNOWN = -1;
-
-  /** Sequences that left the stream before they were read. */
-  public record Gap(long first, long last) {}
+  static final long UNKNOWN = -1;
 
   /**
    * Where a reader begins.
@@ -32,6 +30,8 @@ public final class StreamReader {
    */
   public record Start(Map<String, ?> policy, long cursor, long seen) {
     public static final Start NEW = new Start(Map.of("deliver_policy", "new"), UNKNOWN, 0);
+
+    public static final Start FIRST = new Start(Map.of("deliver_policy", "all"), UNKNOWN, 0);
 
     public static Start at(long sequence) {
       return new Start(
@@ -54,12 +54,11 @@ public final class StreamReader {
   private final String filter;
   private Start position;
   private @Nullable OrderedConsumer consumer;
-  private @Nullable Gap gap;
-  private String created = "";
+  private Optional<JsonObject> info = Optional.empty();
   private OptionalLong outageStart = OptionalLong.empty();
 
   /** The filter is empty for none. */
-  public StreamReader(StreamClient stream, String filter, Start start) {
+  StreamReader(StreamClient stream, String filter, Start start) {
     this.stream = stream;
     this.filter = filter;
     position = start;
@@ -69,7 +68,7 @@ public final class StreamReader {
    * Fails if the user may not read, so that the response can still have a status. Gives the number
    * of messages that wait.
    */
-  public CompletableFuture<Long> open() {
+  CompletableFuture<Long> open() {
     return OrderedConsumer.create(stream, filter, position.policy)
         .thenCompose(
             opened -> {
@@ -86,43 +85,49 @@ public final class StreamReader {
   /** Sequences mean nothing once a stream has started over. */
   private CompletableFuture<Void> checkStream() {
     return stream
-        .info(Map.of(), StreamClient.TIMEOUT)
+        .inspect(Map.of())
         .thenAccept(
             answer ->
-                answer.ifPresent(
-                    info -> {
-                      JsonObject state = info.object("state");
-                      if (state.number("last_seq") < position.seen
-                          || !(created.isEmpty() || created.equals(info.text("created")))) {
-                        throw new Problem(
-                            409, "the stream was replaced, or never had sequence " + position.seen);
-                      }
-                      created = info.text("created");
-                      if (position.seen > 0 && state.number("first_seq") > position.seen + 1) {
-                        gap = new Gap(position.seen + 1, state.number("first_seq") - 1);
-                      }
-                    }));
+                answer
+                    .map(StreamClient::ofLeader)
+                    .ifPresent(
+                        now -> {
+                          boolean isSame = isSameStream(now);
+                          info = answer;
+                          if (!isSame || now.object("state").number("last_seq") < position.seen) {
+                            throw new Problem(
+                                409,
+                                "the stream was replaced, or never had sequence " + position.seen);
+                          }
+                        }));
+  }
+
+  boolean isSameStream(JsonObject now) {
+    return info.isEmpty() || info.get().text("created").equals(now.text("created"));
+  }
+
+  /** The stream's info from when the consumer was created. */
+  Optional<JsonObject> info() {
+    return info;
+  }
+
+  /** The consumer; empty while it is being replaced. */
+  Optional<OrderedConsumer> consumer() {
+    return Optional.ofNullable(consumer);
   }
 
   /** The last sequence that was read, or that came before the start. */
-  public long cursor() {
+  long cursor() {
     return position.cursor;
   }
 
-  /** The gap before the messages that {@link #next} has just given; each is told once. */
-  public Optional<Gap> takeGap() {
-    Optional<Gap> found = Optional.ofNullable(gap);
-    gap = null;
-    return found;
-  }
-
   /** The next messages; none after some seconds without any. */
-  public CompletableFuture<List<Stored>> next() {
+  CompletableFuture<List<Stored>> next() {
     stream.caller().exchange().checkNotAborted();
     CompletableFuture<List<Stored>> batch =
         consumer == null
             ? open().thenApply(pending -> List.of())
-            : consumer.next().thenCompose(this::advance);
+            : consumer.next().thenApply(this::advance);
     return Stages.recover(
         batch,
         problem -> {
@@ -135,39 +140,23 @@ public final class StreamReader {
         });
   }
 
-  private CompletableFuture<List<Stored>> advance(List<Stored> delivered) {
+  private List<Stored> advance(List<Stored> delivered) {
     if (consumer != null && !consumer.isBroken()) {
       outageStart = OptionalLong.empty();
     }
     // A consumer that should begin beyond the end of the stream may begin at the end.
     List<Stored> batch =
         delivered.stream().filter(stored -> stored.sequence() > position.cursor).toList();
-    if (batch.isEmpty()) {
-      return CompletableFuture.completedFuture(batch);
+    if (!batch.isEmpty()) {
+      position = Start.after(batch.get(batch.size() - 1).sequence());
     }
-    long first = batch.get(0).sequence();
-    boolean skips = filter.isEmpty() && position.seen > 0 && first > position.seen + 1;
-    return (skips ? checkStream() : Stages.done())
-        .thenApply(
-            checked -> {
-              if (gap != null) {
-                gap = first > gap.first ? new Gap(gap.first, Math.min(gap.last, first - 1)) : null;
-              }
-              position = Start.after(batch.get(batch.size() - 1).sequence());
-              return batch;
-            });
+    return batch;
   }
 
-  private CompletableFuture<Void> close() {
+  /** Deletes the consumer. */
+  CompletableFuture<Void> close() {
     OrderedConsumer former = consumer;
     consumer = null;
     return former == null ? Stages.done() : former.close();
-  }
-
-  /** Deletes the consumer when a use of the reader is over, and keeps its outcome. */
-  public CompletableFuture<Void> closeAfter(CompletableFuture<Void> use) {
-    return use.handle((done, failure) -> close())
-        .thenCompose(closed -> closed)
-        .thenCompose(closed -> use);
   }
 }

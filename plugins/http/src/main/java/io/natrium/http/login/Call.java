@@ -1,6 +1,7 @@
 package io.natrium.http.login;
 
 import io.natrium.http.wire.Problem;
+import io.natrium.http.wire.Stages;
 import io.natrium.spi.Registration;
 import io.natrium.spi.config.GoDuration;
 import io.natrium.spi.session.Message;
@@ -26,6 +27,13 @@ final class Call {
   /** For a publish that expects no reply. */
   static final Duration NO_REPLY = Duration.ZERO;
 
+  private static final Duration LATE = Duration.ofSeconds(1);
+
+  /** Replies that wait to be judged. Any number of subscribers may send any number of them. */
+  private static final int MAX_UNJUDGED_BYTES = 1 << 20;
+
+  private static final int MAX_ANSWER_BYTES = 128 << 10;
+
   final String subject;
   final Duration timeout;
   final long since = System.nanoTime();
@@ -36,6 +44,9 @@ final class Call {
   private byte[] payload;
   private Registration timer = () -> {};
   private Predicate<Duration> waitsAgain = time -> false;
+  private @Nullable Addressee addressee;
+  private int unjudgedBytes;
+  private int doubts;
 
   Call(IoLoop caller, String subject, byte[] headers, byte[] payload, Duration timeout) {
     this.caller = caller;
@@ -59,8 +70,71 @@ final class Call {
    * The timeout begins after quotas and interceptors, so that their refusal never looks like one.
    */
   synchronized void awaitReply(IoLoop loop) {
+    Addressee awaited = addressee;
+    if (awaited == null) {
+      after(loop, timeout, () -> expire(loop));
+      return;
+    }
+    after(
+        loop,
+        LATE,
+        () -> {
+          caller.execute(() -> check(awaited, true));
+          after(loop, timeout.minus(LATE), () -> expire(loop));
+        });
+  }
+
+  private synchronized void after(IoLoop loop, Duration delay, Runnable task) {
     if (state == State.SENT) {
-      timer = loop.schedule(() -> expire(loop), timeout.toNanos(), TimeUnit.NANOSECONDS);
+      timer = loop.schedule(task, delay.toNanos(), TimeUnit.NANOSECONDS);
+    }
+  }
+
+  /** Without an addressee, the first reply is the answer. */
+  synchronized void waitFor(Addressee only) {
+    addressee = only;
+  }
+
+  /** Takes a reply, which is borrowed for the call. */
+  synchronized void offer(Message reply) {
+    Addressee awaited = addressee;
+    int size = reply.subjectLength() + reply.headerLength() + reply.payloadLength();
+    if (state != State.SENT) {
+      return;
+    }
+    if (awaited == null) {
+      answer(reply.copy());
+    } else if (size <= MAX_ANSWER_BYTES && unjudgedBytes < MAX_UNJUDGED_BYTES) {
+      Message copy = reply.copy();
+      unjudgedBytes += size;
+      caller.execute(() -> judge(awaited, copy, size));
+    }
+  }
+
+  private void judge(Addressee awaited, Message reply, int size) {
+    synchronized (this) {
+      unjudgedBytes -= size;
+      if (state != State.SENT) {
+        return;
+      }
+    }
+    Addressee.Verdict verdict = awaited.judge(reply);
+    if (verdict == Addressee.Verdict.ANSWER && finish()) {
+      result.complete(reply);
+    } else if (verdict == Addressee.Verdict.DOUBT && doubts++ == 0) {
+      check(awaited, false);
+    }
+  }
+
+  private void check(Addressee awaited, boolean isLate) {
+    if (!result.isDone()) {
+      Stages.attempt(() -> awaited.check(isLate))
+          .whenComplete(
+              (mayAnswer, failure) -> {
+                if (failure != null) {
+                  refuse(Problem.of(failure));
+                }
+              });
     }
   }
 
@@ -71,7 +145,7 @@ final class Call {
 
   private synchronized void expire(IoLoop loop) {
     if (waitsAgain.test(timeout)) {
-      awaitReply(loop);
+      after(loop, timeout, () -> expire(loop));
     } else {
       interrupt(
           new Problem(
@@ -93,11 +167,19 @@ final class Call {
   }
 
   private synchronized void end(Runnable outcome) {
-    if (state != State.DONE) {
-      move(State.DONE);
-      timer.close();
+    if (finish()) {
       caller.execute(outcome);
     }
+  }
+
+  /** False if the call has its outcome already. */
+  private synchronized boolean finish() {
+    boolean isFirst = state != State.DONE;
+    if (isFirst) {
+      move(State.DONE);
+      timer.close();
+    }
+    return isFirst;
   }
 
   private void move(State to) {

@@ -61,10 +61,10 @@ public final class Caller {
         : "";
   }
 
-  static Problem noResponders(String subject) {
+  public static Problem noResponders(String subject) {
     return new Problem(
             503,
-            (subject.startsWith("$JS.API.") ? "JetStream is off or unavailable: " : "")
+            (subject.startsWith("$JS.") ? "JetStream is off or unavailable: " : "")
                 + "no responders on "
                 + Quoted.of(subject))
         .with(Problem.Fate.NO_RESPONDERS);
@@ -97,6 +97,18 @@ public final class Caller {
         exchange.loop(), session -> session.rights().mayPublish(bytes, 0, bytes.length));
   }
 
+  /** Fails with 403 before anything has changed. */
+  public CompletableFuture<Void> requirePublish(String subject) {
+    return mayPublish(subject)
+        .thenAccept(
+            may -> {
+              if (!may) {
+                throw new Problem(
+                    403, "Permissions Violation for Publish to " + Quoted.of(subject));
+              }
+            });
+  }
+
   /**
    * Completes when the message has passed permissions, quotas and interceptors. Replies go to the
    * mailbox, if there is one.
@@ -119,6 +131,15 @@ public final class Caller {
       String subject, Headers headers, byte[] payload, Duration timeout) {
     Call call = new Call(exchange.loop(), subject, headers.bytes(), payload, timeout);
     call.waitAgainIf(hasPaused);
+    return replyTo(call);
+  }
+
+  /** Publishes likewise, and passes over the replies of others than one stream. */
+  public CompletableFuture<Message> askStream(
+      String subject, byte[] headers, byte[] payload, Duration timeout, Addressee stream) {
+    Call call = new Call(exchange.loop(), subject, headers, payload, timeout);
+    call.waitAgainIf(hasPaused);
+    call.waitFor(stream);
     return replyTo(call);
   }
 

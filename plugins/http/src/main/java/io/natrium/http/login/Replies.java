@@ -92,9 +92,9 @@ final class Replies implements MessageSink {
 
   @Override
   public void onMessage(Message message) {
-    Call call = waiting.remove(message.subject());
+    Call call = waiting.get(message.subject());
     if (call != null) {
-      call.answer(message.copy());
+      call.offer(message);
     }
   }
 }

@@ -3,8 +3,11 @@ package io.natrium.http.route;
 import io.natrium.http.jetstream.ApiErrors;
 import io.natrium.http.wire.Problem;
 import io.natrium.spi.config.GoDuration;
+import io.natrium.spi.session.HeaderBlock;
 import io.natrium.spi.session.Headers;
+import io.natrium.spi.session.Message;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
@@ -39,7 +42,38 @@ final class CoreRoutes {
               if (subject.startsWith("$JS.")) {
                 ApiErrors.checkReadable(reply);
               }
-              return request.respond(reply);
+              return request.respond(statusOf(reply), reply);
+            });
+  }
+
+  /** A service of the clients' micro framework says in headers that it has failed (ADR-32). */
+  private static int statusOf(Message reply) {
+    String headers = HeaderBlock.of(reply);
+    String code =
+        Objects.requireNonNullElse(HeaderBlock.value(headers, "Nats-Service-Error-Code"), "");
+    if (code.matches("[45][0-9][0-9]")) {
+      return Integer.parseInt(code);
+    }
+    return code.isEmpty()
+            && Objects.requireNonNullElse(HeaderBlock.value(headers, "Nats-Service-Error"), "")
+                .isEmpty()
+        ? 200
+        : 502;
+  }
+
+  /** Consents to a sender of CloudEvents, if its credentials may publish to the route's subject. */
+  static CompletableFuture<Void> consent(ApiRequest request, String sender) {
+    return request
+        .caller()
+        .requirePublish(Target.subject(request.names().get(request.names().size() - 1)))
+        .thenCompose(
+            may -> {
+              request
+                  .response()
+                  .headers()
+                  .set("WebHook-Allowed-Origin", sender)
+                  .set("WebHook-Allowed-Rate", "*");
+              return request.response().send(200, "text/plain", new byte[0]);
             });
   }
 
@@ -64,7 +98,7 @@ final class CoreRoutes {
             Target.filter(request.names().get(0)), queue == null ? null : Target.subject(queue))
         .thenCompose(
             mailbox -> {
-              EventStream events = new EventStream(request.exchange());
+              EventStream events = new EventStream(request.exchange(), Optional.empty());
               return events.run(
                   () ->
                       mailbox

@@ -2,11 +2,12 @@ package io.natrium.http.route;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.natrium.http.jetstream.Stored;
-import io.natrium.http.jetstream.StreamReader;
+import io.natrium.http.jetstream.MessageId;
+import io.natrium.http.jetstream.StreamFeed;
 import io.natrium.http.wire.Exchange;
 import io.natrium.http.wire.Problem;
 import io.natrium.http.wire.Stages;
+import io.natrium.shared.jetstream.Stored;
 import io.natrium.spi.json.JsonOut;
 import io.natrium.spi.session.HeaderBlock;
 import io.natrium.spi.session.Message;
@@ -15,7 +16,9 @@ import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import java.time.Duration;
 import java.util.Base64;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -25,7 +28,7 @@ import org.slf4j.LoggerFactory;
  * A response of server-sent events. The data of each is one line of JSON, so no message can begin
  * another. Owner: the request's loop.
  */
-final class EventStream {
+final class EventStream implements StreamFeed.Listener {
   /** Below the idle timeouts of common proxies. */
   static final Duration KEEPALIVE = Duration.ofSeconds(15);
 
@@ -38,11 +41,14 @@ final class EventStream {
   private static final String RETRY = "retry: 3000\n";
 
   private final Exchange exchange;
-  private StringBuilder text = new StringBuilder(RETRY).append('\n');
+  private StringBuilder text = new StringBuilder(RETRY);
   private long lastWritten = System.nanoTime();
 
-  EventStream(Exchange exchange) {
+  /** By the HTML standard, a first block without the ID of a resumed stream would clear it. */
+  EventStream(Exchange exchange, Optional<MessageId> resumed) {
     this.exchange = exchange;
+    resumed.ifPresent(this::id);
+    text.append('\n');
     exchange.response().headers().set("x-accel-buffering", "no");
     exchange.response().begin(200, "text/event-stream", -1);
   }
@@ -66,11 +72,32 @@ final class EventStream {
   }
 
   /** Tells the client where to resume, without an event. */
-  void position(long sequence) {
-    text.append("id: ").append(sequence).append("\n\n");
+  void position(MessageId id) {
+    id(id);
+    text.append('\n');
   }
 
-  void gap(StreamReader.Gap gap) {
+  private void id(MessageId id) {
+    text.append("id: ").append(id.text()).append('\n');
+  }
+
+  /** It goes with a keepalive, since it tells nothing but that the stream is idle. */
+  @Override
+  public void passed(MessageId id) {
+    text.append(":\n");
+    position(id);
+  }
+
+  void reset(MessageId start) {
+    id(start);
+    event(
+        "reset",
+        new JsonOut()
+            .tree(Map.of("detail", "the stream was created again, and is sent from its start")));
+  }
+
+  @Override
+  public void gap(StreamFeed.Gap gap) {
     event(
         "gap",
         new JsonOut()
@@ -79,6 +106,7 @@ final class EventStream {
             .value(gap.first())
             .name("last_seq")
             .value(gap.last())
+            .optional("uncertain", gap.isUncertain())
             .endObject());
   }
 
@@ -91,8 +119,9 @@ final class EventStream {
     data(content(head(live).optional("reply", Objects.requireNonNullElse(live.reply(), "")), live));
   }
 
-  void add(Stored stored) {
-    text.append("id: ").append(stored.sequence()).append('\n');
+  @Override
+  public void message(MessageId id, Stored stored) {
+    id(id);
     data(
         content(
             head(stored.message())

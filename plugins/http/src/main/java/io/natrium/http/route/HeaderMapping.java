@@ -3,15 +3,19 @@ package io.natrium.http.route;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.natrium.http.wire.Exchange;
 import io.natrium.http.wire.Problem;
 import io.natrium.spi.session.Headers;
 import io.natrium.spi.wire.Quoted;
+import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaders;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -20,11 +24,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * Carries headers between HTTP and messages. Only listed ones become message headers, because no
  * list of those that hold credentials is complete. Message headers come back under a prefix, so
- * none has a meaning in HTTP. Immutable.
+ * none has a meaning in HTTP but those that describe the content. Immutable.
  *
- * @param forwarded the names of {@code forward_headers}
+ * @param forwarded the names and patterns of {@code forward_headers}
+ * @param idempotency the names of {@code idempotency_headers}
  */
-public record HeaderMapping(List<String> forwarded) {
+public record HeaderMapping(List<String> forwarded, List<String> idempotency) {
+  private static final String CLOUD_EVENT = "ce-";
   private static final String PREFIX = "Nats-Header-";
   private static final String OPAQUE = "application/octet-stream";
   private static final List<String> USUAL =
@@ -35,16 +41,53 @@ public record HeaderMapping(List<String> forwarded) {
   private static final Pattern RESERVED =
       Pattern.compile("(?i)(proxy-)?authorization|(set-)?cookie2?|nmqtt-.*");
 
-  /** Types that no browser runs as a page, a script or a style sheet. */
+  /** Headers of the connection, which a pattern does not mean. */
+  private static final Pattern OF_CONNECTION =
+      Pattern.compile(
+          "(?i)connection|content-length|expect|host|keep-alive|te|trailer|transfer-encoding|upgrade");
+
+  /**
+   * Types that no browser runs as a page, a script or a style sheet. After a comma, it would take
+   * another type.
+   */
   private static final Pattern PASSIVE_TYPE =
       Pattern.compile(
-          "(?i)(application/(json|x-ndjson|zip|gzip|[\\w.-]{1,80}\\+json)|text/(plain|csv)|image/(png|jpeg|gif|webp|avif)|(audio|video)/\\w{1,20})(; ?charset=[\\w-]{1,20})?");
+          "(?i)(application/((x-)?(json|ndjson|zip|gzip|zstd|tar|pdf|cbor|msgpack|protobuf|avro|yaml|www-form-urlencoded)|[\\w.-]{1,80}\\+(json|cbor|protobuf|avro))"
+              + "|multipart/form-data|text/(plain|csv|markdown|tab-separated-values)|image/(png|jpeg|gif|webp|avif)|(audio|video)/[\\w.-]{1,20})"
+              + "( ?; ?[\\w-]{1,20}=([\\w.+-]{1,70}|\"[\\w .+:/=-]{1,70}\")){0,3}");
+
+  private static final Pattern CODINGS =
+      Pattern.compile("(?i)((x-)?(gzip|compress|deflate|br|zstd|snappy|identity)( ?, ?|$)){1,4}");
 
   /** By default, nginx refuses a response whose head exceeds 4 KiB. */
   private static final int MAX_RETURNED_BYTES = 2048;
 
   public static boolean mayForward(String name) {
     return TOKEN.matcher(name).matches() && !RESERVED.matcher(name).matches();
+  }
+
+  /** What is the same in each retry of a request; empty for nothing. */
+  String idempotencyKey(Exchange exchange) {
+    String key = exchange.header("Idempotency-Key");
+    if (key == null) {
+      return idempotency.isEmpty() || exchange.request().headers().contains("Nats-Msg-Id")
+          ? ""
+          : idempotency.stream()
+              .map(name -> Objects.requireNonNullElse(exchange.header(name), ""))
+              .filter(value -> !value.isBlank())
+              .findFirst()
+              .map(HeaderMapping::text)
+              .orElse("");
+    }
+    // The IETF's draft has it in quotes, and most senders without.
+    String bare =
+        key.length() > 1 && key.startsWith("\"") && key.endsWith("\"")
+            ? key.substring(1, key.length() - 1)
+            : key;
+    if (bare.isBlank()) {
+      throw new Problem(400, "Idempotency-Key is empty");
+    }
+    return text(bare);
   }
 
   Headers toMessage(HttpHeaders http) {
@@ -89,7 +132,34 @@ public record HeaderMapping(List<String> forwarded) {
         }
       }
     }
+    if (isCloudEvent(name)) {
+      return name.toLowerCase(Locale.ROOT);
+    }
+    for (String pattern : forwarded) {
+      if (pattern.contains("*")
+          && matches(pattern, name)
+          && mayForward(name)
+          && !OF_CONNECTION.matcher(name).matches()) {
+        return name;
+      }
+    }
     return null;
+  }
+
+  private static boolean isCloudEvent(String name) {
+    return name.regionMatches(true, 0, CLOUD_EVENT, 0, CLOUD_EVENT.length());
+  }
+
+  /** Each star stands for any text. It does not backtrack, since a sender chooses the name. */
+  private static boolean matches(String pattern, String name) {
+    String text = name.toLowerCase(Locale.ROOT);
+    String[] parts = pattern.toLowerCase(Locale.ROOT).split("\\*", -1);
+    int at = text.startsWith(parts[0]) ? parts[0].length() : -1;
+    for (int i = 1; i < parts.length - 1 && at >= 0; i++) {
+      int found = text.indexOf(parts[i], at);
+      at = found < 0 ? -1 : found + parts[i].length();
+    }
+    return at >= 0 && text.substring(at).endsWith(parts[parts.length - 1]);
   }
 
   /** In one pass, because a message may have a megabyte of headers. */
@@ -112,12 +182,46 @@ public record HeaderMapping(List<String> forwarded) {
    * send.
    */
   static String toResponse(Map<String, List<String>> headers, HttpHeaders http) {
-    String type = OPAQUE;
-    int room = MAX_RETURNED_BYTES;
+    int omitted = copy(headers, PREFIX, name -> true, MAX_RETURNED_BYTES, http);
+    if (omitted > 0) {
+      http.setInt("Nats-Omitted-Headers", omitted);
+    }
+    copy(headers, "", HeaderMapping::isCloudEvent, MAX_RETURNED_BYTES / 2, http);
+    String coding = String.join(", ", values(headers, "Content-Encoding"));
+    if (CODINGS.matcher(coding).matches()) {
+      http.set(HttpHeaderNames.CONTENT_ENCODING, coding);
+    } else if (!coding.isEmpty()) {
+      return OPAQUE;
+    }
+    return Stream.concat(
+            values(headers, "Content-Type").stream(),
+            values(headers, "ce-datacontenttype").stream())
+        .filter(PASSIVE_TYPE.asMatchPredicate())
+        .findFirst()
+        .orElse(OPAQUE);
+  }
+
+  /** The values of a name in any case. */
+  static List<String> values(Map<String, List<String>> headers, String name) {
+    return headers.entrySet().stream()
+        .filter(header -> header.getKey().equalsIgnoreCase(name))
+        .flatMap(header -> header.getValue().stream())
+        .map(String::strip)
+        .toList();
+  }
+
+  /** Gives the number of those that HTTP cannot carry, or that find no room. */
+  private static int copy(
+      Map<String, List<String>> headers,
+      String prefix,
+      Predicate<String> wanted,
+      int maxBytes,
+      HttpHeaders http) {
+    int room = maxBytes;
     int omitted = 0;
     for (Map.Entry<String, List<String>> header : headers.entrySet()) {
-      String name = PREFIX + header.getKey();
-      for (String value : header.getValue()) {
+      String name = prefix + header.getKey();
+      for (String value : wanted.test(header.getKey()) ? header.getValue() : List.<String>of()) {
         String bytes = new String(value.strip().getBytes(UTF_8), ISO_8859_1);
         int size = 2 * name.length() + bytes.length();
         if (size > room
@@ -129,15 +233,8 @@ public record HeaderMapping(List<String> forwarded) {
         room -= size;
         http.add(name, bytes);
         OriginPolicy.expose(http, name);
-        if (header.getKey().equalsIgnoreCase("Content-Type")
-            && PASSIVE_TYPE.matcher(bytes).matches()) {
-          type = bytes;
-        }
       }
     }
-    if (omitted > 0) {
-      http.setInt("Nats-Omitted-Headers", omitted);
-    }
-    return type;
+    return omitted;
   }
 }

@@ -21,7 +21,10 @@ import java.util.regex.Pattern;
  */
 public record OriginPolicy(Set<String> allowed) {
   private static final Pattern ORIGIN =
-      Pattern.compile("(https?://(?:[\\w.-]+|\\[[0-9a-f:.]+]))(:[0-9]{1,5})?/?");
+      Pattern.compile("([a-z][a-z0-9+.-]*://(?:[\\w.-]+|\\[[0-9a-f:.]+]))(:[0-9]{1,5})?/?");
+
+  /** Senders of CloudEvents put their DNS name into Origin, which no browser does. */
+  private static final Pattern SENDER = Pattern.compile("[\\w-]{1,63}\\.[\\w.-]{1,253}");
 
   /** An origin as browsers write it; empty if the text is none. */
   public static Optional<String> normalize(String text) {
@@ -29,7 +32,10 @@ public record OriginPolicy(Set<String> allowed) {
     if (!origin.matches()) {
       return Optional.empty();
     }
-    String usualPort = origin.group(1).startsWith("https:") ? ":443" : ":80";
+    String usualPort =
+        origin.group(1).startsWith("https:")
+            ? ":443"
+            : origin.group(1).startsWith("http:") ? ":80" : "";
     return Optional.of(
         origin.group(1)
             + (origin.group(2) == null || origin.group(2).equals(usualPort)
@@ -40,10 +46,18 @@ public record OriginPolicy(Set<String> allowed) {
   /** Throws 403, or adds the headers of CORS to the response. */
   void admit(Exchange exchange) {
     HttpHeaders response = exchange.response().headers();
-    String origin = exchange.header("Origin");
-    if (origin == null ? isOfOtherPage(exchange.request()) : !allowed.contains(origin)) {
+    String said = exchange.header("Origin");
+    String origin = said != null && SENDER.matcher(said).matches() ? null : said;
+    boolean isOfAllowedPage =
+        origin == null
+            ? hasAllowedReferer(exchange.request())
+            : allowed.contains(origin.toLowerCase(Locale.ROOT));
+    if (!isOfAllowedPage && (origin != null || isOfOtherPage(exchange.request()))) {
       throw new Problem(
           403, "a web page can use this API only if its origin is in allowed_origins");
+    }
+    if (isOfAllowedPage) { // or the browser would discard the image that it has asked for
+      response.set("cross-origin-resource-policy", "cross-origin");
     }
     if (origin != null) {
       response
@@ -51,21 +65,23 @@ public record OriginPolicy(Set<String> allowed) {
           .set(HttpHeaderNames.ACCESS_CONTROL_ALLOW_CREDENTIALS, "true")
           .set(
               HttpHeaderNames.ACCESS_CONTROL_EXPOSE_HEADERS,
-              "ETag, Retry-After, Nats-Omitted-Headers")
+              "ETag, Retry-After, Accept-Ranges, Content-Range, WWW-Authenticate, Nats-Omitted-Headers")
           .set(HttpHeaderNames.VARY, "Origin");
     }
+  }
+
+  private boolean hasAllowedReferer(HttpRequest request) {
+    String referer = request.headers().get(HttpHeaderNames.REFERER);
+    return referer != null && allowed.stream().anyMatch(origin -> referer.startsWith(origin + '/'));
   }
 
   /**
    * A browser sends no Origin with the GET of an image, a frame, or a page that has rebound its DNS
    * name to this server.
    */
-  private boolean isOfOtherPage(HttpRequest request) {
+  private static boolean isOfOtherPage(HttpRequest request) {
     HttpHeaders headers = request.headers();
-    String referer = headers.get(HttpHeaderNames.REFERER);
-    if (referer != null && allowed.stream().anyMatch(origin -> referer.startsWith(origin + '/'))) {
-      return false;
-    }
+
     String site = headers.get("Sec-Fetch-Site");
     if (site != null) {
       return !site.equals("none") && !site.equals("same-origin");

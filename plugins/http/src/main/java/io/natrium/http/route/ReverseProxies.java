@@ -9,9 +9,13 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** The proxies whose {@code X-Forwarded-For} is believed. Immutable. */
 public record ReverseProxies(List<IpSubnetFilterRule> networks) {
+  /** Azure's Application Gateway and IIS add the client's port. */
+  private static final Pattern WITH_PORT = Pattern.compile("(\\[[^]]+]|[0-9.]+):[0-9]{1,5}");
 
   /**
    * An address, or a network in CIDR notation; empty if the text is neither. Names are not
@@ -39,7 +43,8 @@ public record ReverseProxies(List<IpSubnetFilterRule> networks) {
     String[] hops =
         String.join(",", exchange.request().headers().getAll("X-Forwarded-For")).split(",", -1);
     for (int i = hops.length - 1; i >= 0 && isTrusted(client); i--) {
-      client = NetUtil.toAddressString(address(hops[i].strip()));
+      Matcher hop = WITH_PORT.matcher(hops[i].strip());
+      client = NetUtil.toAddressString(address(hop.matches() ? hop.group(1) : hops[i].strip()));
     }
     return client;
   }

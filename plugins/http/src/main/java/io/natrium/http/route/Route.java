@@ -3,7 +3,9 @@ package io.natrium.http.route;
 import io.natrium.http.wire.Problem;
 import io.natrium.spi.wire.Quoted;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
 /**
  * The routes, with the names and parameters that each takes. The last name is the rest of the path.
@@ -11,11 +13,15 @@ import java.util.List;
 enum Route {
   PUBLISH("publish", 1, "POST", ""),
   REQUEST("request", 1, "POST", "timeout inbox_prefix"),
-  SUBSCRIBE("subscribe", 1, "GET", "queue"),
-  STORE("streams", 2, "POST", "inbox_prefix"),
-  READ("streams", 1, "GET", "filter start_seq start_time only_new inbox_prefix"),
-  KEY("kv", 2, "GET, HEAD, PUT, DELETE", "inbox_prefix"),
-  OBJECT("objects", 2, "GET, HEAD, PUT, DELETE", "inbox_prefix"),
+  SUBSCRIBE("subscribe", 1, "GET", "queue lastEventId"),
+  STORE("streams", 2, "POST", "js_domain inbox_prefix"),
+  READ(
+      "streams",
+      1,
+      "GET",
+      "filter start_seq start_time only_new lastEventId js_domain inbox_prefix"),
+  KEY("kv", 2, "GET, HEAD, PUT, DELETE", "js_domain inbox_prefix"),
+  OBJECT("objects", 2, "GET, HEAD, PUT, DELETE", "js_domain inbox_prefix"),
   DESCRIPTION("openapi.json", 0, "GET, HEAD", "");
 
   private final String prefix;
@@ -57,12 +63,28 @@ enum Route {
     return this == SUBSCRIBE || this == READ;
   }
 
-  /** Refuses a misspelt parameter, except where the senders of webhooks add their own. */
-  void checkParameter(String name) {
-    if (this != PUBLISH
-        && this != STORE
-        && !name.equals("access_token")
-        && !parameters.contains(name)) {
+  /**
+   * The route's own parameters. Refuses a misspelt one, except where the senders of webhooks add
+   * theirs.
+   */
+  Map<String, String> parameters(String query) {
+    Map<String, String> found = new HashMap<>();
+    for (String parameter : query.split("&", -1)) {
+      String[] pair = parameter.split("=", 2);
+      // Some encoders escape the underscore. A sender's own names need not be decodable.
+      String name = pair[0].replace("%5F", "_").replace("%5f", "_");
+      if (!parameter.isEmpty()
+          && takes(name)
+          && found.put(name, pair.length == 1 ? "" : Target.decode(pair[1])) != null) {
+        throw new Problem(400, "the parameter " + name + " stands more than once");
+      }
+    }
+    return found;
+  }
+
+  private boolean takes(String name) {
+    boolean isOwn = name.equals("access_token") || parameters.contains(name);
+    if (!isOwn && this != PUBLISH && this != STORE) {
       throw new Problem(
           400,
           "unknown parameter "
@@ -70,5 +92,6 @@ enum Route {
               + "; this route takes "
               + (parameters.isEmpty() ? "none" : String.join(", ", parameters)));
     }
+    return isOwn;
   }
 }

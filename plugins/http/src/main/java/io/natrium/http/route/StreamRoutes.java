@@ -1,10 +1,12 @@
 package io.natrium.http.route;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
+import io.natrium.http.jetstream.MessageId;
 import io.natrium.http.jetstream.StreamClient;
+import io.natrium.http.jetstream.StreamFeed;
 import io.natrium.http.jetstream.StreamReader;
+import io.natrium.http.wire.Exchange;
 import io.natrium.http.wire.Problem;
+import io.natrium.http.wire.Stages;
 import io.natrium.spi.json.JsonOut;
 import io.natrium.spi.session.Headers;
 import java.time.Instant;
@@ -15,65 +17,71 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.regex.Pattern;
 
 /** Stores in a stream, and reads it as events. */
 final class StreamRoutes {
-  private static final Pattern NAME = Pattern.compile("[^\\p{Cntrl}\\p{Z}.*>/\\\\]+");
-  private static final int MAX_NAME_BYTES = 255;
+
   private static final Instant MAX_TIME = Instant.EPOCH.plusNanos(Long.MAX_VALUE);
 
   private StreamRoutes() {}
 
-  private static StreamClient stream(ApiRequest request) {
-    String name = request.names().get(0);
-    if (name.getBytes(UTF_8).length > MAX_NAME_BYTES || !NAME.matcher(name).matches()) {
-      throw new Problem(400, "the stream's name is not valid");
-    }
-    return new StreamClient(request.caller(), name);
-  }
-
   static CompletableFuture<Void> store(ApiRequest request) {
-    StreamClient stream = stream(request);
+    StreamClient stream = request.stream(request.names().get(0));
     String subject = Target.subject(request.names().get(1));
-    Headers headers = request.headersWithId().with("Nats-Expected-Stream", stream.name());
+    Headers headers = request.headersWithId();
     return request
         .payload()
-        .thenCompose(payload -> stream.store(subject, headers, payload))
-        .thenCompose(ack -> request.response().send(200, new JsonOut().tree(ack.members())));
+        .thenCompose(payload -> stream.post(subject, headers, payload))
+        .thenCompose(
+            ack ->
+                request
+                    .response()
+                    .send(
+                        ack.isPresent() ? 200 : 202,
+                        new JsonOut()
+                            .tree(ack.map(stored -> stored.json().members()).orElse(Map.of()))));
+  }
+
+  /** Where a reader resumes. Polyfills of EventSource say it in a parameter. */
+  static Optional<MessageId> lastEventId(Exchange exchange, Map<String, String> query) {
+    String header = exchange.header("Last-Event-ID");
+    String text =
+        header == null || header.isEmpty() ? query.getOrDefault("lastEventId", "") : header;
+    return text.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            MessageId.parse(text)
+                .orElseThrow(
+                    () ->
+                        new Problem(
+                            400, "Last-Event-ID must be a sequence number or the ID of an event")));
   }
 
   static CompletableFuture<Void> read(ApiRequest request) {
     String filter =
         Optional.ofNullable(request.query().get("filter")).map(Target::filter).orElse("");
     StreamReader.Start asked = start(request.query());
-    String seen = request.exchange().header("Last-Event-ID");
+    Optional<MessageId> seen = lastEventId(request.exchange(), request.query());
     StreamReader.Start start =
-        seen == null || seen.isEmpty()
-            ? asked
-            : StreamReader.Start.after(Target.sequence("Last-Event-ID", seen));
-    StreamReader reader = new StreamReader(stream(request), filter, start);
-    return reader.closeAfter(
-        reader
-            .open()
+        seen.map(id -> StreamReader.Start.after(id.sequence())).orElse(asked);
+    StreamFeed feed =
+        new StreamFeed(
+            request.stream(request.names().get(0)), filter, start, request.rules().uniqueIds());
+    return Stages.andFinally(
+        feed.open(seen.map(MessageId::mark).orElse(""))
             .thenCompose(
-                pending -> {
-                  EventStream events = new EventStream(request.exchange());
-                  if (start.equals(StreamReader.Start.NEW)) {
-                    events.position(reader.cursor());
+                isReset -> {
+                  EventStream events =
+                      new EventStream(
+                          request.exchange(), isReset ? seen : seen.map(any -> feed.start()));
+                  if (isReset) {
+                    events.reset(feed.start());
+                  } else if (start.equals(StreamReader.Start.NEW)) {
+                    events.position(feed.start());
                   }
-                  return events.run(
-                      () ->
-                          reader
-                              .next()
-                              .thenAccept(
-                                  batch -> {
-                                    if (!batch.isEmpty()) {
-                                      reader.takeGap().ifPresent(events::gap);
-                                    }
-                                    batch.forEach(events::add);
-                                  }));
-                }));
+                  return events.run(() -> feed.step(events));
+                }),
+        feed::close);
   }
 
   private static StreamReader.Start start(Map<String, String> query) {
@@ -85,7 +93,8 @@ final class StreamRoutes {
     }
     List<StreamReader.Start> starts = new ArrayList<>();
     if (sequence != null) {
-      starts.add(StreamReader.Start.at(Math.max(1, Target.sequence("start_seq", sequence))));
+      long first = Target.sequence("start_seq", sequence);
+      starts.add(first == 0 ? StreamReader.Start.FIRST : StreamReader.Start.at(first));
     }
     if (time != null) {
       starts.add(StreamReader.Start.at(time(time)));
@@ -96,7 +105,7 @@ final class StreamRoutes {
     if (starts.size() > 1) {
       throw new Problem(400, "give only one of start_seq, start_time and only_new");
     }
-    return starts.isEmpty() ? StreamReader.Start.at(1) : starts.get(0);
+    return starts.isEmpty() ? StreamReader.Start.FIRST : starts.get(0);
   }
 
   private static Instant time(String text) {

@@ -9,32 +9,20 @@ import io.natrium.spi.wire.Quoted;
 import java.net.URLDecoder;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
-import java.util.HashMap;
-import java.util.Map;
 import java.util.regex.Pattern;
 
-/** The path and query of a request, decoded. Immutable. */
-record Target(String path, Map<String, String> query) {
+/** The path and query of a request, still encoded. Immutable. */
+record Target(String path, String query) {
   /** Leaves room in a control line for the API's prefix and a reply subject. */
   private static final int MAX_SUBJECT_BYTES = 2048;
 
-  private static final int MAX_PARAMETERS = 16;
   private static final Pattern AUTHORITY = Pattern.compile("^(?i)https?://[^/?]*");
   private static final Pattern NUMBER = Pattern.compile("[0-9]{1,18}");
 
   static Target of(String uri) {
     String[] parts =
         (uri.startsWith("/") ? uri : AUTHORITY.matcher(uri).replaceFirst("")).split("\\?", 2);
-    Map<String, String> query = new HashMap<>();
-    for (String parameter :
-        parts.length == 1 ? new String[0] : parts[1].split("&", MAX_PARAMETERS)) {
-      String[] pair = parameter.split("=", 2);
-      if (!parameter.isEmpty()
-          && query.put(decode(pair[0]), pair.length == 1 ? "" : decode(pair[1])) != null) {
-        throw new Problem(400, "a parameter stands more than once");
-      }
-    }
-    return new Target(parts[0], query);
+    return new Target(parts[0], parts.length == 1 ? "" : parts[1]);
   }
 
   /**

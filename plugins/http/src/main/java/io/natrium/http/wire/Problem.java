@@ -62,6 +62,13 @@ public final class Problem extends RuntimeException {
     return new Problem(status, detail, errorCode, other);
   }
 
+  /** For a write, 4xx promises that nothing was done. */
+  public Problem ofWrite() {
+    return status < 500 && fate == Fate.UNKNOWN
+        ? new Problem(503, "the request may have had its effect: " + detail, errorCode, fate)
+        : this;
+  }
+
   public int status() {
     return status;
   }

@@ -62,6 +62,7 @@ public final class Response {
     this.exchange = exchange;
     this.request = request;
     headers.set(HttpHeaderNames.CACHE_CONTROL, HttpHeaderValues.NO_STORE);
+    SAFEGUARDS.forEach(headers::set);
   }
 
   /** The headers, which may change until the response begins. */
@@ -132,7 +133,7 @@ public final class Response {
 
   private void completeHeaders(boolean hasLength) {
     headers.set(HttpHeaderNames.DATE, connection.date());
-    SAFEGUARDS.forEach(headers::set);
+
     if (!hasLength || !HttpUtil.isKeepAlive(request) || !exchange.body().isSkippable()) {
       connection.retire();
     }
@@ -209,7 +210,7 @@ public final class Response {
   }
 
   private CompletableFuture<Void> refuse(Problem problem) {
-    if (problem.status() == 401) {
+    if (problem.status() == 401 && !headers.contains(HttpHeaderNames.WWW_AUTHENTICATE)) {
       headers.add(
           HttpHeaderNames.WWW_AUTHENTICATE,
           List.of("Basic realm=\"nats\", charset=\"UTF-8\"", "Bearer realm=\"nats\""));

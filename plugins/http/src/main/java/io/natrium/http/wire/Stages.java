@@ -30,6 +30,15 @@ public final class Stages {
     return stage.exceptionallyCompose(failure -> other.apply(Problem.of(failure)));
   }
 
+  /** Cleans up when a stage is over, and keeps its outcome. */
+  public static <T> CompletableFuture<T> andFinally(
+      CompletableFuture<T> stage, Supplier<CompletableFuture<Void>> cleanUp) {
+    return stage
+        .handle((done, failure) -> cleanUp.get())
+        .thenCompose(cleaned -> cleaned)
+        .thenCompose(cleaned -> stage);
+  }
+
   /**
    * Repeats a step while it gives true. Each round is a task, so other connections get their turn
    * and no chain of stages grows.

@@ -64,6 +64,10 @@ final class StrictDecoder extends HttpRequestDecoder {
     if (!isOld && !request.protocolVersion().equals(HttpVersion.HTTP_1_1)) {
       return new Problem(400, "use HTTP/1.1");
     }
+    int hosts = request.headers().getAll(HttpHeaderNames.HOST).size();
+    if (hosts > 1 || (hosts == 0 && !isOld)) {
+      return new Problem(400, "a request has one Host header");
+    }
     List<String> codings = request.headers().getAll(HttpHeaderNames.TRANSFER_ENCODING);
     if (!codings.isEmpty()
         && (isOld || codings.size() > 1 || !codings.get(0).equalsIgnoreCase("chunked"))) {

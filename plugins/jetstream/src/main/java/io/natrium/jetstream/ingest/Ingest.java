@@ -44,6 +44,7 @@ public final class Ingest {
   /** What subjects become, null if they stay as they are. */
   private TransformedSubjects subjects;
 
+  private StreamAddress address;
   private Advisories advisories;
   private long nextWarning = Monotonic.nanos();
   private LongConsumer onDue = time -> {};
@@ -53,6 +54,7 @@ public final class Ingest {
     this.log = log;
     this.publishing = publishing;
     subjects = subjects(stream.config());
+    address = new StreamAddress(stream.config().name(), stream.domain());
     atomic =
         new AtomicBatches(
             stream.config(), log, publishing, batches, this::abandoned, time -> onDue.accept(time));
@@ -69,6 +71,7 @@ public final class Ingest {
 
   public void configure(StreamConfig changed) {
     subjects = subjects(changed);
+    address = new StreamAddress(changed.name(), stream.domain());
     atomic.configure(changed);
     fast.configure(changed);
   }
@@ -115,6 +118,7 @@ public final class Ingest {
     headers.release();
     record.message().wrap(ScratchBuffer.NONE);
     transformed.wrap(ScratchBuffer.NONE);
+    address.release();
     publishing.check().release();
     atomic.release();
     fast.release();
@@ -122,6 +126,15 @@ public final class Ingest {
 
   private boolean take(Message message, long now, Answers answers) {
     Message clean = clean(message);
+    boolean isAddressed = StreamAddress.isIn(headers);
+    if (isAddressed) {
+      if (!address.matches(headers)) {
+        reject(message, ErrorCode.STREAM_NOT_MATCH.with(), answers);
+        return true;
+      }
+      clean = address.removeFrom(clean, headers);
+      headers.read(clean);
+    }
     if (subjects != null) {
       clean = transform(clean);
       headers.read(clean);
@@ -157,7 +170,7 @@ public final class Ingest {
     if (outcome == Outcome.WAIT) {
       return false;
     }
-    if (message.replyLength() > 0 && !stream.config().noAck()) {
+    if (message.replyLength() > 0 && (isAddressed || !stream.config().noAck())) {
       answers.add(stream, message);
     }
     return true;

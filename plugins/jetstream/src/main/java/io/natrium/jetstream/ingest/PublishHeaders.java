@@ -73,7 +73,7 @@ public final class PublishHeaders {
   }
 
   /** Where the next line begins. */
-  private int lineEnd(int from, int end) {
+  int lineEnd(int from, int end) {
     int at = from;
     do {
       at = indexOf('\n', at + 1, end);

@@ -10,6 +10,9 @@ public interface PublishTarget {
 
   String name();
 
+  /** The JetStream domain, empty for none. */
+  String domain();
+
   StreamConfig config();
 
   /** The bytes of a PubAck up to its sequence. */

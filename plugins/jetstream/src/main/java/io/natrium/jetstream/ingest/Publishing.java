@@ -160,6 +160,35 @@ public final class Publishing {
     return sequence;
   }
 
+  /** Skips likewise for a publish that has its effect without being stored, and keeps its ID. */
+  public long skip(PublishHeaders headers, long now, Record into) {
+    if (!headers.has(MSG_ID)) {
+      return skip(into);
+    }
+    long sequence = inFlight.take();
+    remember(headers, sequence, now);
+    removal
+        .begin()
+        .add(sequence, sequence)
+        .finishSkipped(
+            into,
+            stream,
+            messages.timeline().stamp(sequence),
+            headers.bytes(),
+            headers.offset(MSG_ID),
+            headers.length(MSG_ID));
+    return sequence;
+  }
+
+  /** Whether the ID of a publish is in the duplicate window, which the answer then says. */
+  public boolean isDuplicate(PublishHeaders headers, long now, Answer answer) {
+    long former = check.duplicate(headers, now);
+    if (former > 0) {
+      answer.duplicate(former);
+    }
+    return former > 0;
+  }
+
   /** Decides likewise on a message that the server itself makes. */
   public Outcome accept(
       Message message, PublishHeaders headers, long now, Record into, Answer answer) {

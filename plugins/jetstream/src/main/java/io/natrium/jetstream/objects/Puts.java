@@ -7,11 +7,13 @@ import io.natrium.jetstream.index.Lookup;
 import io.natrium.jetstream.index.MessageIndex;
 import io.natrium.jetstream.index.Waiter;
 import io.natrium.jetstream.ingest.Answer;
+import io.natrium.jetstream.ingest.PublishHeader;
 import io.natrium.jetstream.ingest.PublishHeaders;
 import io.natrium.jetstream.ingest.Publishing;
 import io.natrium.jetstream.ingest.Publishing.Outcome;
 import io.natrium.jetstream.messages.VersionCounts;
 import io.natrium.shared.log.Record;
+import io.natrium.spi.session.HeaderBlock;
 import io.natrium.spi.session.Message;
 import java.util.ArrayList;
 import java.util.List;
@@ -74,6 +76,9 @@ final class Puts {
    * @param limit former versions to keep; if negative, no more are kept and none is removed
    */
   Outcome decide(String token, int limit, Publish publish) {
+    if (publishing.isDuplicate(publish.headers(), publish.now(), publish.answer())) {
+      return Outcome.ANSWER;
+    }
     Description said = Description.parse(publish.message().payload());
     if (said == null) {
       throw ErrorCode.STREAM_STORE_FAILED.exception("invalid object description");
@@ -145,7 +150,7 @@ final class Puts {
       return Outcome.WAIT;
     }
     leaving.forEach(each -> log.remove(each, publish.now()));
-    publish.answer().stored(publishing.skip(publish.into()));
+    publish.answer().stored(publishing.skip(publish.headers(), publish.now(), publish.into()));
     log.changed(name.object());
     return Outcome.STORE;
   }
@@ -166,7 +171,10 @@ final class Puts {
     if (said == null) {
       throw ErrorCode.STREAM_STORE_FAILED.exception("the object has no version " + name.number());
     }
-    Message message = Message.of(bucket.metaSubject(name.object()), null, ROLLUP, said.json());
+    String id = asked.headers().text(PublishHeader.MSG_ID);
+    byte[] block =
+        id.isEmpty() ? ROLLUP : HeaderBlock.with(new String(ROLLUP, US_ASCII), "Nats-Msg-Id", id);
+    Message message = Message.of(bucket.metaSubject(name.object()), null, block, said.json());
     PublishHeaders headers = new PublishHeaders().read(message);
     Publish publish = new Publish(message, headers, asked.now(), asked.into(), asked.answer());
     return publishing.check().loadDisplaced(message, headers, true) != Lookup.PENDING

@@ -249,6 +249,11 @@ public final class Stream implements PublishTarget {
 
   /** What an acknowledgement begins with, up to the sequence. */
   @Override
+  public String domain() {
+    return domain;
+  }
+
+  @Override
   public byte[] acknowledgement() {
     return acknowledgement;
   }

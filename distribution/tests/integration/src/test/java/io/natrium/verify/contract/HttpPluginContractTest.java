@@ -58,6 +58,8 @@ class HttpPluginContractTest extends PluginContractTest {
         ConfigCase.refused(
             block("trusted_proxies: [nginx]"),
             "2:2: \"nginx\" is not an address or a network such as 10.0.0.0/8"),
+        ConfigCase.refused(
+            block("idempotency_headers: [\"X-*\"]"), "2:2: \"X-*\" cannot be an idempotency key"),
         ConfigCase.refused(block("max_connections: 0"), "2:2: max_connections is at least 1"));
   }
 

@@ -1,0 +1,115 @@
+package io.natrium.http.jetstream;
+
+import io.natrium.http.wire.Problem;
+import io.natrium.http.wire.Stages;
+import io.natrium.shared.jetstream.PubAck;
+import io.natrium.spi.account.AccountExport;
+import io.natrium.spi.account.AccountImport;
+import io.natrium.spi.account.AccountSpec;
+import io.natrium.spi.json.JsonObject;
+import io.natrium.spi.json.JsonOut;
+import io.natrium.spi.link.Advertisement;
+import io.natrium.spi.link.LeafDomains;
+import io.natrium.spi.plugin.PluginContext;
+import io.natrium.spi.session.InternalClient;
+import io.natrium.spi.subject.Subjects;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
+
+/** What the plugin knows of the JetStreams that its messages can reach. Thread: any. */
+public final class JetStreams {
+  private static final int MAX_REMEMBERED = 10_000;
+  private static final LeafDomains.Reach ALONE = new LeafDomains.Reach(List.of(), false, false);
+  private static final LeafDomains.Reach UNKNOWN = new LeafDomains.Reach(List.of(), true, true);
+
+  private record StreamName(String account, String stream) {}
+
+  private final PluginContext context;
+
+  /** The domains of PubAcks, which also reveal streams behind gateways and other servers' links. */
+  private final Map<StreamName, String> answered = new ConcurrentHashMap<>();
+
+  private volatile Optional<LeafDomains> leaves = Optional.empty();
+  private final BooleanSupplier hasLeafNodes;
+
+  /** The supplier says whether the configuration has leaf nodes, whose plugin may be reloading. */
+  public JetStreams(PluginContext context, BooleanSupplier hasLeafNodes) {
+    this.context = context;
+    this.hasLeafNodes = hasLeafNodes;
+    context.whenAvailable(LeafDomains.class, found -> leaves = found);
+  }
+
+  /** Asks with the server's own rights in an account. The stage completes on any thread. */
+  CompletableFuture<JsonObject> ask(String account, String subject, Map<String, ?> body) {
+    return Stages.attempt(
+            () -> {
+              InternalClient client = context.sessions().internal(account, "http");
+              return client
+                  .request(subject, new JsonOut().tree(body).bytes(), StreamClient.TIMEOUT)
+                  .whenComplete((response, failure) -> client.close())
+                  .toCompletableFuture();
+            })
+        .exceptionally(
+            failure -> {
+              throw new Problem(503, "JetStream does not answer: " + failure.getMessage());
+            })
+        .thenApply(ApiErrors::read);
+  }
+
+  void remember(String account, PubAck ack) {
+    if (ack.domain().isEmpty()) {
+      return;
+    }
+    StreamName name = new StreamName(account, ack.stream());
+    if (!ack.domain().equals(answered.get(name))) {
+      if (answered.size() >= MAX_REMEMBERED) {
+        answered.clear();
+      }
+      answered.put(name, ack.domain());
+    }
+  }
+
+  /**
+   * The other domains in which a stream may take a subject; empty if they cannot all be asked.
+   *
+   * @param wasTaken whether somebody has received the message
+   */
+  Optional<Set<String>> otherDomains(
+      String account, String stream, String subject, boolean wasTaken) {
+    LeafDomains.Reach reach =
+        leaves.map(all -> all.of(account)).orElse(hasLeafNodes.getAsBoolean() ? UNKNOWN : ALONE);
+    Advertisement own = context.links().advertised();
+    if (reach.isHubAway()
+        || (own.jetStream() && reach.hubs().contains(""))
+        || (wasTaken && reach.hasLeaves())
+        || leavesAccount(account, subject, wasTaken)) {
+      return Optional.empty();
+    }
+    Set<String> domains = new TreeSet<>(reach.hubs());
+    domains.add(answered.getOrDefault(new StreamName(account, stream), ""));
+    domains.removeAll(List.of("", own.domain()));
+    return Optional.of(domains);
+  }
+
+  private boolean leavesAccount(String account, String subject, boolean wasTaken) {
+    AccountSpec spec = context.accounts().spec(account).orElse(AccountSpec.named(account));
+    return spec.imports().stream()
+            .anyMatch(
+                each ->
+                    each instanceof AccountImport.Service service
+                        && Subjects.covers(
+                            service.to().isEmpty() ? service.subject() : service.to(), subject))
+        || (wasTaken
+            && spec.exports().stream()
+                .anyMatch(
+                    each ->
+                        each instanceof AccountExport.Stream export
+                            && Subjects.covers(export.subject(), subject)));
+  }
+}

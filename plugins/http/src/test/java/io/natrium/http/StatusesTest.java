@@ -1,0 +1,126 @@
+package io.natrium.http;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.natrium.http.HttpPeer.Answer;
+import io.natrium.spi.session.InternalClient;
+import io.natrium.spi.session.Message;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+
+/** 2xx means done, 4xx not done, and 5xx possibly done. */
+class StatusesTest extends HttpFixture {
+  private void answer(String subject, String headers, String body) {
+    InternalClient client = server.client();
+    byte[] block = headers.isEmpty() ? null : ("NATS/1.0" + headers + "\r\n\r\n").getBytes(UTF_8);
+    client.subscribe(
+        subject,
+        null,
+        request ->
+            client.publish(
+                Message.of(request.reply(), null, block, body.replace('\'', '"').getBytes(UTF_8))));
+  }
+
+  @Test
+  void shouldLetOnlyTheStreamDecide() throws Exception {
+    start("", JETSTREAM);
+    api("STREAM.CREATE.S", "{'name':'S','subjects':['s'],'max_msgs':3,'discard':'new'}");
+    bucket("b", "");
+    api("STREAM.CREATE.OBJ_o", "{'name':'OBJ_o','subjects':['$O.o.>'],'allow_rollup_hdrs':true}");
+    for (String subject : List.of("*", "$KV.>", "$O.>")) {
+      for (String body :
+          List.of(
+              "",
+              "ok",
+              "{",
+              "{}",
+              "{'error':'no'}",
+              "{'stream':'T','seq':9}",
+              "{'error':{'code':400,'err_code':10060},'stream':'T'}",
+              "{'error':{'code':400,'err_code':10071},'stream':'T'}")) {
+        answer(subject, "", body);
+      }
+    }
+    for (int i = 1; i <= 3; i++) {
+      assertEquals(i, call("POST streams/S/s", "x").is(200).json().number("seq"));
+      assertEquals(i, call("PUT kv/b/k", "x").is(200).json().number("revision"));
+      call("PUT objects/o/n" + i, "x").is(201);
+    }
+    call("POST streams/S/s", "x").is(507);
+    call("POST streams/S/other", "x").is(404);
+    call("POST streams/NONE/other", "x").is(404);
+  }
+
+  @Test
+  void shouldStoreOnlyTheSendersMessageAndOnlyWhereItSays() throws Exception {
+    start("", "jetstream { domain: here }, max_payload: 2000");
+    api(
+        "STREAM.CREATE.S",
+        "{'name':'S','subjects':['s','$KV.none.>'],'no_ack':true,'max_msg_size':50}");
+    call("POST streams/S/s?js_domain=here&domain=example.com", "x".repeat(50)).is(200);
+    call("POST streams/S/s", "x", "Nats-Header-A: b").is(200);
+    HttpPeer events = events("streams/S?js_domain=here");
+    assertFalse(events.data().has("headers"));
+    assertEquals(Map.of("A", List.of("b")), events.data().object("headers").members());
+    call("PUT kv/none/k", "").is(404);
+    call("POST streams/S/s?js_domain=there", "").is(504);
+    call("POST streams/S/s?js_domain=a.b", "").is(400);
+    assertEquals(2, messages("S"));
+
+    bucket("b", "");
+    call("PUT kv/b/k?js_domain=here", "x".repeat(2000)).is(200);
+    api("STREAM.CREATE.C", "{'name':'C','allow_msg_counter':true}");
+    assertEquals("5", call("POST streams/C/C", "", "Nats-Incr: +5").is(200).json().text("val"));
+  }
+
+  @Test
+  void shouldTellWhatIsPermanentAndWhatIsStaged() throws Exception {
+    start("", JETSTREAM);
+    api("STREAM.CREATE.S", "{'name':'S','allow_atomic':true}");
+    call("POST streams/S/S", "", "Nats-Rollup: sub").is(400);
+    call("POST streams/S/S", "", "Nats-Batch-Id: b", "Nats-Batch-Sequence: 1").is(202);
+    assertEquals(0, messages("S"));
+    call(
+            "POST streams/S/S",
+            "",
+            "Nats-Batch-Id: b",
+            "Nats-Batch-Sequence: 2",
+            "Nats-Batch-Commit: 1")
+        .is(200);
+    assertEquals(2, messages("S"));
+  }
+
+  @Test
+  void shouldPassAServicesError() throws Exception {
+    start("", "");
+    for (var code : Map.of("404", 404, "500", 500, "200", 502, "E42", 502).entrySet()) {
+      answer(
+          code.getKey(),
+          "\r\nNats-Service-Error: no\r\nNats-Service-Error-Code: " + code.getKey(),
+          "why");
+      Answer reply = call("POST request/" + code.getKey(), "");
+      assertEquals(code.getValue(), reply.status());
+      assertEquals("why", reply.body());
+    }
+  }
+
+  @Test
+  void shouldNotRefuseARequestThatAServiceHasGot() throws Exception {
+    start("", "authorization { token: old }");
+    CountDownLatch got = new CountDownLatch(1);
+    server.client().subscribe("slow", null, request -> got.countDown());
+    HttpPeer peer = open().begin("POST request/slow?timeout=60s&access_token=old", 0);
+    assertTrue(got.await(WAIT.toSeconds(), TimeUnit.SECONDS));
+    reload("", "authorization { token: new }");
+    peer.answer().is(503);
+    assertEquals(
+        "Bearer realm=\"nats\", error=\"invalid_token\"",
+        call("POST request/slow?access_token=old", "").is(401).headers().get("WWW-Authenticate"));
+  }
+}
