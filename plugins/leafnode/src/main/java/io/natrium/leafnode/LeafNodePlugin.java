@@ -7,6 +7,7 @@ import io.natrium.spi.account.UserCheck;
 import io.natrium.spi.config.ReloadPlan;
 import io.natrium.spi.link.ClusterGossip;
 import io.natrium.spi.link.LeaderHandover;
+import io.natrium.spi.link.LeafDomains;
 import io.natrium.spi.plugin.ConfigHandle;
 import io.natrium.spi.plugin.Declaration;
 import io.natrium.spi.plugin.DrainReason;
@@ -38,6 +39,7 @@ public final class LeafNodePlugin implements ServerPlugin {
   @Override
   public void declare(Declaration declaration) {
     configured = declaration.section(new LeafSection(this::plan, this::boundPort));
+    declaration.provides(LeafDomains.class);
     declaration.uses(ServerProfile.class, true);
     declaration.uses(AccountChanges.class, true);
     declaration.uses(ServerReady.class, false);

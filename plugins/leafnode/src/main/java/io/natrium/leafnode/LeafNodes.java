@@ -13,6 +13,7 @@ import io.natrium.spi.account.UserCheck;
 import io.natrium.spi.config.ReloadPlan;
 import io.natrium.spi.link.ClusterGossip;
 import io.natrium.spi.link.LeaderHandover;
+import io.natrium.spi.link.LeafDomains;
 import io.natrium.spi.plugin.DrainReason;
 import io.natrium.spi.plugin.PluginContext;
 import io.natrium.spi.plugin.ServerProfile;
@@ -76,6 +77,7 @@ final class LeafNodes {
     context.whenAvailable(LeaderHandover.class, remotes::handOverWith);
     port = listener.map(LeafListener::port).orElse(0);
     new LeafDescription(server, remotes, port).register();
+    context.publish(LeafDomains.class, remotes::reach);
     context.whenAvailable(AccountChanges.class, found -> found.ifPresent(defaultDomains::follow));
     context.whenAvailable(ServerReady.class, ready -> ready.ifPresent(sign -> begin()));
   }

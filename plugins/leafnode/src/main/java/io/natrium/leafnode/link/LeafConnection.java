@@ -199,6 +199,7 @@ public abstract class LeafConnection extends LinkConnection {
             this::announce);
     establish(Dialect.LEAF, server.pings());
     peer = other;
+    server.table().admitted(this);
   }
 
   // ---- output

@@ -14,6 +14,9 @@ public final class LeafTable {
   private final Set<LeafConnection> open = ConcurrentHashMap.newKeySet();
   private final Map<String, String> hashes = new ConcurrentHashMap<>();
 
+  /** How many established connections the listener has in each account that has any. */
+  private final Map<String, Integer> accepted = new ConcurrentHashMap<>();
+
   /** The hash of an account, which is too slow to compute for each of many connections. */
   String hashOf(String account) {
     return hashes.computeIfAbsent(account, AccountHash::of);
@@ -23,8 +26,22 @@ public final class LeafTable {
     open.add(connection);
   }
 
+  void admitted(LeafConnection connection) {
+    if (open.contains(connection) && !connection.isSolicited()) {
+      accepted.merge(connection.grant().account(), 1, Integer::sum);
+    }
+  }
+
   void closed(LeafConnection connection) {
-    open.remove(connection);
+    if (open.remove(connection) && connection.isEstablished() && !connection.isSolicited()) {
+      accepted.computeIfPresent(
+          connection.grant().account(), (account, count) -> count == 1 ? null : count - 1);
+    }
+  }
+
+  /** Whether another server has connected to this one in an account. */
+  public boolean hasAccepted(String account) {
+    return accepted.containsKey(account);
   }
 
   /** The connections whose handshake is over, oldest first. */

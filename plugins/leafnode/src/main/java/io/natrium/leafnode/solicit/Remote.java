@@ -2,6 +2,7 @@ package io.natrium.leafnode.solicit;
 
 import io.natrium.leafnode.config.RemoteOptions;
 import io.natrium.leafnode.config.RemoteUrl;
+import io.natrium.leafnode.link.LeafPeer;
 import io.natrium.leafnode.link.LocalServer;
 import io.natrium.leafnode.tunnel.HttpTunnel;
 import io.natrium.leafnode.tunnel.ProxyTunnel;
@@ -101,9 +102,9 @@ final class Remote {
     return secure ? options.tls().or(() -> Optional.of(DEFAULT_TLS)) : options.tls();
   }
 
-  boolean isConnected() {
-    SolicitedConnection now = connection;
-    return now != null && now.isEstablished();
+  /** The other server; empty while there is no established connection. */
+  Optional<LeafPeer> peer() {
+    return Optional.ofNullable(connection).map(SolicitedConnection::peer);
   }
 
   void start() {

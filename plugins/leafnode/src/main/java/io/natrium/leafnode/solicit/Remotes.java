@@ -1,9 +1,11 @@
 package io.natrium.leafnode.solicit;
 
 import io.natrium.leafnode.config.RemoteOptions;
+import io.natrium.leafnode.link.LeafPeer;
 import io.natrium.leafnode.link.LocalServer;
 import io.natrium.spi.config.TlsOptions;
 import io.natrium.spi.link.LeaderHandover;
+import io.natrium.spi.link.LeafDomains;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -18,7 +20,7 @@ public final class Remotes {
   private static final Logger LOG = LoggerFactory.getLogger(Remotes.class);
 
   private final LocalServer server;
-  private Map<RemoteOptions.Name, Remote> running = new HashMap<>();
+  private volatile Map<RemoteOptions.Name, Remote> running = Map.of();
   private boolean stopped;
   private volatile Optional<LeaderHandover> leaders = Optional.empty();
 
@@ -36,9 +38,9 @@ public final class Remotes {
     if (stopped) {
       return;
     }
-    Map<RemoteOptions.Name, Remote> former = running;
+    Map<RemoteOptions.Name, Remote> former = new HashMap<>(running);
     List<Remote> added = new ArrayList<>();
-    running = new HashMap<>();
+    Map<RemoteOptions.Name, Remote> next = new HashMap<>();
     for (RemoteOptions options : enabled()) {
       Remote remote = former.get(options.name());
       if (remote != null && remote.adopt(options)) {
@@ -49,8 +51,9 @@ public final class Remotes {
                 server, options, account -> leaders.ifPresent(found -> found.handOver(account)));
         added.add(remote);
       }
-      running.put(options.name(), remote);
+      next.put(options.name(), remote);
     }
+    running = next;
     former.values().forEach(Remote::close);
     for (Remote remote : added) {
       if (remote.options().tls().filter(TlsOptions::insecure).isPresent()) {
@@ -71,8 +74,32 @@ public final class Remotes {
   public synchronized List<RemoteOptions.Name> disconnected() {
     return enabled().stream()
         .map(RemoteOptions::name)
-        .filter(name -> !running.containsKey(name) || !running.get(name).isConnected())
+        .filter(name -> peerOf(name).isEmpty())
         .toList();
+  }
+
+  /** What an account reaches. Takes no lock, so a loop may ask during a reload. */
+  public LeafDomains.Reach reach(String account) {
+    List<Optional<LeafPeer>> peers =
+        enabled().stream()
+            .map(RemoteOptions::name)
+            .filter(name -> name.account().equals(account))
+            .map(this::peerOf)
+            .toList();
+    List<String> domains =
+        peers.stream()
+            .flatMap(Optional::stream)
+            .map(LeafPeer::abilities)
+            .filter(LeafPeer.Abilities::jetStream)
+            .map(LeafPeer.Abilities::domain)
+            .distinct()
+            .toList();
+    return new LeafDomains.Reach(
+        domains, peers.contains(Optional.empty()), server.table().hasAccepted(account));
+  }
+
+  private Optional<LeafPeer> peerOf(RemoteOptions.Name name) {
+    return Optional.ofNullable(running.get(name)).flatMap(Remote::peer);
   }
 
   /** Dials no more, and leaves the connections alone. */

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 import io.natrium.cluster.ClusterPlugin;
 import io.natrium.jetstream.JetStreamPlugin;
+import io.natrium.kernel.NatsServer;
 import io.natrium.leafnode.LeafNodePlugin;
 import io.natrium.testkit.Await;
 import io.natrium.testkit.EmbeddedServer;
@@ -22,6 +23,7 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
@@ -37,6 +39,11 @@ final class Servers implements AfterEachCallback {
 
   /** Starts a server; {@code leafnodes} has the fields of that block. */
   EmbeddedServer start(String config, String leafnodes) throws IOException {
+    return start(config, leafnodes, builder -> builder);
+  }
+
+  EmbeddedServer start(String config, String leafnodes, UnaryOperator<NatsServer.Builder> more)
+      throws IOException {
     Path file = Files.writeString(Files.createTempFile("leaf", ".conf"), config(config, leafnodes));
     open.push(() -> Files.delete(file));
     EmbeddedServer server =
@@ -44,7 +51,7 @@ final class Servers implements AfterEachCallback {
             EmbeddedServer.start(
                 "",
                 builder ->
-                    builder
+                    more.apply(builder)
                         .configFile(file)
                         .plugin("leafnode", new LeafNodePlugin())
                         .pluginWhenConfigured("cluster", new ClusterPlugin())
