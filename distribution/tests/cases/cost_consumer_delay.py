@@ -1,5 +1,5 @@
-"""Prints the CPU time of a server with 5,000 consumers, each with its own filter and a backlog. It takes 150 s, on Linux."""
-# case: gate=campaign seconds=150 cpu=80 needs=idle
+"""Prints the CPU time of a server with 5,000 consumers, each with its own filter and a backlog. It takes 210 s, on Linux."""
+# case: gate=campaign seconds=210 cpu=80 needs=idle
 
 import time
 import urllib.request
@@ -35,7 +35,7 @@ with single('http: "127.0.0.1:@WS@"\n') as server:
         js.take(last, 1, 60)
         for number in range(20 * CONSUMERS):
             js.pub(f"{stream}.{number % CONSUMERS}.new", "x")
-    measure()  # until the compiler is done and all are late
+    time.sleep(3 * SECONDS)  # until all are late, and the heap keeper has collected the garbage of the set-up
     check("all consumers exist", js.api("INFO")["consumers"] == STREAMS * CONSUMERS)
     share = max(measure(), measure())
     check(f"the whole server takes {share} % of a core, which is under 1", share < 1)
