@@ -175,7 +175,8 @@ class ObjectsTest extends HttpFixture {
                   .replace('\'', '"'))
           .is(200);
       assertEquals("of Java", call("GET objects/o/x", "").is(200).body());
-      call("DELETE objects/o/x", "").is(204);
+      call("DELETE objects/o/x", "", "If-Match: other").is(412);
+      call("DELETE objects/o/x", "", "If-Match: " + nuid).is(204);
     }
     assertEquals("of Java", call("GET objects/o/ab%3F", "").is(200).body());
     call("PUT objects/o/ab%3F", "new").is(200);

@@ -32,7 +32,7 @@ class RetriesTest extends HttpFixture {
             + name
             + ".C.>','$O."
             + name
-            + ".M.>'],'discard':'new','allow_rollup_hdrs':true"
+            + ".M.>'],'discard':'new','allow_direct':true,'allow_rollup_hdrs':true"
             + more
             + '}');
   }

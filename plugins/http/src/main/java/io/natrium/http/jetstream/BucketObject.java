@@ -165,6 +165,19 @@ public final class BucketObject {
             });
   }
 
+  /** The condition for a write of this name. A client knows a link by the ETag of its target. */
+  CompletableFuture<Precondition> onLink(ObjectInfo current, Precondition condition) {
+    if (!current.exists() || current.ownsChunks() || condition.isEmpty()) {
+      return CompletableFuture.completedFuture(condition);
+    }
+    return Stages.recover(
+        find().thenApply(target -> condition.replace(target.info.etag(), current.etag())),
+        problem ->
+            problem.status() < 500
+                ? CompletableFuture.completedFuture(condition)
+                : CompletableFuture.failedFuture(problem));
+  }
+
   /** The fields of an empty object. Clients take the time from the message. */
   Map<String, Object> describe(String nuid) {
     return new TreeMap<>(
@@ -187,26 +200,31 @@ public final class BucketObject {
     return stream
         .caller()
         .requirePublish(stream.subject("STREAM.PURGE"))
-        .thenCompose(may -> Stages.recover(markDeleted(condition), this::failUnlessRetry));
+        .thenCompose(
+            may ->
+                Stages.recover(
+                    info()
+                        .thenCompose(
+                            current ->
+                                onLink(current, condition)
+                                    .thenCompose(own -> markDeleted(current, own))),
+                    this::failUnlessRetry));
   }
 
-  private CompletableFuture<Void> markDeleted(Precondition condition) {
-    return info()
-        .thenCompose(
-            current ->
-                replace(
-                    current,
-                    former -> {
-                      condition.checkWrite(former.exists() ? former.etag() : null);
-                      if (!former.exists()) {
-                        throw new Problem(404, "object not found");
-                      }
-                      Map<String, Object> deleted = new TreeMap<>(former.json().members());
-                      deleted.putAll(describe(former.nuid()));
-                      deleted.put("deleted", true);
-                      deleted.remove("digest");
-                      return new JsonObject(deleted);
-                    }))
+  private CompletableFuture<Void> markDeleted(ObjectInfo current, Precondition condition) {
+    return replace(
+            current,
+            former -> {
+              condition.checkWrite(former.exists() ? former.etag() : null);
+              if (!former.exists()) {
+                throw new Problem(404, "object not found");
+              }
+              Map<String, Object> deleted = new TreeMap<>(former.json().members());
+              deleted.putAll(describe(former.nuid()));
+              deleted.put("deleted", true);
+              deleted.remove("digest");
+              return new JsonObject(deleted);
+            })
         .thenRun(() -> {});
   }
 

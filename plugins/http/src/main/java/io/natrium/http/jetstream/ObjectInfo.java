@@ -83,12 +83,14 @@ public record ObjectInfo(long sequence, String id, JsonObject json) {
   }
 
   public String etag() {
-    return Precondition.etag(nuid());
+    return Precondition.etag(ownsChunks() ? nuid() : "link" + sequence);
   }
 
   public Map<String, List<String>> headers() {
     Map<String, List<String>> headers = new LinkedHashMap<>();
-    json.object("headers")
+    JsonObject written = json.object("headers");
+    // Older versions of the Rust client wrap them.
+    (written.members().get("inner") instanceof Map ? written.object("inner") : written)
         .members()
         .forEach(
             (name, values) ->

@@ -57,11 +57,14 @@ public record Precondition(List<String> ifMatch, List<String> ifNoneMatch) {
 
   /** The same condition on plain revisions. Tags with another mark stay, and match nothing. */
   Precondition withoutMark(String mark) {
-    UnaryOperator<String> plain = tag -> tag.replace('-' + mark + '"', "\"");
-    return mark.isEmpty()
-        ? this
-        : new Precondition(
-            ifMatch.stream().map(plain).toList(), ifNoneMatch.stream().map(plain).toList());
+    return mark.isEmpty() ? this : replace('-' + mark + '"', "\"");
+  }
+
+  /** The same condition with another text in its tags. */
+  Precondition replace(String text, String other) {
+    UnaryOperator<String> change = tag -> tag.replace(text, other);
+    return new Precondition(
+        ifMatch.stream().map(change).toList(), ifNoneMatch.stream().map(change).toList());
   }
 
   /** The only revision that meets the condition, if it names one. */

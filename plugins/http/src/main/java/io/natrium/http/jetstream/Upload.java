@@ -39,13 +39,14 @@ public final class Upload {
   private final BucketObject object;
   private final StreamClient stream;
   private final Exchange exchange;
-  private final Precondition condition;
+
   private final ChunkSweeper sweeper;
   private final OpenUploads.Chunks own;
   private final String nuid = Caller.uniqueToken();
   private final int chunkSize;
   private final MessageDigest digest = ObjectInfo.newDigest();
   private final ArrayDeque<CompletableFuture<PubAck>> inFlight = new ArrayDeque<>();
+  private Precondition condition;
   private long size;
   private long chunks;
   private long lastSequence;
@@ -70,21 +71,26 @@ public final class Upload {
         .thenCompose(may -> caller.requirePublish(own.subject()))
         .thenCompose(may -> onLoop(sweeper.whenFreed(own)))
         .thenCompose(freed -> object.info())
-        .thenCompose(
-            former ->
-                (object.hasWritten(former)
-                        ? object.isRetry()
-                        : CompletableFuture.completedFuture(false))
-                    .thenCompose(
-                        isRetry ->
-                            isRetry
-                                ? skip()
-                                : Stages.recover(
-                                    Stages.attempt(() -> store(former, headers)),
-                                    problem ->
-                                        object
-                                            .failUnlessRetry(problem)
-                                            .thenCompose(retried -> skip()))));
+        .thenCompose(former -> storeOnce(former, headers));
+  }
+
+  private CompletableFuture<Result> storeOnce(
+      ObjectInfo former, Map<String, List<String>> headers) {
+    CompletableFuture<Boolean> asked =
+        object.hasWritten(former) ? object.isRetry() : CompletableFuture.completedFuture(false);
+    return asked.thenCompose(
+        isRetry -> {
+          if (isRetry) {
+            return skip();
+          }
+          CompletableFuture<Result> stored =
+              object
+                  .onLink(former, condition)
+                  .thenAccept(resolved -> condition = resolved)
+                  .thenCompose(resolved -> store(former, headers));
+          return Stages.recover(
+              stored, problem -> object.failUnlessRetry(problem).thenCompose(retried -> skip()));
+        });
   }
 
   private CompletableFuture<Void> onLoop(CompletableFuture<Void> stage) {
