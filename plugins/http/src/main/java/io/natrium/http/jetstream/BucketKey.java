@@ -50,7 +50,12 @@ public final class BucketKey {
                 read()
                     .thenApply(
                         entry -> {
-                          String mark = needsMark ? MessageId.markOf(info) : "";
+                          String mark =
+                              !needsMark
+                                  ? ""
+                                  : MessageId.mayStartOver(info)
+                                      ? MessageId.markOf(entry.time())
+                                      : MessageId.markOf(info);
                           return new Value(
                               entry.message(),
                               etag(entry.sequence(), mark),
@@ -67,7 +72,7 @@ public final class BucketKey {
   }
 
   private String etag(long revision, String mark) {
-    return Precondition.etag(new MessageId(revision, uniqueIds ? mark : "").text());
+    return Precondition.etag(new MessageId(revision, uniqueIds ? mark : "", 0).text());
   }
 
   private CompletableFuture<Stored> read() {
@@ -133,17 +138,37 @@ public final class BucketKey {
                   needsMark && info.isEmpty()
                       ? stream.caller().requirePublish(stream.api().forKey(subject))
                       : Stages.done();
-              return permitted.thenCompose(
-                  may -> {
-                    String mark = needsMark ? MessageId.markOf(info) : "";
-                    return target
-                        .writeOrForward(headers, value, condition.withoutMark(mark))
-                        .thenApply(
-                            ack ->
-                                new Written(
-                                    ack.sequence(), etag(ack.sequence(), mark), ack.isDuplicate()));
-                  });
+              return permitted
+                  .thenCompose(
+                      may -> target.markIf(needsMark, info, Map.of("last_by_subj", target.subject)))
+                  .thenCompose(
+                      mark -> target.writeOrForward(headers, value, condition.withoutMark(mark)))
+                  .thenCompose(
+                      ack ->
+                          Stages.recover(
+                                  target.markIf(uniqueIds, info, Map.of("seq", ack.sequence())),
+                                  problem ->
+                                      CompletableFuture.failedFuture(
+                                          problem.with(Problem.Fate.UNKNOWN)))
+                              .thenApply(
+                                  mark ->
+                                      new Written(
+                                          ack.sequence(),
+                                          etag(ack.sequence(), mark),
+                                          ack.isDuplicate())));
             });
+  }
+
+  /** Where a bucket may start over, only its own time tells an entry from a former one. */
+  private CompletableFuture<String> markIf(
+      boolean isNeeded, Optional<JsonObject> info, Map<String, ?> entry) {
+    if (!isNeeded || !MessageId.mayStartOver(info)) {
+      return CompletableFuture.completedFuture(isNeeded ? MessageId.markOf(info) : "");
+    }
+    return StreamClient.messageOf(
+            stream.all().ask(stream.caller().account(), stream.subject("STREAM.MSG.GET"), entry))
+        .thenApply(found -> MessageId.markOf(found.map(Stored::time).orElse("")))
+        .whenCompleteAsync((mark, failure) -> {}, stream.loop());
   }
 
   /** An update or a first put needs no permission to read. */

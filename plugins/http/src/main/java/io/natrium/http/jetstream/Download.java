@@ -38,7 +38,8 @@ public final class Download {
     info = found.info();
     exchange = stream.caller().exchange();
     reader =
-        new StreamReader(stream, found.place().chunkSubject(info.nuid()), StreamReader.Start.at(1));
+        new StreamReader(
+            stream, found.place().chunkSubject(info.nuid()), StreamReader.Start.at(1), 0);
     this.range = range;
     this.begin = begin;
   }

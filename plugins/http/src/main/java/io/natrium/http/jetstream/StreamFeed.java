@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 
 /**
  * A stream for a reader that must miss nothing unawares. Each sequence after its start is
@@ -41,6 +42,10 @@ public final class StreamFeed {
   private final StreamClient stream;
   private final String filter;
   private final boolean uniqueIds;
+
+  /** That of the client's last ID, empty for none. */
+  private final String knownMark;
+
   private StreamReader reader;
   private Holes holes = Holes.ANY;
   private String mark = "";
@@ -51,6 +56,9 @@ public final class StreamFeed {
   /** Where the client would resume. */
   private long lastId = StreamReader.UNKNOWN;
 
+  /** By when the last known state of the stream was reached, in microseconds. */
+  private long stateTime;
+
   /**
    * The stream has reached this sequence, and the reader has yet to look at what lies before it.
    */
@@ -60,40 +68,53 @@ public final class StreamFeed {
 
   /** The filter is empty for none. */
   public StreamFeed(
-      StreamClient stream, String filter, StreamReader.Start start, boolean uniqueIds) {
+      StreamClient stream,
+      String filter,
+      StreamReader.Start asked,
+      Optional<MessageId> seen,
+      boolean uniqueIds) {
     this.stream = stream;
     this.filter = filter;
     this.uniqueIds = uniqueIds;
-    reader = new StreamReader(stream, filter, start);
+    knownMark = seen.map(MessageId::mark).orElse("");
+    reader =
+        new StreamReader(
+            stream,
+            filter,
+            seen.map(id -> StreamReader.Start.after(id.sequence())).orElse(asked),
+            seen.map(MessageId::time).orElse(0L));
   }
 
   /**
    * Fails if the user may not read. Gives true if the stream is another one than the client has
    * read, and is therefore read from its start.
-   *
-   * @param knownMark that of the client's last ID, empty for none
    */
-  public CompletableFuture<Boolean> open(String knownMark) {
-    return Stages.recover(
-            reader.open(),
+  public CompletableFuture<Boolean> open() {
+    CompletableFuture<Boolean> replaced =
+        Stages.recover(
+            reader
+                .open()
+                .thenApply(
+                    pending ->
+                        !knownMark.isEmpty() && !knownMark.equals(MessageId.markOf(reader.info()))),
             problem ->
-                reader.info().isPresent() && isOther(knownMark)
-                    ? CompletableFuture.completedFuture(0L)
-                    : CompletableFuture.failedFuture(problem))
-        .thenCompose(
-            pending -> {
-              if (isOther(knownMark)) {
-                StreamReader former = reader;
-                reader = new StreamReader(stream, filter, StreamReader.Start.after(0));
-                return former.close().thenCompose(closed -> open("")).thenApply(opened -> true);
-              }
-              begin(pending);
-              return CompletableFuture.completedFuture(false);
-            });
+                problem.status() == 409 && reader.info().isPresent() && !knownMark.isEmpty()
+                    ? CompletableFuture.completedFuture(true)
+                    : CompletableFuture.failedFuture(problem));
+    return replaced.thenCompose(
+        isReplaced ->
+            (isReplaced ? startOver() : Stages.done())
+                .thenApply(
+                    opened -> {
+                      begin(pending());
+                      return isReplaced;
+                    }));
   }
 
-  private boolean isOther(String knownMark) {
-    return !knownMark.isEmpty() && !knownMark.equals(MessageId.markOf(reader.info()));
+  private CompletableFuture<Void> startOver() {
+    StreamReader former = reader;
+    reader = new StreamReader(stream, filter, StreamReader.Start.after(0), 0);
+    return former.close().thenCompose(closed -> reader.open()).thenRun(() -> {});
   }
 
   private void begin(long pending) {
@@ -111,12 +132,14 @@ public final class StreamFeed {
 
   /** The ID before the first event, for a client that has asked for new messages or resumes. */
   public MessageId start() {
-    return idOf(told);
+    return idOf(told, () -> stateTime);
   }
 
-  private MessageId idOf(long sequence) {
+  private MessageId idOf(long sequence, LongSupplier storedBy) {
     lastId = sequence;
-    return new MessageId(sequence, mark);
+    long time = MessageId.mayStartOver(reader.info()) ? storedBy.getAsLong() : 0;
+    reader.passed(sequence, time);
+    return new MessageId(sequence, mark, time);
   }
 
   /** Tells what has happened since the last step; nothing after some quiet seconds. */
@@ -159,7 +182,7 @@ public final class StreamFeed {
   private void tell(Stored message, Listener listener) {
     tellGap(message.sequence() - 1, listener);
     told = Math.max(told, message.sequence());
-    listener.message(idOf(message.sequence()), message);
+    listener.message(idOf(message.sequence(), () -> MessageId.micros(message.time())), message);
   }
 
   private void tellGap(long upTo, Listener listener) {
@@ -196,7 +219,7 @@ public final class StreamFeed {
                                   () -> {
                                     tellGap(last, listener);
                                     told = last;
-                                    listener.passed(idOf(last));
+                                    listener.passed(idOf(last, () -> stateTime));
                                   }));
             })
         .thenRun(() -> end = StreamReader.UNKNOWN);
@@ -221,6 +244,12 @@ public final class StreamFeed {
   }
 
   private void learn(Optional<JsonObject> info) {
+    info.ifPresent(
+        now ->
+            stateTime =
+                Math.max(
+                    MessageId.micros(now.text("ts")),
+                    MessageId.micros(now.object("state").text("last_ts"))));
     holes = info.map(now -> holes.next(now.object("state"))).orElse(Holes.ANY);
   }
 

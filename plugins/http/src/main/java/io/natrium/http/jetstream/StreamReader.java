@@ -53,12 +53,17 @@ public final class StreamReader {
   private final StreamClient stream;
   private final String filter;
   private Start position;
+
+  /** In microseconds, by when the last seen sequence was stored; 0 if that is not known. */
+  private long seenAt;
+
   private @Nullable OrderedConsumer consumer;
   private Optional<JsonObject> info = Optional.empty();
   private OptionalLong outageStart = OptionalLong.empty();
 
   /** The filter is empty for none. */
-  StreamReader(StreamClient stream, String filter, Start start) {
+  StreamReader(StreamClient stream, String filter, Start start, long seenAt) {
+    this.seenAt = seenAt;
     this.stream = stream;
     this.filter = filter;
     position = start;
@@ -94,12 +99,30 @@ public final class StreamReader {
                         now -> {
                           boolean isSame = isSameStream(now);
                           info = answer;
-                          if (!isSame || now.object("state").number("last_seq") < position.seen) {
+                          if (!isSame || hasStartedOver(now)) {
                             throw new Problem(
                                 409,
                                 "the stream was replaced, or never had sequence " + position.seen);
                           }
                         }));
+  }
+
+  private boolean hasStartedOver(JsonObject now) {
+    JsonObject state = now.object("state");
+    return state.number("last_seq") < position.seen
+        || (seenAt > 0
+            && MessageId.mayStartOver(info)
+            && state.number("messages") > 0
+            && state.number("first_seq") <= position.seen
+            && MessageId.micros(state.text("first_ts")) > seenAt);
+  }
+
+  /** Goes on behind a sequence that was stored by a time, if it has to make another consumer. */
+  void passed(long sequence, long time) {
+    if (sequence >= position.cursor) {
+      position = new Start(Start.after(sequence).policy, position.cursor, sequence);
+      seenAt = time;
+    }
   }
 
   boolean isSameStream(JsonObject now) {

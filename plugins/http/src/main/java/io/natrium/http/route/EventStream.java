@@ -93,7 +93,7 @@ final class EventStream implements StreamFeed.Listener {
     event(
         "reset",
         new JsonOut()
-            .tree(Map.of("detail", "the stream was created again, and is sent from its start")));
+            .tree(Map.of("detail", "the stream has started over, and is sent from its start")));
   }
 
   @Override

@@ -62,13 +62,16 @@ final class StreamRoutes {
         Optional.ofNullable(request.query().get("filter")).map(Target::filter).orElse("");
     StreamReader.Start asked = start(request.query());
     Optional<MessageId> seen = lastEventId(request.exchange(), request.query());
-    StreamReader.Start start =
-        seen.map(id -> StreamReader.Start.after(id.sequence())).orElse(asked);
+
     StreamFeed feed =
         new StreamFeed(
-            request.stream(request.names().get(0)), filter, start, request.rules().uniqueIds());
+            request.stream(request.names().get(0)),
+            filter,
+            asked,
+            seen,
+            request.rules().uniqueIds());
     return Stages.andFinally(
-        feed.open(seen.map(MessageId::mark).orElse(""))
+        feed.open()
             .thenCompose(
                 isReset -> {
                   EventStream events =
@@ -76,7 +79,7 @@ final class StreamRoutes {
                           request.exchange(), isReset ? seen : seen.map(any -> feed.start()));
                   if (isReset) {
                     events.reset(feed.start());
-                  } else if (start.equals(StreamReader.Start.NEW)) {
+                  } else if (seen.isEmpty() && asked.equals(StreamReader.Start.NEW)) {
                     events.position(feed.start());
                   }
                   return events.run(() -> feed.step(events));
