@@ -51,6 +51,7 @@
     <module>plugins/mqtt</module>
     <module>plugins/store-chronicle</module>
     <module>plugins/shared/http-client</module>
+    <module>plugins/shared/jetstream-client</module>
     <module>plugins/shared/jwt-codec</module>
     <module>plugins/shared/link</module>
     <module>plugins/auth-basic</module>
@@ -228,6 +229,11 @@
       <dependency>
         <groupId>io.natrium</groupId>
         <artifactId>natrium-http</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.natrium</groupId>
+        <artifactId>natrium-jetstream-client</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -13,6 +13,10 @@
     <plugin.optional>true</plugin.optional>
   </properties>
   <dependencies>
+    <dependency>
+      <groupId>io.natrium</groupId>
+      <artifactId>natrium-jetstream-client</artifactId>
+    </dependency>
     <!-- Owns the loops and all of Netty; at run time its class loader shows them. -->
     <dependency>
       <groupId>io.natrium</groupId>

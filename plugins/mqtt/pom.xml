@@ -11,6 +11,10 @@
   <name>Natrium plugin: MQTT</name>
   <dependencies>
     <dependency>
+      <groupId>io.natrium</groupId>
+      <artifactId>natrium-jetstream-client</artifactId>
+    </dependency>
+    <dependency>
       <groupId>com.github.ben-manes.caffeine</groupId>
       <artifactId>caffeine</artifactId>
     </dependency>

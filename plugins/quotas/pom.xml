@@ -11,9 +11,13 @@
   <name>Natrium plugin: quotas</name>
   <properties>
     <plugin.optional>true</plugin.optional>
-    <plugin.includes>io/natrium/shared/jwt/Networks.class</plugin.includes>
+    <plugin.includes>io/natrium/shared/jwt/Networks.class, io/natrium/shared/jetstream/**</plugin.includes>
   </properties>
   <dependencies>
+    <dependency>
+      <groupId>io.natrium</groupId>
+      <artifactId>natrium-jetstream-client</artifactId>
+    </dependency>
     <!-- For its networks in CIDR notation. -->
     <dependency>
       <groupId>io.natrium</groupId>

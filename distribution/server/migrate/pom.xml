@@ -13,6 +13,10 @@
   <dependencies>
     <dependency>
       <groupId>io.natrium</groupId>
+      <artifactId>natrium-jetstream-client</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.natrium</groupId>
       <artifactId>natrium-spi</artifactId>
       <scope>provided</scope>
     </dependency>

@@ -118,6 +118,8 @@
         <include>org.pf4j:pf4j</include>
         <!-- For the system plugin. Maven reaches it through other plugins first. -->
         <include>io.natrium:natrium-s2</include>
+        <!-- For migrate, likewise. -->
+        <include>io.natrium:natrium-jetstream-client</include>
       </includes>
       <outputFileNameMapping>${artifact.artifactId}-${artifact.baseVersion}${dashClassifier?}.${artifact.extension}</outputFileNameMapping>
     </dependencySet>

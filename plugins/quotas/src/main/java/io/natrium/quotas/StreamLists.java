@@ -2,9 +2,11 @@ package io.natrium.quotas;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.natrium.shared.jetstream.ApiClient;
+import io.natrium.shared.jetstream.ApiError;
+import io.natrium.shared.jetstream.Leadership;
 import io.natrium.spi.json.JsonObject;
 import io.natrium.spi.json.JsonOut;
-import io.natrium.spi.session.InternalClient;
 import io.natrium.spi.session.Sessions;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -16,6 +18,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -62,7 +65,7 @@ final class StreamLists {
   private void ask(String account) {
     var answers = waiting.remove(account);
     CompletableFuture.completedStage(account)
-        .thenApply(name -> sessions.internal(name, "quotas"))
+        .thenApply(name -> new ApiClient(sessions.internal(name, "quotas")))
         .thenCompose(
             client ->
                 pages(client, new ArrayList<>())
@@ -81,16 +84,19 @@ final class StreamLists {
             });
   }
 
-  private CompletionStage<List<Usage>> pages(InternalClient client, List<Usage> found) {
+  private CompletionStage<List<Usage>> pages(ApiClient client, List<Usage> found) {
     byte[] request =
         new JsonOut().beginObject().name("offset").value(found.size()).endObject().bytes();
+    Future<?> timeout = timer.schedule(client::close, TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
     return client
-        .request("$JS.API.STREAM.LIST", request, TIMEOUT)
+        .request("STREAM.LIST", request)
+        .whenComplete((answer, failure) -> timeout.cancel(false))
         .thenComposeAsync(
             answer -> {
-              JsonObject page = JsonObject.read(new String(answer.payload(), UTF_8));
-              if (page.has("error")) {
-                throw new IllegalStateException(page.object("error").text("description"));
+              JsonObject page = JsonObject.read(new String(answer, UTF_8));
+              Optional<ApiError> error = ApiError.in(page);
+              if (error.isPresent()) {
+                throw new IllegalStateException(error.get().description());
               }
               int before = found.size();
               Set<String> missing = new HashSet<>(page.texts("missing"));
@@ -109,13 +115,11 @@ final class StreamLists {
   private static Usage usage(JsonObject stream, boolean hasAnswered) {
     JsonObject config = stream.object("config");
     JsonObject state = stream.object("state");
-    boolean isLeaderless =
-        stream.has("cluster") && stream.object("cluster").text("leader").isEmpty();
     return new Usage(
         config.text("name"),
         config.texts("subjects"),
         state.number("messages"),
         state.number("bytes"),
-        hasAnswered && !isLeaderless);
+        hasAnswered && !Leadership.isLeaderless(stream));
   }
 }

@@ -50,17 +50,21 @@ final class FileSystemProbe {
     if (directory.getFileSystem().getSeparator().equals("\\")) {
       return Optional.of("Windows neither deletes nor shortens a mapped file");
     }
+    return flawOfType(type(directory)).or(() -> flawOfLinks(present(directory)));
+  }
+
+  private static Path present(Path directory) {
     Path present = directory.toAbsolutePath();
     while (!Files.exists(present) && present.getParent() != null) {
       present = present.getParent();
     }
-    Optional<String> ofType = flawOfType(type(present));
-    return ofType.isPresent() ? ofType : flawOfLinks(present);
+    return present;
   }
 
-  private static String type(Path directory) {
+  /** The type of the file system of a directory, which need not exist; empty if it is not known. */
+  static String type(Path directory) {
     try {
-      return Files.getFileStore(directory).type();
+      return Files.getFileStore(present(directory)).type();
     } catch (IOException noMountTable) {
       LOG.debug("The type of the file system of {} is not known", directory, noMountTable);
       return "";

@@ -3,9 +3,12 @@ package io.natrium.chronicle;
 import io.natrium.spi.json.JsonOut;
 import io.natrium.spi.plugin.PluginContext;
 import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -28,6 +31,7 @@ final class QueueCopier implements Runnable {
 
   private final PluginContext context;
   private final QueueOptions options;
+  private final Function<Path, String> fileSystems;
   private final CompletableFuture<Void> stopped = new CompletableFuture<>();
   private final CountDownLatch stopping = new CountDownLatch(1);
   private int failures;
@@ -36,7 +40,8 @@ final class QueueCopier implements Runnable {
   private volatile long sequence;
   private volatile long lag;
 
-  QueueCopier(PluginContext context, QueueOptions options) {
+  QueueCopier(PluginContext context, QueueOptions options, Function<Path, String> fileSystems) {
+    this.fileSystems = fileSystems;
     this.context = context;
     this.options = options;
   }
@@ -51,7 +56,7 @@ final class QueueCopier implements Runnable {
     FileSystemProbe.flaw(options.directory())
         .ifPresent(flaw -> LOG.warn("{} does not suit a queue: {}", options.directory(), flaw));
     while (!stopped.isDone()) {
-      try (StreamQueue queue = new StreamQueue(options)) {
+      try (StreamQueue queue = open()) {
         if (queue.cursor().sequence() < sequence) {
           LOG.warn(
               "The queue of {} has lost files and is written again. Restart its tailers",
@@ -64,6 +69,16 @@ final class QueueCopier implements Runnable {
         failed(e);
       }
     }
+  }
+
+  private StreamQueue open() throws IOException {
+    Optional<String> danger = FileSystemProbe.flawOfType(fileSystems.apply(options.directory()));
+    if (danger.isPresent() && !options.allowsUnsafe()) {
+      throw new IOException(
+          "%s; choose another dir, or accept that with %s: true"
+              .formatted(danger.get(), QueueOptions.ALLOW_UNSAFE));
+    }
+    return new StreamQueue(options);
   }
 
   /** Only a failure of the queue is thrown, because opening that again reads its last file. */

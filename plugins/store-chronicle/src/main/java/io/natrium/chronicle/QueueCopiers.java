@@ -51,7 +51,9 @@ public final class QueueCopiers implements Function<List<JsonObject>, Completion
   }
 
   private Running start(QueueOptions options) {
-    Running next = new Running(new QueueCopier(context, options), new CompletableFuture<>());
+    Running next =
+        new Running(
+            new QueueCopier(context, options, FileSystemProbe::type), new CompletableFuture<>());
     CompletableFuture<Void> free = released;
     Thread thread =
         threads.newThread(

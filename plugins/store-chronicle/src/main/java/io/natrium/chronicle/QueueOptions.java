@@ -10,17 +10,21 @@ import org.jspecify.annotations.NullMarked;
  *
  * @param directory absolute
  * @param maxSize bytes that its files may take on the disk
+ * @param allowsUnsafe whether it may be on a file system whose failure crashes the JVM
  */
 @NullMarked
-record QueueOptions(String account, String stream, Path directory, long maxSize) {
+record QueueOptions(
+    String account, String stream, Path directory, long maxSize, boolean allowsUnsafe) {
   static final long MIN_SIZE = 64 << 20;
+  static final String ALLOW_UNSAFE = "allow_unsafe_file_system";
 
   static QueueOptions of(JsonObject fields) {
     return new QueueOptions(
         fields.text("account"),
         fields.text("stream"),
         Path.of(fields.text("dir")),
-        fields.number("max_size"));
+        fields.number("max_size"),
+        fields.flag(ALLOW_UNSAFE));
   }
 
   /** In types that the plugin shares with its {@link KeptClasses}. */
@@ -34,7 +38,9 @@ record QueueOptions(String account, String stream, Path directory, long maxSize)
             "dir",
             directory.toString(),
             "max_size",
-            maxSize));
+            maxSize,
+            ALLOW_UNSAFE,
+            allowsUnsafe));
   }
 
   String title() {

@@ -77,7 +77,9 @@ record QueuesSection(Consumer<List<QueueOptions>> onChange)
     if (maxSize < QueueOptions.MIN_SIZE) {
       fields.error("max_size", "a queue needs a max_size of at least 64MB");
     }
-    QueueOptions queue = new QueueOptions(account, stream, directory(fields), maxSize);
+    boolean allowsUnsafe = fields.bool(QueueOptions.ALLOW_UNSAFE).orElse(false);
+    QueueOptions queue =
+        new QueueOptions(account, stream, directory(fields), maxSize, allowsUnsafe);
     fields.finish();
     return queue;
   }

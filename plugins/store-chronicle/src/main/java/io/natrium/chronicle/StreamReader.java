@@ -2,7 +2,10 @@ package io.natrium.chronicle;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.natrium.chronicle.Document.Stored;
+import io.natrium.shared.jetstream.ApiClient;
+import io.natrium.shared.jetstream.ApiError;
+import io.natrium.shared.jetstream.Leadership;
+import io.natrium.shared.jetstream.Stored;
 import io.natrium.spi.json.JsonObject;
 import io.natrium.spi.session.InternalClient;
 import io.natrium.spi.session.Message;
@@ -10,10 +13,12 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
@@ -26,7 +31,6 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 final class StreamReader implements AutoCloseable {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
-  private static final int NO_MESSAGE = 10037;
   private static final int MAX_IN_FLIGHT = 256;
 
   /** Answers beyond so many bytes are dropped, and asked for again. */
@@ -40,7 +44,7 @@ final class StreamReader implements AutoCloseable {
   private final Supplier<InternalClient> clients;
   private final String stream;
   private final CompletableFuture<?> stopped;
-  private @Nullable InternalClient client;
+  private @Nullable ApiClient client;
   private int window = 1;
 
   /** What has confirmed the last batch, and serves the next one. */
@@ -81,7 +85,7 @@ final class StreamReader implements AutoCloseable {
     if (cursor.sequence() == 0 || info.last() < cursor.sequence()) {
       return cursor.sequence() == 0;
     }
-    Stored known =
+    Document.Stored known =
         cursor.lastMessage() == 0
             ? null
             : message(await(ask("MSG.GET", "{\"seq\":" + cursor.lastMessage() + "}")));
@@ -107,7 +111,7 @@ final class StreamReader implements AutoCloseable {
       if (answer.length == 0) {
         break;
       }
-      Stored next = message(answer);
+      Document.Stored next = message(answer);
       long dropped = next == null ? last : next.sequence() - 1;
       if (dropped < reached) {
         throw new IOException("a get was answered with an earlier message");
@@ -127,25 +131,26 @@ final class StreamReader implements AutoCloseable {
 
   private Info info() throws IOException {
     JsonObject info = checked(parse(await(ask("INFO", ""))));
-    if (info.has("cluster") && info.object("cluster").text("leader").isEmpty()) {
+    if (Leadership.isLeaderless(info)) {
       throw new IOException("the stream has no leader");
     }
     return new Info(nanos(info.text("created")), info.object("state").number("last_seq"));
   }
 
   /** Null if the stream has no such message. */
-  private static @Nullable Stored message(byte[] body) throws IOException {
+  private static Document.@Nullable Stored message(byte[] body) throws IOException {
     JsonObject answer = parse(body);
-    if (answer.has("error") && answer.object("error").number("err_code") == NO_MESSAGE) {
+    if (ApiError.in(answer).filter(error -> error.errCode() == ApiError.NO_MESSAGE).isPresent()) {
       return null;
     }
-    JsonObject message = checked(answer).object("message");
-    return new Stored(
-        message.number("seq"),
-        nanos(message.text("time")),
-        message.text("subject"),
-        Base64.getDecoder().decode(message.text("hdrs")),
-        Base64.getDecoder().decode(message.text("data")));
+    Stored found = Stored.in(checked(answer));
+    Message message = found.message();
+    return new Document.Stored(
+        found.sequence(),
+        nanos(found.time()),
+        message.subject(),
+        found.headers(),
+        message.payload());
   }
 
   private static JsonObject parse(byte[] body) {
@@ -153,8 +158,9 @@ final class StreamReader implements AutoCloseable {
   }
 
   private static JsonObject checked(JsonObject answer) throws IOException {
-    if (answer.has("error")) {
-      throw new IOException(answer.object("error").text("description"));
+    Optional<ApiError> error = ApiError.in(answer);
+    if (error.isPresent()) {
+      throw new IOException(error.get().description());
     }
     return answer;
   }
@@ -164,21 +170,20 @@ final class StreamReader implements AutoCloseable {
   }
 
   private CompletableFuture<byte[]> ask(String request, String body) {
-    client = client == null ? clients.get() : client;
-    return client
-        .request("$JS.API.STREAM." + request + "." + stream, body.getBytes(UTF_8), TIMEOUT)
-        .thenApply(Message::payload)
-        .toCompletableFuture();
+    client = client == null ? new ApiClient(clients.get()) : client;
+    return client.request("STREAM." + request + "." + stream, body.getBytes(UTF_8));
   }
 
   private <T> T await(CompletableFuture<T> answer) throws IOException {
     try {
-      CompletableFuture.anyOf(answer, stopped).join();
-      answer.cancel(false);
-      return answer.join();
-    } catch (CompletionException e) {
-      throw new IOException("JetStream does not answer for this account", e.getCause());
+      CompletableFuture.anyOf(answer, stopped).get(TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
+    } catch (ExecutionException | TimeoutException e) {
+      throw new IOException("JetStream does not answer for this account", e);
+    } catch (InterruptedException e) {
+      stopped.complete(null); // the flag stays clear, or it would close the queue's file
     }
+    answer.cancel(false);
+    return answer.join();
   }
 
   /** Closes the client. The next read opens another. */

@@ -4,6 +4,7 @@ import io.natrium.jetstream.JetStreamPlugin;
 import io.natrium.junit.contract.PluginContractTest;
 import io.natrium.junit.contract.PluginJar;
 import io.natrium.kernel.NatsServer;
+import io.natrium.shared.jetstream.ApiPrefix;
 import io.natrium.spi.session.InternalClient;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -20,6 +21,7 @@ class ChroniclePluginContractTest extends PluginContractTest {
   @Override
   protected Path jar() throws IOException {
     return PluginJar.of("store-chronicle", ChroniclePlugin.class)
+        .libraryOf(ApiPrefix.class)
         .libraries("chronicle-", "posix-")
         .write(folder(), "store-chronicle.jar");
   }

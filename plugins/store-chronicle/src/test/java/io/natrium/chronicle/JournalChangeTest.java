@@ -8,6 +8,7 @@ import io.natrium.jetstream.JetStreamPlugin;
 import io.natrium.junit.contract.PluginJar;
 import io.natrium.kernel.NatsServer;
 import io.natrium.kernel.plugin.PluginResult;
+import io.natrium.shared.jetstream.ApiPrefix;
 import io.natrium.shared.log.engine.JournalLog;
 import io.natrium.shared.raft.ReplicatedLog;
 import io.natrium.spi.session.InternalClient;
@@ -83,6 +84,7 @@ class JournalChangeTest {
       assertEquals(0, files(".cq4"));
       Path jar =
           PluginJar.of("store-chronicle", ChroniclePlugin.class)
+              .libraryOf(ApiPrefix.class)
               .libraries("chronicle-", "posix-")
               .write(plugins, "chronicle.jar");
       check(server.loadPlugin(jar).join());

@@ -10,6 +10,9 @@ import io.natrium.jetstream.JetStreamPlugin;
 import io.natrium.kernel.NatsServer;
 import io.natrium.kernel.config.ConfigRejectedException;
 import io.natrium.spi.json.JsonObject;
+import io.natrium.spi.json.JsonOut;
+import io.natrium.spi.plugin.PluginContext;
+import io.natrium.spi.plugin.ServerPlugin;
 import io.natrium.spi.session.InternalClient;
 import io.natrium.spi.session.Message;
 import java.io.IOException;
@@ -18,6 +21,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -49,7 +53,9 @@ class QueueCopierTest {
   }
 
   private String queue() {
-    return "{ stream: S, dir: '" + folder.resolve("queue") + "', max_size: 64MB }";
+    return "{ stream: S, dir: '"
+        + folder.resolve("queue")
+        + "', max_size: 64MB, allow_unsafe_file_system: true }";
   }
 
   private void start(String queues) throws IOException {
@@ -132,6 +138,51 @@ class QueueCopierTest {
     create("limits", "new", "newer");
     reload(queue());
     expect("reset", "1 s.a new", "2 s.a newer");
+  }
+
+  @Test
+  void copiesBesideASubscriberThatAnswersFirst() throws Exception {
+    start("");
+    create("limits", "one", "two");
+    byte[] gone = "{\"error\":{\"err_code\":10037}}".getBytes(UTF_8);
+    client.subscribe("$JS.API.*.MSG.>", null, request -> client.publish(request.reply(), gone));
+    client.subscribe(
+        "$JS.API.*.INFO.*", null, request -> client.publish(request.reply(), new byte[0]));
+    reload(queue());
+    expect("1 s.a one", "2 s.a two");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"nfs4, false, false", "zfs, false, false", "zfs, true, true", "ext4, false, true"})
+  void copiesToAnUnsafeFileSystemOnlyIfTheUserInsists(String type, boolean insists, boolean copies)
+      throws Exception {
+    CompletableFuture<PluginContext> context = new CompletableFuture<>();
+    ServerPlugin host = context::complete;
+    server = configure("").plugin("host", host).build().start();
+    client = server.client("$G");
+    create("limits", "one");
+    QueueOptions options =
+        new QueueOptions("$G", "S", folder.resolve("queue"), QueueOptions.MIN_SIZE, insists);
+    QueueCopier copier =
+        new QueueCopier(context.join(), QueueOptions.of(options.fields()), directory -> type);
+    Thread thread = new Thread(copier);
+    thread.start();
+    try {
+      while (!described(copier).contains(copies ? "\"last_seq\":1" : "allow_unsafe_file_system")) {
+        Thread.sleep(5);
+      }
+      assertEquals(!copies, described(copier).contains("\"error\":\"" + type));
+      assertEquals(copies, Files.exists(options.directory()));
+    } finally {
+      copier.stop();
+      thread.join();
+    }
+  }
+
+  private static String described(QueueCopier copier) {
+    JsonOut out = new JsonOut();
+    copier.describe(out);
+    return out.text();
   }
 
   @ParameterizedTest

@@ -32,7 +32,7 @@ class StreamQueueTest {
   }
 
   private StreamQueue open(String stream) throws IOException {
-    return new StreamQueue(new QueueOptions("A", stream, folder, QueueOptions.MIN_SIZE));
+    return new StreamQueue(new QueueOptions("A", stream, folder, QueueOptions.MIN_SIZE, false));
   }
 
   /** Opens the queue, and goes on from its cursor. */

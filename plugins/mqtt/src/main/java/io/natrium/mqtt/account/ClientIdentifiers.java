@@ -27,6 +27,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -41,6 +42,12 @@ public final class ClientIdentifiers {
 
   private static final Logger LOG = LoggerFactory.getLogger(ClientIdentifiers.class);
   private static final String ALL_SERVERS = "all";
+
+  /**
+   * A server subscribes to this behind its own subject to show that its answers have its name. Up
+   * to 0.5.0 they are empty, as are those of many a subscriber of {@code >}.
+   */
+  private static final String SIGNS = ".signs";
 
   /** A server that is silent for longer loses the session without its consent. */
   private static final Duration HANDOVER = Duration.ofSeconds(2);
@@ -88,7 +95,7 @@ public final class ClientIdentifiers {
       return;
     }
     prefix = "$MQTT.takeover." + requests.domain().token();
-    client.subscribe(prefix + server, null, thread, this::onHandover);
+    listenForHandovers();
     client.subscribe(prefix + ALL_SERVERS, null, thread, this::onAnnounced);
   }
 
@@ -97,8 +104,13 @@ public final class ClientIdentifiers {
    */
   void listenWhileDraining() {
     if (prefix != null) {
-      client.subscribe(prefix + server, null, thread, this::onHandover);
+      listenForHandovers();
     }
+  }
+
+  private void listenForHandovers() {
+    client.subscribe(prefix + server + SIGNS, null, nothing -> {});
+    client.subscribe(prefix + server, null, thread, this::onHandover);
   }
 
   /** The place of a new connection among those of all servers. */
@@ -237,8 +249,15 @@ public final class ClientIdentifiers {
   }
 
   private CompletionStage<Boolean> ask(String holder, byte[] claim, Duration timeout) {
+    boolean isUnsigned =
+        isOtherRunning(holder) && !client.hasLiteralInterest(prefix + holder + SIGNS);
+    Predicate<Message> isOfHolder =
+        reply ->
+            reply.payloadLength() == 0
+                ? isUnsigned
+                : holder.equals(new String(reply.payload(), UTF_8));
     return requests
-        .send(prefix + holder, null, claim, timeout)
+        .send(prefix + holder, null, claim, timeout, isOfHolder)
         .handle(
             (answer, failure) -> {
               if (failure != null) {
@@ -270,7 +289,7 @@ public final class ClientIdentifiers {
     if (reply != null) {
       JsonObject claim = read(message);
       evict(occupants.get(claim.text("id")), claim)
-          .thenRun(() -> client.publish(reply, new byte[0]));
+          .thenRun(() -> client.publish(reply, server.getBytes(UTF_8)));
     }
   }
 

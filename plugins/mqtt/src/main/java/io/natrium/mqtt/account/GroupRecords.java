@@ -2,7 +2,7 @@ package io.natrium.mqtt.account;
 
 import io.natrium.mqtt.group.SharedGroups;
 import io.natrium.mqtt.session.StoredSession;
-import io.natrium.mqtt.stream.StoredPlace;
+import io.natrium.shared.jetstream.StoredPlace;
 
 /** Tells the shared subscriptions of the stored sessions. Thread: the plugin's. */
 record GroupRecords(SharedGroups groups) implements SessionWatch.Listener {

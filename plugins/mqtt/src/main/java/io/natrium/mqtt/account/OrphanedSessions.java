@@ -6,12 +6,12 @@ import io.natrium.mqtt.session.AllowedWill;
 import io.natrium.mqtt.session.Presence;
 import io.natrium.mqtt.session.SessionRecord;
 import io.natrium.mqtt.session.StoredSession;
-import io.natrium.mqtt.stream.StoredPlace;
 import io.natrium.mqtt.stream.StreamException;
 import io.natrium.mqtt.time.MessageAges;
 import io.natrium.mqtt.time.Monotonic;
 import io.natrium.mqtt.will.Claim;
 import io.natrium.mqtt.will.Departure;
+import io.natrium.shared.jetstream.StoredPlace;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -147,9 +147,7 @@ public final class OrphanedSessions implements SessionWatch.Listener {
                 if (failure != null) {
                   LOG.debug("Unable to end an MQTT session, will try again", failure);
                 }
-                if (failure == null
-                    ? !settled
-                    : StreamException.codeOf(failure) != StreamException.NO_STREAM) {
+                if (failure == null ? !settled : !StreamException.lacksStream(failure)) {
                   putUnlessReplaced(due.movedTo(Monotonic.millis() + RETRY_MILLIS));
                 }
                 endDue();

@@ -89,7 +89,7 @@ final class QueueLimits {
   }
 
   private Void onFailure(Throwable failure) {
-    if (StreamException.codeOf(failure) != StreamException.NO_STREAM) {
+    if (!StreamException.lacksStream(failure)) {
       applied = null;
       retriesAt = Monotonic.nanos() + RETRY_NANOS;
       if (retriesAt - warnsAt >= 0 && !StreamException.isCancelled(failure)) {

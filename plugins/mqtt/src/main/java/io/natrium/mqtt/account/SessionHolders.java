@@ -2,9 +2,9 @@ package io.natrium.mqtt.account;
 
 import io.natrium.mqtt.session.ServerProbe;
 import io.natrium.mqtt.session.StoredSession;
-import io.natrium.mqtt.stream.StoredPlace;
 import io.natrium.mqtt.stream.StreamApi;
 import io.natrium.mqtt.time.Monotonic;
+import io.natrium.shared.jetstream.StoredPlace;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;

@@ -6,10 +6,10 @@ import io.natrium.mqtt.codec.PacketException;
 import io.natrium.mqtt.session.ServerProbe;
 import io.natrium.mqtt.session.StoredSession;
 import io.natrium.mqtt.stream.MqttStreams;
-import io.natrium.mqtt.stream.StoredPlace;
 import io.natrium.mqtt.stream.StreamApi;
 import io.natrium.mqtt.stream.StreamException;
 import io.natrium.mqtt.stream.StreamFeed;
+import io.natrium.shared.jetstream.StoredPlace;
 import io.natrium.spi.json.JsonException;
 import io.natrium.spi.json.JsonObject;
 import io.natrium.spi.session.InternalClient;
@@ -120,7 +120,7 @@ final class SessionWatch {
     } else if (!StreamException.isRefusal(failure)) {
       LOG.debug("Unable to read the MQTT sessions, will try again", failure);
     } else {
-      if (StreamException.codeOf(failure) != StreamException.NO_STREAM) {
+      if (!StreamException.lacksStream(failure)) {
         LOG.warn(
             "Unable to read the MQTT sessions, so wills may be late: {}",
             StreamException.causeOf(failure).getMessage());

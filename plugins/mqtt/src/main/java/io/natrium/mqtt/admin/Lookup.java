@@ -7,6 +7,7 @@ import io.natrium.mqtt.stream.MqttStreams;
 import io.natrium.mqtt.stream.StreamApi;
 import io.natrium.mqtt.stream.StreamException;
 import io.natrium.mqtt.time.Monotonic;
+import io.natrium.shared.jetstream.ApiError;
 import io.natrium.spi.json.JsonObject;
 import java.util.List;
 import java.util.Map;
@@ -23,7 +24,7 @@ import java.util.stream.Stream;
  */
 final class Lookup {
   /** Error codes: no such stream, and no JetStream in the account or on the server. */
-  private static final Set<Integer> NO_SESSIONS = Set.of(StreamException.NO_STREAM, 10039, 10076);
+  private static final Set<Integer> NO_SESSIONS = Set.of(ApiError.STREAM_NOT_FOUND, 10039, 10076);
 
   private static final JsonObject NO_CONSUMER = new JsonObject(Map.of());
 
@@ -104,10 +105,10 @@ final class Lookup {
           session.expiry() > 0 ? Optional.of(NO_CONSUMER) : Optional.empty());
     }
     CompletionStage<JsonObject> info =
-        account.api().request("CONSUMER.INFO." + MqttStreams.MESSAGES + '.' + session.key());
+        account.api().fromLeader("CONSUMER.INFO." + MqttStreams.MESSAGES + '.' + session.key());
     return ask(
             "queues of account " + account.name(),
-            StreamApi.unless(StreamException.NO_CONSUMER, info))
+            StreamApi.unless(ApiError.CONSUMER_NOT_FOUND, info))
         .thenApply(read -> read.flatMap(found -> found));
   }
 

@@ -221,7 +221,7 @@ final class Login implements Occupant {
     step =
         next.handle(
             (result, failure) -> {
-              if (StreamException.codeOf(failure) == StreamException.NO_STREAM) {
+              if (StreamException.lacksStream(failure)) {
                 account.checkStreamsAgain();
               }
               return null;

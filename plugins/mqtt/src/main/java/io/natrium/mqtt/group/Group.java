@@ -3,6 +3,7 @@ package io.natrium.mqtt.group;
 import io.natrium.mqtt.stream.LatestRun;
 import io.natrium.mqtt.stream.StreamException;
 import io.natrium.mqtt.time.Monotonic;
+import io.natrium.shared.jetstream.ApiError;
 import io.natrium.spi.json.JsonObject;
 import io.natrium.spi.wire.Quoted;
 import java.util.Map;
@@ -207,7 +208,7 @@ final class Group {
   private Finding onReviewed(@Nullable Finding found, @Nullable Throwable failure) {
     int code = failure == null ? 0 : StreamException.codeOf(failure);
     finding = found == null ? Finding.FAILED : found;
-    if (code == StreamException.NO_STREAM) {
+    if (code == ApiError.STREAM_NOT_FOUND) {
       finding = Finding.GONE;
     }
     boolean lasts = code == WINDOW_OVER_LIMIT || code == StreamException.TOO_MANY_CONSUMERS;

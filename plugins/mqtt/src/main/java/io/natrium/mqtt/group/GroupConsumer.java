@@ -6,6 +6,7 @@ import io.natrium.mqtt.session.TopicSubscription;
 import io.natrium.mqtt.stream.MqttStreams;
 import io.natrium.mqtt.stream.StreamApi;
 import io.natrium.mqtt.stream.StreamException;
+import io.natrium.shared.jetstream.ApiError;
 import io.natrium.spi.json.JsonObject;
 import io.natrium.spi.subject.AccountHash;
 import io.natrium.spi.wire.Quoted;
@@ -79,7 +80,8 @@ final class GroupConsumer {
 
   /** Gives its info, and has it look for subscribers. An application's consumer counts as none. */
   CompletionStage<Optional<JsonObject>> find() {
-    return StreamApi.unless(StreamException.NO_CONSUMER, context.api().request(operation("INFO")))
+    return StreamApi.unless(
+            ApiError.CONSUMER_NOT_FOUND, context.api().fromLeader(operation("INFO")))
         .thenApplyAsync(info -> info.filter(this::isOwn).map(this::adopt), context.thread());
   }
 

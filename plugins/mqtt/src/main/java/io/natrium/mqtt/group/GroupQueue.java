@@ -2,8 +2,8 @@ package io.natrium.mqtt.group;
 
 import io.natrium.mqtt.group.GroupMember.Outcome;
 import io.natrium.mqtt.message.PublishedMessage;
-import io.natrium.mqtt.stream.StoredPlace;
 import io.natrium.mqtt.time.Monotonic;
+import io.natrium.shared.jetstream.StoredPlace;
 import io.natrium.spi.memory.HeapMeter;
 import io.natrium.spi.session.Message;
 import io.natrium.spi.session.MessageSink;

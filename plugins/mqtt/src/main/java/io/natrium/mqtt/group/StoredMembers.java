@@ -7,7 +7,8 @@ import io.natrium.mqtt.session.StoredSession;
 import io.natrium.mqtt.session.TopicSubscription;
 import io.natrium.mqtt.stream.MqttStreams;
 import io.natrium.mqtt.stream.StreamApi;
-import io.natrium.mqtt.stream.StreamException;
+import io.natrium.shared.jetstream.ApiError;
+import io.natrium.shared.jetstream.Stored;
 import io.natrium.spi.json.JsonException;
 import io.natrium.spi.json.JsonObject;
 import java.util.HashMap;
@@ -84,7 +85,7 @@ final class StoredMembers {
     }
     Map.Entry<String, Long> first = Map.Entry.copyOf(members.entrySet().iterator().next());
     return StreamApi.unless(
-            StreamException.NO_STREAM, api.last(MqttStreams.SESSIONS, prefix() + first.getKey()))
+            ApiError.STREAM_NOT_FOUND, api.last(MqttStreams.SESSIONS, prefix() + first.getKey()))
         .thenComposeAsync(
             found -> {
               if (found.flatMap(it -> it).filter(it -> isMember(it, group)).isPresent()) {
@@ -101,7 +102,7 @@ final class StoredMembers {
             context.thread());
   }
 
-  private static boolean isMember(StreamApi.Stored record, String group) {
+  private static boolean isMember(Stored record, String group) {
     return subscriptionsOf(record.message().payload()).stream()
         .anyMatch(each -> each.isShared() && GroupConsumer.nameOf(each.filter()).equals(group));
   }
@@ -116,7 +117,7 @@ final class StoredMembers {
 
   /** Gives true when it knows every session that was stored before the call. */
   CompletionStage<Boolean> catchUp() {
-    return api.request("STREAM.INFO." + MqttStreams.SESSIONS)
+    return api.fromLeader("STREAM.INFO." + MqttStreams.SESSIONS)
         .thenApply(info -> info.object("state").number("last_seq"))
         .thenComposeAsync(last -> readAfter(taken, last, MAX_READS), context.thread());
   }
@@ -132,7 +133,7 @@ final class StoredMembers {
               if (found.isEmpty()) {
                 return CompletableFuture.completedStage(true);
               }
-              StreamApi.Stored record = found.get();
+              Stored record = found.get();
               add(
                   record.message().subject().substring(prefix().length()),
                   subscriptionsOf(record.message().payload()),

@@ -15,6 +15,7 @@ import io.natrium.mqtt.message.Sender;
 import io.natrium.mqtt.message.Sparkplug;
 import io.natrium.mqtt.outbound.ClientSubscriptions;
 import io.natrium.mqtt.stream.LoopPublisher;
+import io.natrium.mqtt.stream.MqttStreams;
 import io.natrium.mqtt.topic.Topics;
 import io.natrium.mqtt.will.DeviceStatus;
 import io.natrium.spi.session.ClientSession;
@@ -309,7 +310,11 @@ public final class ClientPublishes implements LoopPublisher.Listener {
         client
             .account()
             .api()
-            .store(PublishedMessage.STORED + routed.subject(), headers, routed.payload());
+            .store(
+                MqttStreams.MESSAGES,
+                PublishedMessage.STORED + routed.subject(),
+                headers,
+                routed.payload());
     CompletionStage<?> retained = retain(published, routed);
     return retained == null ? stored : retained.thenCompose(done -> stored);
   }

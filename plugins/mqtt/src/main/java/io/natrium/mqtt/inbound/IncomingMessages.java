@@ -8,6 +8,7 @@ import io.natrium.mqtt.session.SessionRecord;
 import io.natrium.mqtt.session.StoredSession;
 import io.natrium.mqtt.stream.MqttStreams;
 import io.natrium.mqtt.stream.StreamApi;
+import io.natrium.shared.jetstream.Stored;
 import io.natrium.spi.session.HeaderBlock;
 import io.natrium.spi.session.Message;
 import java.time.Duration;
@@ -85,7 +86,7 @@ final class IncomingMessages {
     }
     int ticket = answers.add(PacketType.PUBREC, id, headers.length + live.payloadLength());
     lastStored =
-        api.store(subject(id), headers, live.payload())
+        api.store(MqttStreams.INCOMING, subject(id), headers, live.payload())
             .exceptionallyCompose(
                 failure ->
                     failure.toString().contains(DUPLICATE)
@@ -117,7 +118,7 @@ final class IncomingMessages {
       return;
     }
     reading = true;
-    Map<Release, CompletableFuture<Optional<StreamApi.Stored>>> reads = new LinkedHashMap<>();
+    Map<Release, CompletableFuture<Optional<Stored>>> reads = new LinkedHashMap<>();
     while (reads.size() < MOST_READS && !waiting.isEmpty()) {
       Release next = waiting.remove();
       reads.put(
@@ -142,7 +143,7 @@ final class IncomingMessages {
             });
   }
 
-  private void publish(Release release, StreamApi.Stored kept) {
+  private void publish(Release release, Stored kept) {
     String block = HeaderBlock.of(kept.message());
     String own = block.substring(0, block.indexOf("\r\n" + SUBJECT)) + "\r\n\r\n";
     Message live =

@@ -3,11 +3,14 @@ package io.natrium.mqtt.retained;
 import io.natrium.mqtt.message.Sparkplug;
 import io.natrium.mqtt.stream.LatestRun;
 import io.natrium.mqtt.stream.MqttStreams;
-import io.natrium.mqtt.stream.StoredPlace;
 import io.natrium.mqtt.stream.StreamApi;
 import io.natrium.mqtt.stream.StreamFeed;
 import io.natrium.mqtt.time.MessageAges;
 import io.natrium.mqtt.time.WallClock;
+import io.natrium.shared.jetstream.Leadership;
+import io.natrium.shared.jetstream.PubAck;
+import io.natrium.shared.jetstream.Stored;
+import io.natrium.shared.jetstream.StoredPlace;
 import io.natrium.spi.json.JsonObject;
 import io.natrium.spi.session.InternalClient;
 import io.natrium.spi.session.Message;
@@ -177,7 +180,7 @@ public final class RetainedMessages {
           return api.request("STREAM.INFO." + MqttStreams.RETAINED)
               .thenComposeAsync(
                   info ->
-                      feed == asked
+                      feed == asked && !Leadership.isLeaderless(info)
                           ? reconcile(expected, info.object("state"))
                           : CompletableFuture.completedStage(null),
                   thread);
@@ -248,7 +251,7 @@ public final class RetainedMessages {
   }
 
   /** The same behind a fence, which may be null. */
-  public CompletionStage<StreamApi.PubAck> put(Message live, int qos, String user, Fence fence) {
+  public CompletionStage<PubAck> put(Message live, int qos, String user, Fence fence) {
     String subject = live.subject();
     Message record = RetainedRecord.of(live, qos, user, server);
     RetainedWrite write = new RetainedWrite(api, new Retained(record, WallClock.millis()));
@@ -311,7 +314,7 @@ public final class RetainedMessages {
         .toCompletableFuture();
   }
 
-  private Retained remember(RetainedEntry entry, StreamApi.Stored read) {
+  private Retained remember(RetainedEntry entry, Stored read) {
     if (read.sequence() != entry.sequence()) {
       return new Retained(read.message(), WallClock.millis());
     }

@@ -5,9 +5,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.natrium.mqtt.codec.PublishProperties;
 import io.natrium.mqtt.message.MessageOrigin;
-import io.natrium.mqtt.stream.StoredPlace;
 import io.natrium.mqtt.time.MessageAges;
 import io.natrium.mqtt.topic.Topics;
+import io.natrium.shared.jetstream.StoredPlace;
 import io.natrium.spi.session.HeaderBlock;
 import io.natrium.spi.session.Message;
 import java.util.StringJoiner;

@@ -5,6 +5,8 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import io.natrium.mqtt.stream.MqttStreams;
 import io.natrium.mqtt.stream.StreamApi;
 import io.natrium.mqtt.stream.StreamException;
+import io.natrium.shared.jetstream.PubAck;
+import io.natrium.shared.jetstream.Stored;
 import io.natrium.spi.session.HeaderBlock;
 import io.natrium.spi.session.Message;
 import java.util.UUID;
@@ -25,10 +27,10 @@ final class RetainedWrite {
   private final StreamApi api;
   private final RetainedMessages.Retained retained;
   private final CompletableFuture<Void> sent = new CompletableFuture<>();
-  private final CompletableFuture<StreamApi.PubAck> stored = new CompletableFuture<>();
+  private final CompletableFuture<PubAck> stored = new CompletableFuture<>();
 
   /** The result of the next write to the topic, null while there is none. */
-  private volatile CompletionStage<StreamApi.PubAck> replacement;
+  private volatile CompletionStage<PubAck> replacement;
 
   RetainedWrite(StreamApi api, RetainedMessages.Retained retained) {
     this.api = api;
@@ -46,7 +48,7 @@ final class RetainedWrite {
   }
 
   /** Sends it; the former write to the topic and the fence may be null. */
-  CompletionStage<StreamApi.PubAck> begin(RetainedWrite former, Fence fence, Executor thread) {
+  CompletionStage<PubAck> begin(RetainedWrite former, Fence fence, Executor thread) {
     CompletionStage<?> turn =
         fence == null ? CompletableFuture.completedStage(null) : fence.confirmed();
     if (former != null) {
@@ -57,7 +59,7 @@ final class RetainedWrite {
     }
     turn.thenCompose(
             now -> {
-              CompletionStage<StreamApi.PubAck> answer =
+              CompletionStage<PubAck> answer =
                   fence == null
                       ? send(retained.message().headers(), Fence.ANY)
                       : send(fence, thread);
@@ -77,22 +79,22 @@ final class RetainedWrite {
   }
 
   /** The index may lag, and many clients may share the topic: the third attempt expects nothing. */
-  private CompletionStage<StreamApi.PubAck> send(Fence fence, Executor thread) {
+  private CompletionStage<PubAck> send(Fence fence, Executor thread) {
     Message record = retained.message();
     String id = fence.id().isEmpty() && api.hasDomain() ? UUID.randomUUID().toString() : fence.id();
     byte[] headers =
         id.isEmpty()
             ? record.headers()
             : HeaderBlock.with(HeaderBlock.of(record), "Nats-Msg-Id", id);
-    Function<Long, CompletionStage<StreamApi.PubAck>> again =
+    Function<Long, CompletionStage<PubAck>> again =
         expected ->
             fence
                 .confirm()
                 .get()
                 .thenCompose(
                     confirmed -> replacement == null ? send(headers, expected) : replacement)
-                .thenApplyAsync(ack -> new StreamApi.PubAck(ack.sequence(), false), thread);
-    CompletionStage<StreamApi.PubAck> second =
+                .thenApplyAsync(PubAck::asOriginal, thread);
+    CompletionStage<PubAck> second =
         onConflict(send(headers, fence.expected()), () -> lastSequence().thenCompose(again));
     // Streams of other domains have other sequences. They need a copy, which ours takes as a
     // duplicate.
@@ -104,8 +106,9 @@ final class RetainedWrite {
                     : CompletableFuture.completedStage(ack));
   }
 
-  private CompletionStage<StreamApi.PubAck> send(byte[] headers, long expected) {
+  private CompletionStage<PubAck> send(byte[] headers, long expected) {
     return api.publish(
+        MqttStreams.RETAINED,
         retained.message().subject(),
         expected == Fence.ANY
             ? headers
@@ -115,7 +118,7 @@ final class RetainedWrite {
 
   private CompletionStage<Long> lastSequence() {
     return api.last(MqttStreams.RETAINED, retained.message().subject())
-        .thenApply(found -> found.map(StreamApi.Stored::sequence).orElse(0L));
+        .thenApply(found -> found.map(Stored::sequence).orElse(0L));
   }
 
   private static <T> CompletionStage<T> onConflict(

@@ -8,6 +8,7 @@ import io.natrium.mqtt.stream.MqttStreams;
 import io.natrium.mqtt.stream.StreamApi;
 import io.natrium.mqtt.stream.StreamException;
 import io.natrium.mqtt.topic.Topics;
+import io.natrium.shared.jetstream.ApiError;
 import io.natrium.spi.json.JsonObject;
 import io.natrium.spi.subject.AccountHash;
 import io.natrium.spi.subject.Subjects;
@@ -68,10 +69,10 @@ record ImportedSession(StreamApi api, JsonObject fields) {
     CompletionStage<Long> first = CompletableFuture.completedStage(NOTHING);
     for (String name : consumers()) {
       CompletionStage<JsonObject> info =
-          api.request("CONSUMER.INFO." + MqttStreams.MESSAGES + '.' + name);
+          api.fromLeader("CONSUMER.INFO." + MqttStreams.MESSAGES + '.' + name);
       first =
           first.thenCombine(
-              StreamApi.unless(StreamException.NO_CONSUMER, info).thenCompose(this::firstWaiting),
+              StreamApi.unless(ApiError.CONSUMER_NOT_FOUND, info).thenCompose(this::firstWaiting),
               Math::min);
     }
     return first;

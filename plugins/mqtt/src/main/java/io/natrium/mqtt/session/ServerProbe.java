@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.natrium.mqtt.stream.MqttStreams;
 import io.natrium.mqtt.stream.StreamApi;
+import io.natrium.shared.jetstream.Stored;
 import io.natrium.spi.session.Message;
 import java.util.Arrays;
 import java.util.Optional;
@@ -39,20 +40,21 @@ public record ServerProbe(StreamApi api, String server) {
                 found
                     .filter(it -> it.sequence() > after && isQuestion(it.message()))
                     .map(it -> CompletableFuture.completedStage(it.sequence()))
-                    .orElseGet(() -> api.store(subject(), HEADERS, QUESTION)));
+                    .orElseGet(
+                        () -> api.store(MqttStreams.SESSIONS, subject(), HEADERS, QUESTION)));
   }
 
   /** Says that the server runs. */
   public CompletionStage<Long> answer() {
-    return api.store(subject(), HEADERS, ANSWER);
+    return api.store(MqttStreams.SESSIONS, subject(), HEADERS, ANSWER);
   }
 
   /** The sequence of the last question or answer, 0 for none. */
   public CompletionStage<Long> sequence() {
-    return last().thenApply(found -> found.map(StreamApi.Stored::sequence).orElse(0L));
+    return last().thenApply(found -> found.map(Stored::sequence).orElse(0L));
   }
 
-  private CompletionStage<Optional<StreamApi.Stored>> last() {
+  private CompletionStage<Optional<Stored>> last() {
     return api.last(MqttStreams.SESSIONS, subject());
   }
 

@@ -4,7 +4,7 @@ import io.natrium.mqtt.message.PublishedMessage;
 import io.natrium.mqtt.options.MqttOptions;
 import io.natrium.mqtt.stream.MqttStreams;
 import io.natrium.mqtt.stream.StreamApi;
-import io.natrium.mqtt.stream.StreamException;
+import io.natrium.shared.jetstream.ApiError;
 import io.natrium.spi.json.JsonObject;
 import io.natrium.spi.json.JsonOut;
 import java.time.Duration;
@@ -151,7 +151,7 @@ public final class SessionConsumer {
 
   /** Looks for the consumer of a session that is resumed. */
   CompletionStage<Position> find() {
-    return StreamApi.unless(StreamException.NO_CONSUMER, api.request(operation("INFO", name)))
+    return StreamApi.unless(ApiError.CONSUMER_NOT_FOUND, api.fromLeader(operation("INFO", name)))
         .thenApply(info -> info.map(this::adopt).orElse(Position.NONE));
   }
 
@@ -180,7 +180,7 @@ public final class SessionConsumer {
   public CompletionStage<Long> end() {
     return inForce == null
         ? CompletableFuture.completedStage(0L)
-        : api.request("STREAM.INFO." + MqttStreams.MESSAGES)
+        : api.fromLeader("STREAM.INFO." + MqttStreams.MESSAGES)
             .thenApply(info -> info.object("state").number("last_seq"));
   }
 
@@ -203,7 +203,7 @@ public final class SessionConsumer {
   }
 
   static CompletionStage<?> delete(StreamApi api, String key) {
-    return StreamApi.unless(StreamException.NO_CONSUMER, api.request(operation("DELETE", key)));
+    return StreamApi.unless(ApiError.CONSUMER_NOT_FOUND, api.request(operation("DELETE", key)));
   }
 
   private static String operation(String verb, String name) {

@@ -7,8 +7,9 @@ import io.natrium.mqtt.codec.PacketException;
 import io.natrium.mqtt.options.MqttOptions;
 import io.natrium.mqtt.stream.MqttStreams;
 import io.natrium.mqtt.stream.StreamApi;
-import io.natrium.mqtt.stream.StreamException;
 import io.natrium.mqtt.time.MessageAges;
+import io.natrium.shared.jetstream.ApiError;
+import io.natrium.shared.jetstream.Stored;
 import io.natrium.spi.json.JsonException;
 import io.natrium.spi.json.JsonObject;
 import java.time.Instant;
@@ -93,14 +94,14 @@ public final class SessionRecord {
     return api.last(MqttStreams.SESSIONS, subject())
         .thenCompose(
             found -> {
-              sequence = found.map(StreamApi.Stored::sequence).orElse(0L);
+              sequence = found.map(Stored::sequence).orElse(0L);
               return found.isEmpty()
                   ? CompletableFuture.completedStage(Optional.empty())
                   : read(found.get(), imported);
             });
   }
 
-  private CompletionStage<Optional<StoredSession>> read(StreamApi.Stored stored, Import imported) {
+  private CompletionStage<Optional<StoredSession>> read(Stored stored, Import imported) {
     try {
       JsonObject fields = fields(stored);
       if (fields.has("origin")) {
@@ -108,7 +109,7 @@ public final class SessionRecord {
       }
       StoredSession session = StoredSession.read(fields);
       if (session.presence().phase() == Presence.Phase.WILL_DELAYED) {
-        leftAt = Instant.parse(stored.date()).toEpochMilli();
+        leftAt = Instant.parse(stored.time()).toEpochMilli();
       }
       return CompletableFuture.completedStage(Optional.of(session));
     } catch (PacketException | JsonException unreadable) {
@@ -118,7 +119,7 @@ public final class SessionRecord {
     }
   }
 
-  private static JsonObject fields(StreamApi.Stored stored) {
+  private static JsonObject fields(Stored stored) {
     return JsonObject.read(new String(stored.message().payload(), UTF_8));
   }
 
@@ -137,11 +138,11 @@ public final class SessionRecord {
                             .sequence()
                             .thenApply(
                                 probed -> probed > sequence ? Standing.LOST : Standing.REMOVED));
-    return StreamApi.unless(StreamException.NO_STREAM, found)
+    return StreamApi.unless(ApiError.STREAM_NOT_FOUND, found)
         .thenApply(it -> it.orElse(Standing.REMOVED));
   }
 
-  private Standing standing(StreamApi.Stored last, long claim) {
+  private Standing standing(Stored last, long claim) {
     try {
       if (fields(last).number("claim") != claim) {
         return Standing.LOST;
@@ -175,7 +176,7 @@ public final class SessionRecord {
             : "";
     String headers =
         "NATS/1.0\r\nNats-Expected-Last-Subject-Sequence: " + sequence + "\r\n" + ttl + "\r\n";
-    return api.store(subject(), headers.getBytes(US_ASCII), session.write())
+    return api.store(MqttStreams.SESSIONS, subject(), headers.getBytes(US_ASCII), session.write())
         .thenAccept(stored -> sequence = stored);
   }
 
@@ -192,7 +193,7 @@ public final class SessionRecord {
   /** Deletes the messages of a session whose record is gone. */
   public CompletionStage<?> deleteMessages(StoredSession session) {
     return StreamApi.unless(
-        StreamException.NO_STREAM,
+        ApiError.STREAM_NOT_FOUND,
         SessionConsumer.delete(api, session.key())
             .thenCombine(
                 api.request(

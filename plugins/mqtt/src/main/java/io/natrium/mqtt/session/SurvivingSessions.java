@@ -7,6 +7,7 @@ import io.natrium.mqtt.options.MqttOptions;
 import io.natrium.mqtt.stream.MqttStreams;
 import io.natrium.mqtt.stream.StreamApi;
 import io.natrium.mqtt.stream.StreamException;
+import io.natrium.shared.jetstream.ApiError;
 import io.natrium.spi.json.JsonException;
 import io.natrium.spi.json.JsonObject;
 import io.natrium.spi.session.Message;
@@ -39,7 +40,7 @@ public final class SurvivingSessions implements MqttStreams.Survivors {
   private static final int WINDOW = 64;
 
   /** Refusals that are not about one session: no peers, no resources, no stream. */
-  private static final Set<Integer> OF_ALL = Set.of(10005, 10023, StreamException.NO_STREAM);
+  private static final Set<Integer> OF_ALL = Set.of(10005, 10023, ApiError.STREAM_NOT_FOUND);
 
   private final String account;
   private final StreamApi api;

@@ -3,6 +3,7 @@ package io.natrium.mqtt.stream;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.natrium.mqtt.time.Monotonic;
+import io.natrium.shared.jetstream.ApiError;
 import io.natrium.spi.json.JsonObject;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -74,7 +75,7 @@ public final class ApplicationStreams {
     if (MqttStreams.isOwn(stream) && !stream.equals(MqttStreams.MESSAGES)) {
       return;
     }
-    StreamApi.unless(StreamException.NO_STREAM, api.request("STREAM.INFO." + stream))
+    StreamApi.unless(ApiError.STREAM_NOT_FOUND, api.request("STREAM.INFO." + stream))
         .thenAccept(
             info -> info.ifPresentOrElse(it -> learn(it.object("config")), () -> forget(stream)))
         .whenComplete(this::noteFailure);

@@ -3,7 +3,8 @@ package io.natrium.mqtt.stream;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.natrium.spi.session.HeaderBlock;
+import io.natrium.shared.jetstream.ApiResponse;
+import io.natrium.shared.jetstream.StreamAcks;
 import io.natrium.spi.session.InternalClient;
 import io.natrium.spi.session.Message;
 import io.natrium.spi.session.MessagePublisher;
@@ -26,7 +27,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class LoopPublisher {
   private static final Logger LOG = LoggerFactory.getLogger(LoopPublisher.class);
-  private static final byte[] ERROR = "{\"error\"".getBytes(US_ASCII);
   private static final String NO_STREAM = "no stream takes the message";
 
   /** A number is written as so many letters, four bits in each. */
@@ -79,7 +79,7 @@ public final class LoopPublisher {
     client.subscribe(inbox + ".*", null, new Acknowledgements());
   }
 
-  /** Publishes a message to its stream, and tells the listener the result. */
+  /** Publishes a message to {@link MqttStreams#MESSAGES}, and tells the listener the result. */
   public void store(Message message, Listener listener, int ticket) {
     for (int i = 0; i < LETTERS; i++) {
       reply[reply.length - 1 - i] = (byte) ('a' + (next >>> 4 * i & 15));
@@ -168,17 +168,16 @@ public final class LoopPublisher {
     @Override
     public void onMessage(Message message) {
       int number = numberOf(message);
-      int at = message.payloadOffset();
-      if (message.payloadLength() < ERROR.length
-          || Arrays.equals(message.buffer(), at, at + ERROR.length, ERROR, 0, ERROR.length)) {
-        String status = HeaderBlock.of(message).strip();
-        String refusal =
-            status.startsWith(Requests.NO_RESPONDERS)
-                ? NO_STREAM
-                : status + new String(message.payload(), UTF_8);
-        onLoop(() -> settle(number, refusal));
-      } else if (!domain.get().isForeign(message)) {
+      if (ApiResponse.isNoResponders(message)) {
+        onLoop(() -> settle(number, NO_STREAM));
+        return;
+      }
+      StreamAcks acks = domain.get().acksOf(MqttStreams.MESSAGES);
+      if (acks.confirms(message)) {
         add(number);
+      } else if (acks.refuses(message)) {
+        String refusal = new String(message.payload(), UTF_8);
+        onLoop(() -> settle(number, refusal));
       }
     }
 

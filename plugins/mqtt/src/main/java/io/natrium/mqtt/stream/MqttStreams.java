@@ -1,5 +1,6 @@
 package io.natrium.mqtt.stream;
 
+import io.natrium.shared.jetstream.ApiError;
 import io.natrium.spi.config.GoDuration;
 import io.natrium.spi.json.JsonObject;
 import io.natrium.spi.json.JsonOut;
@@ -30,16 +31,18 @@ public final class MqttStreams {
   /** Messages with QoS 2 that their publishers have not released yet. */
   public static final String INCOMING = "$MQTT_qos2in";
 
+  static final List<String> ALL = List.of(MESSAGES, RETAINED, SESSIONS, INCOMING);
+
   private static final Logger LOG = LoggerFactory.getLogger(MqttStreams.class);
   private static final int DEFAULT_REPLICAS = 3;
   private static final String ALLOW_TTL = "allow_msg_ttl";
 
   private static final String MAX_QUEUED = "natrium.max_queued_messages";
   private static final String MAX_AGE = "natrium.max_queued_age";
-  private static final int NO_CLUSTER = 10074;
 
   /** Error codes: too few peers, too few resources, no cluster, no limits for so many replicas. */
-  private static final Set<Integer> TOO_MANY_REPLICAS = Set.of(10005, 10023, NO_CLUSTER, 10120);
+  private static final Set<Integer> TOO_MANY_REPLICAS =
+      Set.of(ApiError.NO_PEERS, 10023, ApiError.NOT_CLUSTERED, 10120);
 
   private static final List<String> OPEN = List.of("$MQTT.msgs.>");
 
@@ -78,7 +81,7 @@ public final class MqttStreams {
 
   /** Whether a stream is one of these four. */
   public static boolean isOwn(String stream) {
-    return List.of(MESSAGES, RETAINED, SESSIONS, INCOMING).contains(stream);
+    return ALL.contains(stream);
   }
 
   /** Whether {@link #MESSAGES} takes no publishes yet, by its information. */
@@ -122,7 +125,8 @@ public final class MqttStreams {
     return api.findDomain()
         .thenCompose(
             domain ->
-                StreamApi.unless(StreamException.NO_STREAM, api.request("STREAM.INFO." + SESSIONS))
+                StreamApi.unless(
+                        ApiError.STREAM_NOT_FOUND, api.fromLeader("STREAM.INFO." + SESSIONS))
                     .thenCompose(sessions -> open(domain, sessions, wasDeleted)));
   }
 
@@ -193,7 +197,7 @@ public final class MqttStreams {
     if (!hasSessions) {
       return openMessages(OPEN, 0);
     }
-    return StreamApi.unless(StreamException.NO_STREAM, api.request("STREAM.INFO." + MESSAGES))
+    return StreamApi.unless(ApiError.STREAM_NOT_FOUND, api.request("STREAM.INFO." + MESSAGES))
         .thenCompose(
             found ->
                 found.isPresent()
@@ -261,7 +265,7 @@ public final class MqttStreams {
     return api.request("STREAM.INFO." + name)
         .exceptionallyCompose(
             failure ->
-                StreamException.codeOf(failure) == StreamException.NO_STREAM
+                StreamException.lacksStream(failure)
                     ? create(name, config, replicas > 0 ? replicas : DEFAULT_REPLICAS)
                     : CompletableFuture.failedStage(failure));
   }
@@ -283,7 +287,7 @@ public final class MqttStreams {
                 return api.request("STREAM.INFO." + name);
               }
               return replicas <= 0 && count > 1 && TOO_MANY_REPLICAS.contains(code)
-                  ? create(name, config, code == NO_CLUSTER ? 1 : count - 1)
+                  ? create(name, config, code == ApiError.NOT_CLUSTERED ? 1 : count - 1)
                   : CompletableFuture.failedStage(failure);
             });
   }

@@ -1,7 +1,7 @@
 package io.natrium.mqtt.stream;
 
 import io.natrium.mqtt.time.Monotonic;
-import io.natrium.spi.session.HeaderBlock;
+import io.natrium.shared.jetstream.ApiResponse;
 import io.natrium.spi.session.InternalClient;
 import io.natrium.spi.session.Message;
 import io.natrium.spi.session.NoRespondersException;
@@ -15,6 +15,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
 
 /**
  * Sends requests and takes their answers on a subject below {@code $MQTT}. An ordinary inbox would
@@ -23,7 +24,6 @@ import java.util.concurrent.atomic.AtomicLong;
  */
 public final class Requests {
   private static final long PAUSE_NANOS = 1_000_000_000;
-  static final String NO_RESPONDERS = "NATS/1.0 503";
 
   private final InternalClient client;
   private final String inbox;
@@ -35,7 +35,11 @@ public final class Requests {
   private boolean wasLate;
   private volatile Domain domain = new Domain("");
 
-  private record Open(String subject, long deadline, CompletableFuture<Message> answer) {}
+  private record Open(
+      String subject,
+      long deadline,
+      Predicate<Message> isAnswer,
+      CompletableFuture<Message> answer) {}
 
   /**
    * Subscribes to the answers.
@@ -64,12 +68,15 @@ public final class Requests {
     open.values().forEach(request -> request.answer().cancel(false));
   }
 
-  /** Sends a request. The stage fails if nobody is subscribed, or nobody answers in time. */
+  /**
+   * Sends a request. The stage fails if nobody is subscribed, or nobody answers in time. Any
+   * subscriber may reply, so {@code isAnswer} picks the reply that counts.
+   */
   public CompletionStage<Message> send(
-      String subject, byte[] headers, byte[] body, Duration timeout) {
+      String subject, byte[] headers, byte[] body, Duration timeout, Predicate<Message> isAnswer) {
     String reply = inbox + numbers.incrementAndGet();
     CompletableFuture<Message> answer = new CompletableFuture<>();
-    open.put(reply, new Open(subject, Monotonic.nanos() + timeout.toNanos(), answer));
+    open.put(reply, new Open(subject, Monotonic.nanos() + timeout.toNanos(), isAnswer, answer));
     if (client.publish(Message.of(subject, reply, headers, body)) != PublishResult.DELIVERED) {
       open.remove(reply);
       answer.completeExceptionally(new NoRespondersException(subject));
@@ -87,11 +94,13 @@ public final class Requests {
   }
 
   private void answered(Message message) {
-    Open request = domain.isForeign(message) ? null : open.remove(message.subject());
-    if (request == null) {
+    Open request = open.get(message.subject());
+    boolean isUnheard = ApiResponse.isNoResponders(message);
+    if (request == null || !(isUnheard || request.isAnswer().test(message))) {
       return;
     }
-    if (HeaderBlock.of(message).startsWith(NO_RESPONDERS)) {
+    open.remove(message.subject());
+    if (isUnheard) {
       request.answer().completeExceptionally(new NoRespondersException(request.subject()));
     } else {
       request.answer().complete(message.copy());

@@ -1,5 +1,6 @@
 package io.natrium.mqtt.stream;
 
+import io.natrium.shared.jetstream.ApiError;
 import io.natrium.spi.json.JsonObject;
 import java.time.Duration;
 import java.time.Instant;
@@ -25,7 +26,7 @@ record SourceStart(Instant date, long sequence) {
   static CompletionStage<SourceStart> find(
       StreamApi api, String stream, Instant since, boolean isNew) {
     CompletionStage<SourceStart> found =
-        api.request("STREAM.INFO." + stream)
+        api.fromLeader("STREAM.INFO." + stream)
             .thenCompose(
                 info -> {
                   Instant there =
@@ -50,7 +51,7 @@ record SourceStart(Instant date, long sequence) {
         api.request(
             "STREAM.MSG.GET." + info.object("config").text("name"),
             out -> out.name("start_time").value(there.toString()));
-    return StreamApi.unless(StreamException.NO_MESSAGE, get)
+    return StreamApi.unless(ApiError.NO_MESSAGE, get)
         .thenApply(found -> found.filter(it -> it.object("message").number("seq") <= last))
         .thenApply(ahead -> new SourceStart(date, ahead.isPresent() ? last + 1 : 0));
   }

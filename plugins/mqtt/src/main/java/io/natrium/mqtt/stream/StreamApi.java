@@ -3,11 +3,17 @@ package io.natrium.mqtt.stream;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.natrium.shared.jetstream.ApiError;
+import io.natrium.shared.jetstream.ApiPrefix;
+import io.natrium.shared.jetstream.ApiResponse;
+import io.natrium.shared.jetstream.Leadership;
+import io.natrium.shared.jetstream.PubAck;
+import io.natrium.shared.jetstream.Stored;
+import io.natrium.shared.jetstream.StreamAcks;
 import io.natrium.spi.json.JsonObject;
 import io.natrium.spi.json.JsonOut;
 import io.natrium.spi.session.Message;
 import java.time.Duration;
-import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -24,17 +30,13 @@ import java.util.function.Supplier;
  */
 public final class StreamApi {
   private static final byte[] NOTHING = {};
+  private static final ApiError NO_LEADER =
+      new ApiError(503, ApiError.UNAVAILABLE, "there is no leader");
 
   private final Requests requests;
-  private final String prefix;
+  private final ApiPrefix prefix;
   private final Supplier<Duration> timeout;
   private final Map<String, String> prefixes = new ConcurrentHashMap<>();
-
-  /** A message of a stream, its sequence there, and its date in RFC 3339. */
-  public record Stored(long sequence, Message message, String date) {}
-
-  /** What a stream says of a publish. A duplicate has the sequence of the original. */
-  public record PubAck(long sequence, boolean duplicate) {}
 
   /**
    * Makes the way to a JetStream.
@@ -43,7 +45,7 @@ public final class StreamApi {
    */
   public StreamApi(Requests requests, String domain, Supplier<Duration> timeout) {
     this.requests = requests;
-    this.prefix = domain.isEmpty() ? "$JS.API." : "$JS." + domain + ".API.";
+    this.prefix = ApiPrefix.ofDomain(domain);
     this.timeout = timeout;
   }
 
@@ -88,72 +90,92 @@ public final class StreamApi {
   public CompletionStage<JsonObject> request(String operation, Consumer<JsonOut> fields) {
     JsonOut body = new JsonOut().beginObject();
     fields.accept(body);
-    return ask(prefix + operation, null, body.endObject().bytes());
+    return ask(prefix.subject(operation), body.endObject().bytes());
   }
 
   /** Asks for an operation that takes no fields. */
   public CompletionStage<JsonObject> request(String operation) {
-    return ask(prefix + operation, null, NOTHING);
+    return ask(prefix.subject(operation), NOTHING);
+  }
+
+  /** Asks for an info whose state matters, and fails as unavailable if there is no leader. */
+  public CompletionStage<JsonObject> fromLeader(String operation) {
+    return request(operation)
+        .thenApply(
+            info -> {
+              if (Leadership.isLeaderless(info)) {
+                throw new StreamException(prefix.subject(operation), NO_LEADER);
+              }
+              return info;
+            });
   }
 
   /** Asks for an operation whose answer is long, and matters only if it is a refusal. */
   public CompletionStage<Void> run(String operation) {
     return requests
-        .send(prefix + operation, null, NOTHING, timeout.get())
+        .send(prefix.subject(operation), null, NOTHING, timeout.get(), ApiResponse::isIn)
         .thenAccept(
             answer -> {
               if (new String(answer.payload(), ISO_8859_1).contains("\"error\"")) {
-                checked(prefix + operation, answer);
+                checked(prefix.subject(operation), answer);
               }
             });
   }
 
   /** Stores a message and gives its sequence. */
-  public CompletionStage<Long> store(String subject, byte[] headers, byte[] body) {
-    return publish(subject, headers, body).thenApply(PubAck::sequence);
+  public CompletionStage<Long> store(String stream, String subject, byte[] headers, byte[] body) {
+    return publish(stream, subject, headers, body).thenApply(PubAck::sequence);
   }
 
   /** Stores a message that may be a duplicate. */
-  public CompletionStage<PubAck> publish(String subject, byte[] headers, byte[] body) {
-    return ask(subject, headers, body)
-        .thenApply(answer -> new PubAck(answer.number("seq"), answer.flag("duplicate")));
+  public CompletionStage<PubAck> publish(
+      String stream, String subject, byte[] headers, byte[] body) {
+    StreamAcks acks = requests.domain().acksOf(stream);
+    return requests
+        .send(
+            subject,
+            headers,
+            body,
+            timeout.get(),
+            reply -> acks.confirms(reply) || acks.refuses(reply))
+        .thenApply(
+            answer -> {
+              PubAck ack = PubAck.read(answer.payload()).orElseThrow();
+              check(subject, ack.error());
+              return ack;
+            });
   }
 
-  private CompletionStage<JsonObject> ask(String subject, byte[] headers, byte[] body) {
+  private CompletionStage<JsonObject> ask(String subject, byte[] body) {
     return requests
-        .send(subject, headers, body, timeout.get())
+        .send(subject, null, body, timeout.get(), ApiResponse::isIn)
         .thenApply(answer -> checked(subject, answer));
   }
 
   private static JsonObject checked(String subject, Message answer) {
     JsonObject fields = JsonObject.read(new String(answer.payload(), UTF_8));
-    if (fields.has("error")) {
-      throw new StreamException(subject, fields.object("error"));
-    }
+    check(subject, ApiError.in(fields));
     return fields;
+  }
+
+  private static void check(String subject, Optional<ApiError> error) {
+    if (error.isPresent()) {
+      throw new StreamException(subject, error.get());
+    }
   }
 
   /** Reads the last message of a subject from the leader; a direct get could give an older one. */
   public CompletionStage<Optional<Stored>> last(String stream, String subject) {
     return unless(
-        StreamException.NO_MESSAGE,
+        ApiError.NO_MESSAGE,
         request("STREAM.MSG.GET." + stream, out -> out.name("last_by_subj").value(subject))
-            .thenApply(answer -> stored(subject, answer.object("message"))));
-  }
-
-  private static Stored stored(String subject, JsonObject fields) {
-    Base64.Decoder base64 = Base64.getDecoder();
-    byte[] headers = fields.has("hdrs") ? base64.decode(fields.text("hdrs")) : null;
-    return new Stored(
-        fields.number("seq"),
-        Message.of(subject, null, headers, base64.decode(fields.text("data"))),
-        fields.text("time"));
+            .thenApply(Stored::in));
   }
 
   /** Reads the first message behind a sequence from the leader. */
   public CompletionStage<Optional<Stored>> next(String stream, long after) {
     return unless(
-        StreamException.NO_MESSAGE,
+        ApiError.NO_MESSAGE,
         request(
                 "STREAM.MSG.GET." + stream,
                 out ->
@@ -161,8 +183,7 @@ public final class StreamApi {
                         .value(after + 1)
                         .name("next_by_subj")
                         .value(prefixOf(stream) + '>'))
-            .thenApply(answer -> answer.object("message"))
-            .thenApply(fields -> stored(fields.text("subject"), fields)));
+            .thenApply(Stored::in));
   }
 
   /** Deletes a message; fails if it is gone already. */

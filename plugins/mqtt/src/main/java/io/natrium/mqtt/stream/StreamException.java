@@ -1,38 +1,28 @@
 package io.natrium.mqtt.stream;
 
-import io.natrium.spi.json.JsonObject;
+import io.natrium.shared.jetstream.ApiError;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletionException;
 
 /** JetStream refused a request. The error codes are those of nats-server. */
 public final class StreamException extends RuntimeException {
-  public static final int NO_CONSUMER = 10014;
   public static final int TOO_MANY_CONSUMERS = 10026;
-  public static final int NO_MESSAGE = 10037;
   public static final int STREAM_EXISTS = 10058;
-  public static final int NO_STREAM = 10059;
   public static final int CONSUMER_EXISTS = 10148;
 
-  /**
-   * JetStream is unavailable; the stream is offline; too many requests; a duplicate is in flight.
-   */
-  private static final Set<Integer> TEMPORARY = Set.of(10008, 10118, 10167, 10158);
-
-  private static final Set<Integer> WRONG_SEQUENCE = Set.of(10071, 10164);
+  private static final Set<Integer> WRONG_SEQUENCE = Set.of(ApiError.WRONG_LAST_SEQUENCE, 10164);
   private static final Set<Integer> NOT_DELETED = Set.of(10043, 10057);
 
   private static final long serialVersionUID = 1L;
 
   private final int code;
+  private final boolean isTemporary;
 
-  StreamException(String subject, JsonObject error) {
-    super(
-        subject + ": " + error.text("description") + " (" + error.number("err_code") + ')',
-        null,
-        false,
-        false);
-    code = (int) error.number("err_code");
+  StreamException(String subject, ApiError error) {
+    super(subject + ": " + error.description() + " (" + error.errCode() + ')', null, false, false);
+    code = error.errCode();
+    isTemporary = error.isTemporary();
   }
 
   /** The error code with which a stage failed, 0 if it failed for another reason. */
@@ -52,8 +42,10 @@ public final class StreamException extends RuntimeException {
 
   /** Whether JetStream has decided against a request, as opposed to being unable to answer. */
   public static boolean isRefusal(Throwable failure) {
-    int code = codeOf(failure);
-    return code != 0 && !TEMPORARY.contains(code);
+    return isConflict(failure)
+        || (causeOf(failure) instanceof StreamException refused
+            && refused.code != 0
+            && !refused.isTemporary);
   }
 
   /** Whether a subject had another last sequence than a publish expected. */
@@ -64,5 +56,10 @@ public final class StreamException extends RuntimeException {
   /** Whether a message that was to be replaced or deleted may have changed since it was read. */
   public static boolean isOutdated(Throwable failure) {
     return isConflict(failure) || NOT_DELETED.contains(codeOf(failure));
+  }
+
+  /** Whether JetStream has said that a stream does not exist, which its silence does not prove. */
+  public static boolean lacksStream(Throwable failure) {
+    return codeOf(failure) == ApiError.STREAM_NOT_FOUND;
   }
 }

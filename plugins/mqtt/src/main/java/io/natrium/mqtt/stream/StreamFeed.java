@@ -1,6 +1,7 @@
 package io.natrium.mqtt.stream;
 
 import io.natrium.mqtt.time.Monotonic;
+import io.natrium.shared.jetstream.StoredPlace;
 import io.natrium.spi.json.JsonObject;
 import io.natrium.spi.session.HeaderBlock;
 import io.natrium.spi.session.InternalClient;

@@ -5,7 +5,7 @@ import io.natrium.mqtt.message.PublishedMessage;
 import io.natrium.mqtt.retained.Fence;
 import io.natrium.mqtt.session.AllowedWill;
 import io.natrium.mqtt.stream.MqttStreams;
-import io.natrium.mqtt.stream.StreamApi;
+import io.natrium.shared.jetstream.PubAck;
 import io.natrium.spi.session.HeaderBlock;
 import io.natrium.spi.session.Message;
 import java.util.Collections;
@@ -91,6 +91,7 @@ final class Publication {
               return wills
                   .api()
                   .publish(
+                      MqttStreams.MESSAGES,
                       stored.subject(),
                       HeaderBlock.with(HeaderBlock.of(stored), "Nats-Msg-Id", fence.id()),
                       stored.payload());
@@ -98,7 +99,7 @@ final class Publication {
   }
 
   private CompletableFuture<?> store(
-      Target target, String stream, Supplier<CompletionStage<StreamApi.PubAck>> write) {
+      Target target, String stream, Supplier<CompletionStage<PubAck>> write) {
     if (!open.contains(target)) {
       return CompletableFuture.allOf();
     }
@@ -107,7 +108,7 @@ final class Publication {
         .thenAccept(
             ack -> {
               open.remove(target);
-              if (ack.duplicate()) {
+              if (ack.isDuplicate()) {
                 open.remove(Target.SUBSCRIBERS);
               }
             })

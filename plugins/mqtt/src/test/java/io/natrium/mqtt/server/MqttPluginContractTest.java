@@ -8,6 +8,7 @@ import io.natrium.junit.contract.PluginContractTest;
 import io.natrium.junit.contract.PluginJar;
 import io.natrium.kernel.NatsServer;
 import io.natrium.mqtt.MqttPlugin;
+import io.natrium.shared.jetstream.ApiPrefix;
 import io.natrium.tcp.TcpPlugin;
 import io.natrium.testkit.MqttPeer;
 import java.io.IOException;
@@ -21,6 +22,7 @@ class MqttPluginContractTest extends PluginContractTest {
   @Override
   protected Path jar() throws IOException {
     return PluginJar.of("mqtt", MqttPlugin.class)
+        .libraryOf(ApiPrefix.class)
         .manifest("Plugin-Dependencies", "tcp")
         .libraries("caffeine-")
         .write(folder(), "mqtt.jar");

@@ -9,6 +9,7 @@ import io.natrium.spi.Registration;
 import io.natrium.spi.session.InternalClient;
 import io.natrium.spi.session.Message;
 import io.natrium.spi.transport.IoLoop;
+import io.natrium.testkit.Bystander;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -74,5 +75,33 @@ class LoopPublisherTest {
     }
     String reason = "no stream takes the message";
     assertEquals(List.of(reason, reason), device.outcomes);
+  }
+
+  @Test
+  void shouldLetOnlyItsOwnStreamDecide() {
+    String full = "{\"error\":{\"err_code\":10077},\"stream\":\"$MQTT_msgs\",\"seq\":0}";
+    Connection device = new Connection();
+    List<String> inboxes = new ArrayList<>();
+    try (NatsServer server = NatsServer.builder().withoutListener().build().start();
+        InternalClient other = server.client()) {
+      Bystander.answer(other, "there");
+      other.subscribe("there", null, request -> inboxes.add(request.reply()));
+      LoopPublisher publisher =
+          new LoopPublisher(
+              server.client(),
+              "acks",
+              device,
+              () -> Duration.ZERO,
+              () -> false,
+              () -> new Domain(""));
+      for (int ticket = 0; ticket < 3; ticket++) {
+        publisher.store(Message.of("there", null, null, new byte[0]), device, ticket);
+      }
+      publisher.flush();
+      other.publish(inboxes.get(0), full.getBytes(UTF_8));
+      other.publish(inboxes.get(1), "{\"stream\":\"$MQTT_msgs\",\"seq\":1}".getBytes(UTF_8));
+      device.tasks.forEach(Runnable::run);
+    }
+    assertEquals(List.of(full, "stored"), device.outcomes);
   }
 }

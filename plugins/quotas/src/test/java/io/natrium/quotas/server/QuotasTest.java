@@ -12,6 +12,7 @@ import io.natrium.spi.json.JsonObject;
 import io.natrium.spi.session.InternalClient;
 import io.natrium.spi.session.Message;
 import io.natrium.testkit.Await;
+import io.natrium.testkit.Bystander;
 import io.natrium.testkit.EmbeddedServer;
 import io.natrium.testkit.Frame;
 import io.natrium.testkit.RawClient;
@@ -230,6 +231,18 @@ class QuotasTest {
   }
 
   @Test
+  void measuresStreamsBesideASubscriberThatAnswersFirst() throws IOException {
+    more = "jetstream { store_dir: \"" + folder + "\" }";
+    start(REFUSE, "{account: A, stored_messages: 3}");
+    ask("A", "$JS.API.STREAM.CREATE.S", "{'name':'S','storage':'memory'}");
+    Bystander.answer(server.server().client("A"), ">");
+    RawClient ann = connect("ann");
+    assertEquals(3, passed(ann, "S", 3));
+    awaitStored(3);
+    assertEquals(0, passed(ann, "S", 3));
+  }
+
+  @Test
   void keepsRatesAndCountersThroughReloads() throws IOException {
     start(REFUSE, "{user: ann, messages_per_second: 5}, {account: B, bytes_per_second: 50}");
     RawClient ann = connect("ann");
@@ -268,7 +281,7 @@ class QuotasTest {
   void holdsATenantThatMayBeFullUntilItsStreamsAnswer() throws IOException {
     start(REFUSE, "{account: B, stored_messages: 3}");
     String list =
-        "{'total':1,'streams':[{'config':{'name':'S','subjects':['in']},'state':{'messages':%d}}],'missing':[%s]}"
+        "{'type':'io.nats.jetstream.api.v1.stream_list_response','total':1,'streams':[{'config':{'name':'S','subjects':['in']},'state':{'messages':%d}}],'missing':[%s]}"
             .replace('\'', '"');
     AtomicReference<String> answer = new AtomicReference<>(list.formatted(2, ""));
     AtomicInteger questions = new AtomicInteger();

@@ -1,5 +1,6 @@
 package io.natrium.tools.migrate;
 
+import io.natrium.shared.jetstream.ApiError;
 import io.natrium.tools.migrate.api.Workers;
 import io.natrium.tools.migrate.check.Candidate;
 import io.natrium.tools.migrate.check.Forecast;
@@ -125,7 +126,7 @@ record Steps(List<Selection> accounts, Options options, Report report) {
         listAside();
         return copies;
       } catch (RejectedException e) {
-        if (e.code() != RejectedException.STREAM_NOT_FOUND || restarts == MAX_RESTARTS) {
+        if (e.code() != ApiError.STREAM_NOT_FOUND || restarts == MAX_RESTARTS) {
           throw e;
         }
         report.say(e.reason() + "; listing the streams again");

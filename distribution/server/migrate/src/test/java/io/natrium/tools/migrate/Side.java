@@ -7,6 +7,7 @@ import io.natrium.jetstream.JetStreamPlugin;
 import io.natrium.spi.json.JsonObject;
 import io.natrium.spi.session.InternalClient;
 import io.natrium.spi.session.Message;
+import io.natrium.testkit.Bystander;
 import io.natrium.testkit.EmbeddedServer;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -47,6 +48,13 @@ final class Side implements AutoCloseable {
 
   String address() {
     return "127.0.0.1:" + server.port();
+  }
+
+  /** Has a subscriber answer every request, until it is closed. */
+  InternalClient bystander() {
+    InternalClient other = server.server().client("$G");
+    Bystander.answer(other, ">");
+    return other;
   }
 
   boolean hasInterest(String subject) {

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.natrium.spi.json.JsonObject;
+import io.natrium.spi.session.InternalClient;
 import io.natrium.spi.session.Message;
 import io.natrium.testkit.Await;
 import io.natrium.tools.migrate.api.Json;
@@ -22,6 +23,20 @@ class SwitchTest extends TwoSides {
     origin.consumer("JOBS", "worker", "");
     origin.fill("jobs", 5);
     origin.work("JOBS", "worker");
+  }
+
+  @Test
+  void subscribersThatAnswerEverythingDecideNothing() {
+    jobs();
+    origin.stream("LOG", "'subjects':['log']");
+    origin.fill("log", 300);
+    origin.stream("DIRECT", "'subjects':['direct'],'allow_direct':true,'max_consumers':1");
+    origin.fill("direct", 300);
+    List<InternalClient> others = List.of(origin.bystander(), target.bystander());
+    migrate("switch --drain 1ms").expect(0, "Switched 3 streams");
+    others.forEach(InternalClient::close);
+    assertCopied("JOBS", "LOG", "DIRECT");
+    assertEquals("m2", target.work("JOBS", "worker"));
   }
 
   @Test

@@ -60,6 +60,17 @@ class ModuleRulesTest {
 
   @ArchTest static final ArchRule PLUGINS_NEED_NO_PREVIEW = pluginsNeedNoPreview(Codebase.NATRIUM);
 
+  @ArchTest
+  static final ArchRule JETSTREAM_CLIENT_KNOWS_ONLY_SPI =
+      classes()
+          .that(Codebase.NATRIUM.in("shared.jetstream"))
+          .should()
+          .onlyDependOnClassesThat(
+              Codebase.NATRIUM
+                  .in("shared.jetstream", "spi")
+                  .or(resideInAnyPackage("java..", "org.jspecify..")))
+          .because("plugins bundle it without any other library");
+
   private final Bite bite = new Bite();
 
   static ArchRule pluginsNeedNoPreview(Codebase code) {

@@ -58,7 +58,7 @@ class ThreadRulesTest {
                     .map(code::name)
                     .anyMatch(n -> type.getName().equals(n) || type.getName().startsWith(n + "$")));
     return classes()
-        .that(code.plugins().or(code.in("shared.http")).and(not(listed)))
+        .that(code.plugins().or(code.in("shared.http", "shared.jetstream")).and(not(listed)))
         .should(takeThreadsFromTheKernel())
         .because("a thread or a thread local that stays behind keeps the plugin's classes loaded");
   }

@@ -9,6 +9,7 @@ import io.natrium.junit.contract.ConfigCase;
 import io.natrium.junit.contract.PluginContractTest;
 import io.natrium.junit.contract.PluginJar;
 import io.natrium.kernel.NatsServer;
+import io.natrium.shared.jetstream.ApiPrefix;
 import io.natrium.tcp.TcpPlugin;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -31,6 +32,7 @@ class HttpPluginContractTest extends PluginContractTest {
   @Override
   protected Path jar() throws IOException {
     return PluginJar.of("http", HttpPlugin.class)
+        .libraryOf(ApiPrefix.class)
         .manifest("Plugin-Dependencies", "tcp")
         .write(folder(), "http.jar");
   }

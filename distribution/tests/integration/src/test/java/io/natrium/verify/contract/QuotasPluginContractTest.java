@@ -9,6 +9,7 @@ import io.natrium.junit.contract.PluginJar;
 import io.natrium.kernel.NatsServer;
 import io.natrium.kernel.inproc.InProcessConnection;
 import io.natrium.quotas.QuotasPlugin;
+import io.natrium.shared.jetstream.ApiPrefix;
 import io.natrium.shared.jwt.Networks;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -25,6 +26,7 @@ class QuotasPluginContractTest extends PluginContractTest {
   @Override
   protected Path jar() throws IOException {
     return PluginJar.of("quotas", QuotasPlugin.class)
+        .libraryOf(ApiPrefix.class)
         .libraryOf(Networks.class)
         .write(folder(), "quotas.jar");
   }

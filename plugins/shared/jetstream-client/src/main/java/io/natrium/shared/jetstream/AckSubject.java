@@ -1,8 +1,8 @@
 package io.natrium.shared.jetstream;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /**
  * What the reply subject of a delivery says.
@@ -12,22 +12,18 @@ import java.util.regex.Pattern;
  */
 public record AckSubject(
     long deliveries, long streamSequence, long consumerSequence, long time, long pending) {
-  /** The longer form has a domain and an account before the stream and the consumer. */
-  private static final Pattern FORMS =
-      Pattern.compile(
-          "\\$JS\\.ACK(?:\\.[^.]+\\.[^.]+){1,2}\\.(\\d{1,18})\\.(\\d{1,18})\\.(\\d{1,18})\\.([0-8]?\\d{1,18})\\.(\\d{1,18})(?:\\..*)?$");
-
   /** Reads a subject, which may have a gateway's prefix; empty if it is not that of a delivery. */
   public static Optional<AckSubject> read(String reply) {
-    Matcher ack = FORMS.matcher(reply);
-    return ack.find()
+    byte[] bytes = reply.getBytes(UTF_8);
+    StoredPlace place = new StoredPlace();
+    return place.read(bytes, 0, bytes.length)
         ? Optional.of(
             new AckSubject(
-                Long.parseLong(ack.group(1)),
-                Long.parseLong(ack.group(2)),
-                Long.parseLong(ack.group(3)),
-                Long.parseLong(ack.group(4)),
-                Long.parseLong(ack.group(5))))
+                place.deliveries(),
+                place.sequence(),
+                place.number(),
+                place.nanos(),
+                place.pending()))
         : Optional.empty();
   }
 }

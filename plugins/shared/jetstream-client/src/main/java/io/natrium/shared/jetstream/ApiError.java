@@ -12,17 +12,22 @@ import java.util.Set;
  */
 public record ApiError(int code, int errCode, String description) {
   public static final int NO_PEERS = 10005;
+  public static final int UNAVAILABLE = 10008;
+  public static final int CONSUMER_NOT_FOUND = 10014;
   public static final int NO_MESSAGE = 10037;
   public static final int STREAM_NOT_FOUND = 10059;
   public static final int OTHER_STREAM = 10060;
+  public static final int WRONG_LAST_SEQUENCE = 10071;
+  public static final int NOT_CLUSTERED = 10074;
   public static final int DUPLICATE_IN_FLIGHT = 10158;
   public static final int NOT_READABLE = 19001;
+  public static final int INTERCEPTED = 19002;
 
   /** Errors of elections, of servers that are away, of writes in flight and of overload. */
   private static final Set<Integer> TEMPORARY =
       Set.of(
           10004,
-          10008,
+          UNAVAILABLE,
           10009,
           10041,
           10104,

@@ -60,4 +60,9 @@ public record PubAck(
             || domain.equals(wantedDomain)
             || (domain.isEmpty() && error.isPresent()));
   }
+
+  /** The same, for a publisher whose own earlier attempt is the original. */
+  public PubAck asOriginal() {
+    return new PubAck(stream, domain, sequence, false, error, json);
+  }
 }

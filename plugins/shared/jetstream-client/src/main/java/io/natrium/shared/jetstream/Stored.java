@@ -23,4 +23,9 @@ public record Stored(long sequence, String time, Message message) {
             base64.decode(found.text("hdrs")),
             base64.decode(found.text("data"))));
   }
+
+  /** The header block; empty for none. */
+  public byte[] headers() {
+    return message.headerLength() == 0 ? new byte[0] : message.headers();
+  }
 }

@@ -2,6 +2,9 @@ package io.natrium.tools.migrate.api;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.natrium.shared.jetstream.ApiError;
+import io.natrium.shared.jetstream.ApiPrefix;
+import io.natrium.shared.jetstream.Leadership;
 import io.natrium.spi.json.JsonException;
 import io.natrium.spi.json.JsonObject;
 import io.natrium.spi.subject.Subjects;
@@ -23,19 +26,15 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /** The API of one side. Requests are repeated, so each must be idempotent. Thread: any. */
 public final class JetStream {
-  /** Errors of elections, of servers that are away and of overload. */
-  private static final Set<Integer> PASSING =
-      Set.of(10004, 10008, 10009, 10041, 10104, 10118, 10119, 10164, 10167);
-
   private static final Duration PROBE_TIME = Duration.ofSeconds(3);
-  private static final int NO_PEERS = 10005;
   private static final int NO_ROOM = 10023;
 
   private final Client client;
-  private final String prefix;
+  private final ApiPrefix prefix;
   private final Duration timeout;
 
   /** Gives up on a request after a time without an answer. */
@@ -43,12 +42,11 @@ public final class JetStream {
     this.client = client;
     this.timeout = timeout;
     Setting setting = settings.has(Setting.JS_DOMAIN) ? Setting.JS_DOMAIN : Setting.JS_API_PREFIX;
-    String given =
+    prefix =
         setting == Setting.JS_DOMAIN
-            ? "$JS." + settings.get(setting) + ".API"
-            : settings.get(setting).replaceFirst("\\.$", "");
-    prefix = given.isEmpty() ? "$JS.API" : given;
-    if (!Subjects.isValidLiteral(prefix)) {
+            ? ApiPrefix.ofDomain(settings.get(setting))
+            : ApiPrefix.of(settings.get(setting));
+    if (!Subjects.isValidLiteral(prefix.text())) {
       throw settings.invalid(setting, "it does not make a valid subject");
     }
   }
@@ -59,7 +57,7 @@ public final class JetStream {
 
   /** Whether it is the API of the user's own account and domain. */
   public boolean isLocal() {
-    return prefix.equals("$JS.API");
+    return prefix.isLocal();
   }
 
   public Retry retry() {
@@ -71,18 +69,19 @@ public final class JetStream {
   }
 
   public String subject(String request) {
-    return prefix + '.' + request;
+    return prefix.subject(request);
   }
 
   /** Sends a message to any subject once, and waits for the answer. A header is optional. */
-  public JsonObject exchange(String subject, String header, String body, Duration answerTime) {
+  public JsonObject exchange(
+      String subject, String header, String body, Duration answerTime, Predicate<Reply> isAnswer) {
     try (Inbox inbox = client.inbox()) {
       inbox.send(
           subject,
           0,
           header.isEmpty() ? "" : "NATS/1.0\r\n" + header + "\r\n\r\n",
           ByteBuffer.wrap(body.getBytes(UTF_8)));
-      return answer(subject, inbox.take(answerTime));
+      return answer(subject, inbox.take(answerTime, isAnswer));
     }
   }
 
@@ -92,31 +91,31 @@ public final class JetStream {
       throw new UnavailableException("the " + client.side() + " has no responders for " + subject);
     }
     JsonObject answer = reply.json();
-    if (!answer.has("error")) {
+    ApiError error = ApiError.in(answer).orElse(null);
+    if (error == null) {
       return answer;
     }
-    JsonObject error = answer.object("error");
-    int code = (int) error.number("err_code");
+    int code = error.errCode();
     String reason =
         "the "
             + client.side()
             + " rejects "
-            + subject.replace(prefix + '.', "")
+            + subject.replace(prefix.subject(""), "")
             + " ("
             + code
             + "): "
-            + error.text("description");
+            + error.description();
     if (code == NO_ROOM) {
       throw new NoRoomException(reason + "; its store or heap is full");
     }
-    boolean lacksServer = code == NO_PEERS && reason.contains("offline");
-    throw PASSING.contains(code) || lacksServer
+    throw error.isTemporary()
         ? new UnavailableException(reason)
         : new RejectedException(code, reason);
   }
 
   public JsonObject attempt(String request, Map<String, ?> body, Duration answerTime) {
-    return exchange(subject(request), "", body.isEmpty() ? "" : Json.text(body), answerTime);
+    return exchange(
+        subject(request), "", body.isEmpty() ? "" : Json.text(body), answerTime, Reply::isOfApi);
   }
 
   public JsonObject request(String request, Map<String, ?> body) {
@@ -135,8 +134,12 @@ public final class JetStream {
 
   /** Asks once for something that need not exist, be reachable or be permitted. */
   public Optional<JsonObject> probe(String subject) {
+    return probe(subject, Reply::isOfApi);
+  }
+
+  private Optional<JsonObject> probe(String subject, Predicate<Reply> isAnswer) {
     try {
-      return Optional.of(exchange(subject, "", "", PROBE_TIME));
+      return Optional.of(exchange(subject, "", "", PROBE_TIME, isAnswer));
     } catch (MigrationException | JsonException e) {
       if (Thread.currentThread().isInterrupted()) {
         throw e;
@@ -148,14 +151,13 @@ public final class JetStream {
   /** The user and its account; empty if the server does not say. */
   public JsonObject user() {
     serverInfo(); // a failure to connect is not a missing permission
-    return probe("$SYS.REQ.USER.INFO").orElse(Json.EMPTY).object("data");
+    return probe("$SYS.REQ.USER.INFO", Reply::isOfSystem).orElse(Json.EMPTY).object("data");
   }
 
   /** The stream that a mirror or source names, if it answers. */
   public Optional<StreamInfo> upstream(JsonObject source) {
     long askedAt = System.nanoTime();
-    String api = source.object("external").text("api");
-    String subject = (api.isEmpty() ? prefix : api) + ".STREAM.INFO." + source.text("name");
+    String subject = prefix.ofOrigin(source).subject("STREAM.INFO." + source.text("name"));
     return Optional.of(subject)
         .filter(Subjects::isValidLiteral)
         .flatMap(this::probe)
@@ -182,7 +184,7 @@ public final class JetStream {
                 JsonObject info = attempt("STREAM.INFO." + name, question, answerTime);
                 return Optional.of(new StreamInfo(fromLeader(name, info), askedAt));
               } catch (RejectedException e) {
-                e.expect(RejectedException.STREAM_NOT_FOUND);
+                e.expect(ApiError.STREAM_NOT_FOUND);
                 if (streamNames().contains(name)) {
                   throw new UnavailableException(e.reason());
                 }
@@ -204,14 +206,12 @@ public final class JetStream {
         .orElseThrow(
             () ->
                 new RejectedException(
-                    RejectedException.STREAM_NOT_FOUND,
+                    ApiError.STREAM_NOT_FOUND,
                     "stream " + name + " was deleted at the " + client.side()));
   }
 
-  /** Without a leader, any replica answers with what it has. */
   private JsonObject fromLeader(String name, JsonObject info) {
-    JsonObject cluster = info.object("cluster");
-    if (cluster.has("replicas") && cluster.text("leader").isEmpty()) {
+    if (Leadership.isLeaderless(info)) {
       throw new UnavailableException(name + " has no leader at the " + client.side());
     }
     return info;
@@ -269,7 +269,7 @@ public final class JetStream {
                 if (consumerNames(stream).contains(name) && e.code() != RejectedException.DENIED) {
                   throw new UnavailableException(e.reason());
                 }
-                e.expect(RejectedException.CONSUMER_NOT_FOUND);
+                e.expect(ApiError.CONSUMER_NOT_FOUND);
                 return Optional.empty();
               }
             });
@@ -292,8 +292,7 @@ public final class JetStream {
 
   /** The message that a get asks for, from the leader. */
   public Optional<StoredMessage> get(String stream, Map<String, ?> which) {
-    return request("STREAM.MSG.GET." + stream, which, RejectedException.NO_MESSAGE)
-        .map(StoredMessage::of);
+    return request("STREAM.MSG.GET." + stream, which, ApiError.NO_MESSAGE).map(StoredMessage::of);
   }
 
   /** The sequence of the last message up to another one; 0 if there is none. */

@@ -3,12 +3,13 @@ package io.natrium.tools.migrate.api;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.natrium.shared.jetstream.Stored;
 import io.natrium.spi.json.JsonObject;
+import io.natrium.spi.session.Message;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.temporal.ChronoUnit;
 import java.util.Arrays;
-import java.util.Base64;
 import java.util.zip.CRC32C;
 
 /**
@@ -25,17 +26,22 @@ public record StoredMessage(
 
   /** Reads the answer to a get. */
   public static StoredMessage of(JsonObject answer) {
-    JsonObject message = answer.object("message");
-    byte[] headers = Base64.getDecoder().decode(message.text("hdrs"));
-    byte[] payload = Base64.getDecoder().decode(message.text("data"));
-    byte[] content = Arrays.copyOf(headers, headers.length + payload.length);
-    System.arraycopy(payload, 0, content, headers.length, payload.length);
-    return new StoredMessage(
-        message.number("seq"),
-        nanos(message.text("time")),
-        message.text("subject").getBytes(UTF_8),
+    Stored found = Stored.in(answer);
+    Message message = found.message();
+    byte[] content =
+        Arrays.copyOf(found.headers(), message.headerLength() + message.payloadLength());
+    System.arraycopy(
+        message.buffer(),
+        message.payloadOffset(),
         content,
-        headers.length);
+        message.headerLength(),
+        message.payloadLength());
+    return new StoredMessage(
+        found.sequence(),
+        nanos(found.time()),
+        message.subject().getBytes(UTF_8),
+        content,
+        message.headerLength());
   }
 
   /** Reads a time of RFC 3339. {@code Instant.parse} would take longer than the rest of a get. */

@@ -106,4 +106,9 @@ public record StreamInfo(JsonObject json, long askedAt) {
             .map(each -> each.text("src") + ' ' + each.text("dest"))
             .toList());
   }
+
+  /** Empty for none. */
+  public String domain() {
+    return json.text("domain");
+  }
 }

@@ -11,6 +11,7 @@ import io.natrium.tools.migrate.api.StreamInfo;
 import io.natrium.tools.migrate.client.Inbox;
 import io.natrium.tools.migrate.client.MigrationException;
 import io.natrium.tools.migrate.client.RejectedException;
+import io.natrium.tools.migrate.client.Reply;
 import io.natrium.tools.migrate.client.UnavailableException;
 import io.natrium.tools.migrate.copy.Migration;
 import io.natrium.tools.migrate.cutover.Fence;
@@ -105,7 +106,9 @@ record AccountCheck(Migration migration, Consumer<Finding> out) {
         JsonObject answer =
             migration
                 .origin()
-                .answer(CONNECTIONS, inbox.take(CONNECTIONS_TIME.multipliedBy(i == 0 ? 10 : 1)));
+                .answer(
+                    CONNECTIONS,
+                    inbox.take(CONNECTIONS_TIME.multipliedBy(i == 0 ? 10 : 1), Reply::isOfSystem));
         for (JsonObject each : answer.object("data").objects("connections")) {
           if (each.text("name").startsWith("jetstream-controller")) {
             return Optional.of("NACK is connected from " + each.text("ip") + ", and");

@@ -4,6 +4,7 @@ import static io.natrium.tools.migrate.finding.Finding.Kind.AT_RISK;
 import static io.natrium.tools.migrate.finding.Finding.Kind.NOTE;
 import static io.natrium.tools.migrate.finding.Finding.Kind.REFUSED;
 
+import io.natrium.shared.jetstream.ApiError;
 import io.natrium.spi.json.JsonObject;
 import io.natrium.spi.subject.Subjects;
 import io.natrium.tools.migrate.api.ConsumerInfo;
@@ -81,7 +82,7 @@ record StreamCheck(Migration migration, Flow flow, Consumer<Finding> out) {
     } catch (RejectedException e) {
       String remedy =
           switch (e.code()) {
-            case RejectedException.NOT_CLUSTERED -> "use --replicas 1";
+            case ApiError.NOT_CLUSTERED -> "use --replicas 1";
             case RejectedException.SUBJECT_OVERLAP ->
                 "change the subjects of " + overlapping(config) + " at the target";
             default -> "change that at the target" + LEAVE_OUT;

@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -78,8 +79,21 @@ public final class Inbox implements AutoCloseable {
   }
 
   /** Waits for the next reply. */
-  public synchronized Reply take(Duration timeout) {
+  public Reply take(Duration timeout) {
+    return take(timeout, any -> true);
+  }
+
+  /** Waits for the next answer or status, and drops what other subscribers reply. */
+  public Reply take(Duration timeout, Predicate<Reply> isAnswer) {
     long deadline = System.nanoTime() + timeout.toNanos();
+    Reply reply = next(deadline);
+    while (!isAnswer.test(reply) && reply.status().isEmpty()) {
+      reply = next(deadline);
+    }
+    return reply;
+  }
+
+  private synchronized Reply next(long deadline) {
     while (replies.isEmpty()) {
       long left = deadline - System.nanoTime();
       if (failure != null) {

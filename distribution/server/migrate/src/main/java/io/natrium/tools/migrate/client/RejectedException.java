@@ -7,12 +7,7 @@ public final class RejectedException extends MigrationException {
   /** In place of a code, for a subject that the user may not publish to. */
   public static final int DENIED = -1;
 
-  public static final int CONSUMER_NOT_FOUND = 10014;
-  public static final int NO_MESSAGE = 10037;
-  public static final int STREAM_NOT_FOUND = 10059;
   public static final int SUBJECT_OVERLAP = 10065;
-  public static final int WRONG_LAST_SEQUENCE = 10071;
-  public static final int NOT_CLUSTERED = 10074;
   public static final int MAX_BYTES_REQUIRED = 10113;
 
   /** Limits of the account, of its number of streams, of memory and of storage. */

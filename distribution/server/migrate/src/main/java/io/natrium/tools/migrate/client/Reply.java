@@ -3,7 +3,11 @@ package io.natrium.tools.migrate.client;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.natrium.shared.jetstream.ApiResponse;
+import io.natrium.shared.jetstream.PubAck;
+import io.natrium.spi.json.JsonException;
 import io.natrium.spi.json.JsonObject;
+import java.util.Arrays;
 
 /**
  * A message from a server. Each character of its subjects and headers stands for one byte.
@@ -32,6 +36,27 @@ public record Reply(String subject, String replyTo, byte[] content, int headerLe
 
   public JsonObject json() {
     return JsonObject.read(new String(content, headerLength, content.length - headerLength, UTF_8));
+  }
+
+  /** Whether it is a response of the JetStream API, or the server's refusal of a request. */
+  public boolean isOfApi() {
+    return ApiResponse.isIn(content, headerLength, content.length - headerLength);
+  }
+
+  /** Whether it decides a publish to a stream, which is in any domain if that is empty. */
+  public boolean isOfStream(String stream, String domain) {
+    return PubAck.read(Arrays.copyOfRange(content, headerLength, content.length))
+        .map(ack -> ack.isFrom(stream, domain))
+        .orElseGet(this::isOfApi);
+  }
+
+  /** Whether it answers a request on {@code $SYS.REQ}. */
+  public boolean isOfSystem() {
+    try {
+      return json().object("server").has("id") || isOfApi();
+    } catch (JsonException ofSubscriber) {
+      return false;
+    }
   }
 
   /** The tag of the request that it answers. */

@@ -2,6 +2,7 @@ package io.natrium.tools.migrate.copy;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.natrium.shared.jetstream.ApiError;
 import io.natrium.tools.migrate.api.JetStream;
 import io.natrium.tools.migrate.api.StoredMessage;
 import io.natrium.tools.migrate.api.StreamInfo;
@@ -35,6 +36,7 @@ final class BatchWriter implements AutoCloseable {
   private static final byte SECOND_PART = 2;
 
   private final JetStream target;
+  private final String stream;
   private final String subject;
   private final byte[] origin;
   private final Inbox inbox;
@@ -47,6 +49,7 @@ final class BatchWriter implements AutoCloseable {
 
   BatchWriter(JetStream target, StreamInfo copy) {
     this.target = target;
+    stream = copy.name();
     subject = target.subject("STANDBY.APPEND." + copy.name());
     origin = copy.copyOf().getBytes(UTF_8);
     sent = copy.last();
@@ -68,10 +71,7 @@ final class BatchWriter implements AutoCloseable {
     if (message.content().length > inbox.maxPayload() + SLACK) {
       throw new MigrationException(
           "%s: message %d has %d bytes; raise max_payload at the target"
-              .formatted(
-                  subject.substring(subject.lastIndexOf('.') + 1),
-                  message.sequence(),
-                  message.content().length));
+              .formatted(stream, message.sequence(), message.content().length));
     }
     if (!batch.isEmpty()
         && (batch.size() == MAX_MESSAGES || bytes + size > Math.min(MAX_BYTES, maxPart))) {
@@ -120,9 +120,9 @@ final class BatchWriter implements AutoCloseable {
   private void awaitInFlight(long max) {
     while (bytesInFlight > max) {
       try {
-        target.answer(subject, inbox.take(ANSWER_TIME));
+        target.answer(subject, inbox.take(ANSWER_TIME, reply -> reply.isOfStream(stream, "")));
       } catch (RejectedException e) {
-        e.expect(RejectedException.WRONG_LAST_SEQUENCE); // an earlier batch was lost
+        e.expect(ApiError.WRONG_LAST_SEQUENCE); // an earlier batch was lost
         throw new UnavailableException(e.reason());
       }
       bytesInFlight -= inFlight.remove();

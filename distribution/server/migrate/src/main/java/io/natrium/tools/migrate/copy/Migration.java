@@ -1,8 +1,8 @@
 package io.natrium.tools.migrate.copy;
 
+import io.natrium.shared.jetstream.ApiError;
 import io.natrium.tools.migrate.api.JetStream;
 import io.natrium.tools.migrate.api.StreamInfo;
-import io.natrium.tools.migrate.client.RejectedException;
 import io.natrium.tools.migrate.read.OriginReader;
 import io.natrium.tools.migrate.read.Throttle;
 import io.natrium.tools.migrate.state.Ledger;
@@ -67,8 +67,7 @@ public record Migration(
   public void deleteCopy(StreamRecord record) {
     ledger.write(record); // fails if another run may be opening it
     if (findCopy(record).isPresent()) {
-      target.request(
-          "STREAM.DELETE." + record.stream(), Map.of(), RejectedException.STREAM_NOT_FOUND);
+      target.request("STREAM.DELETE." + record.stream(), Map.of(), ApiError.STREAM_NOT_FOUND);
     }
   }
 }

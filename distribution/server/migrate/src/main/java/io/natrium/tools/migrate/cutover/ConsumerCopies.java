@@ -2,13 +2,13 @@ package io.natrium.tools.migrate.cutover;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.natrium.shared.jetstream.ApiError;
 import io.natrium.tools.migrate.api.ConsumerInfo;
 import io.natrium.tools.migrate.api.JetStream;
 import io.natrium.tools.migrate.api.Json;
 import io.natrium.tools.migrate.api.Retry;
 import io.natrium.tools.migrate.api.StreamInfo;
 import io.natrium.tools.migrate.api.Workers;
-import io.natrium.tools.migrate.client.RejectedException;
 import io.natrium.tools.migrate.consumer.Handover;
 import io.natrium.tools.migrate.consumer.Survey;
 import io.natrium.tools.migrate.copy.Migration;
@@ -84,7 +84,7 @@ public record ConsumerCopies(Migration migration) {
             target.request(
                 "CONSUMER.DELETE." + copy.name() + '.' + name,
                 Map.of(),
-                RejectedException.CONSUMER_NOT_FOUND));
+                ApiError.CONSUMER_NOT_FOUND));
     long maxBytes = Math.min(MAX_STATE_BYTES, target.serverInfo().number("max_payload") / 4);
     List<List<Map<String, Object>>> entries =
         handovers.stream()

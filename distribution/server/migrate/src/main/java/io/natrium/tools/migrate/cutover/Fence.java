@@ -1,5 +1,6 @@
 package io.natrium.tools.migrate.cutover;
 
+import io.natrium.shared.jetstream.ApiError;
 import io.natrium.spi.json.JsonObject;
 import io.natrium.tools.migrate.api.ConsumerInfo;
 import io.natrium.tools.migrate.api.JetStream;
@@ -9,6 +10,7 @@ import io.natrium.tools.migrate.api.StreamInfo;
 import io.natrium.tools.migrate.api.Workers;
 import io.natrium.tools.migrate.client.MigrationException;
 import io.natrium.tools.migrate.client.RejectedException;
+import io.natrium.tools.migrate.client.Reply;
 import io.natrium.tools.migrate.client.UnavailableException;
 import io.natrium.tools.migrate.copy.Migration;
 import io.natrium.tools.migrate.copy.StreamCopy;
@@ -103,7 +105,7 @@ public record Fence(Migration migration) {
     side.request(
         "CONSUMER.PAUSE." + stream + '.' + consumer.name(),
         until.isEmpty() ? Map.of() : Map.of("pause_until", until),
-        RejectedException.CONSUMER_NOT_FOUND);
+        ApiError.CONSUMER_NOT_FOUND);
   }
 
   static boolean isRunning(ConsumerInfo consumer) {
@@ -128,7 +130,13 @@ public record Fence(Migration migration) {
 
     try {
       Function<Duration, JsonObject> probe =
-          time -> origin.exchange(config.texts("subjects").get(0), IMPOSSIBLE, "", time);
+          time ->
+              origin.exchange(
+                  config.texts("subjects").get(0),
+                  IMPOSSIBLE,
+                  "",
+                  time,
+                  reply -> reply.isOfStream(fenced.name(), fenced.domain()));
       JsonObject answer =
           origin.isLocal() ? origin.retry().run(probe) : probe.apply(origin.retry().answerTime());
       return OptionalLong.of(answer.number("seq"));
@@ -137,7 +145,7 @@ public record Fence(Migration migration) {
       return OptionalLong.empty();
     } catch (RejectedException e) {
       Matcher last = LAST_SEQUENCE.matcher(e.reason());
-      return e.code() == RejectedException.WRONG_LAST_SEQUENCE && last.find()
+      return e.code() == ApiError.WRONG_LAST_SEQUENCE && last.find()
           ? OptionalLong.of(Long.parseLong(last.group(1)))
           : OptionalLong.empty();
     }
@@ -147,7 +155,7 @@ public record Fence(Migration migration) {
   public boolean mayProbe() {
     String subject = Configs.fenceSubject(migration.ledger().run(), Ledger.STREAM);
     try {
-      migration.origin().exchange(subject, IMPOSSIBLE, "", Duration.ofSeconds(1));
+      migration.origin().exchange(subject, IMPOSSIBLE, "", Duration.ofSeconds(1), Reply::isOfApi);
       return true;
     } catch (UnavailableException noResponders) {
       return true;

@@ -1,5 +1,6 @@
 package io.natrium.tools.migrate.cutover;
 
+import io.natrium.shared.jetstream.Leadership;
 import io.natrium.spi.json.JsonObject;
 import io.natrium.tools.migrate.api.JetStream;
 import io.natrium.tools.migrate.api.Retry;
@@ -52,7 +53,11 @@ record SourcePositions(Flow flow, Map<StreamRef, FencedStream> streams) {
             source ->
                 outside.contains(source)
                         && before.isDrained(source, before.askedAt() - HEARTBEAT.toNanos())
-                    ? origin.upstream(source).map(StreamInfo::last).orElse(0L)
+                    ? origin
+                        .upstream(source)
+                        .filter(info -> !Leadership.isLeaderless(info.json()))
+                        .map(StreamInfo::last)
+                        .orElse(0L)
                     : 0L);
     if (ends.stream().anyMatch(end -> end > 0)) {
       long asked = System.nanoTime();

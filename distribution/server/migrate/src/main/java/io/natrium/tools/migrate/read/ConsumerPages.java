@@ -2,6 +2,7 @@ package io.natrium.tools.migrate.read;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.natrium.shared.jetstream.StoredPlace;
 import io.natrium.spi.json.JsonObject;
 import io.natrium.tools.migrate.api.ConsumerInfo;
 import io.natrium.tools.migrate.api.JetStream;
@@ -27,6 +28,7 @@ final class ConsumerPages implements Pages {
   private final JetStream origin;
   private final String stream;
   private final boolean isHeadersOnly;
+  private final StoredPlace place = new StoredPlace();
 
   /** Null unless there is a consumer, and then one pull is in flight. */
   private @Nullable Inbox inbox;
@@ -52,7 +54,7 @@ final class ConsumerPages implements Pages {
     }
     List<StoredMessage> page = new ArrayList<>();
     while (messagesLeft > 0 && bytesLeft > 0) {
-      Reply reply = from.take(ANSWER_TIME);
+      Reply reply = from.take(ANSWER_TIME, this::readPlace);
       if (!reply.replyTo().isEmpty()) {
         page.add(read(reply));
         messagesLeft--;
@@ -106,22 +108,19 @@ final class ConsumerPages implements Pages {
         Json.text(Map.of("batch", messagesLeft, "max_bytes", bytesLeft, "no_wait", true)));
   }
 
-  /** In both forms of the reply subject, the numbers follow the consumer's name. */
+  private boolean readPlace(Reply reply) {
+    byte[] subject = reply.replyTo().getBytes(ISO_8859_1);
+    return place.read(subject, 0, subject.length);
+  }
+
+  /** The delivery whose place was read last. */
   private StoredMessage read(Reply reply) {
-    String subject = reply.replyTo();
-    long[] numbers = new long[4]; // deliveries, stream sequence, consumer sequence, time
-    int at = subject.lastIndexOf(name) + name.length() + 1;
-    for (int i = 0; i < numbers.length; i++) {
-      int end = subject.indexOf('.', at);
-      numbers[i] = Long.parseLong(subject, at, end, 10);
-      at = end + 1;
-    }
-    if (numbers[2] != ++delivered) {
+    if (place.number() != ++delivered) {
       throw new UnavailableException("a message of " + stream + " was lost on its way");
     }
     return new StoredMessage(
-        numbers[1],
-        numbers[3],
+        place.sequence(),
+        place.nanos(),
         reply.subject().getBytes(ISO_8859_1),
         reply.content(),
         reply.headerLength());

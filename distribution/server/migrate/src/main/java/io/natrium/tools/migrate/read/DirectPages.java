@@ -46,7 +46,8 @@ record DirectPages(JetStream origin, String stream) implements Pages {
                   maxBytes)));
       long previous = 0;
       while (page.size() < maxMessages) {
-        StoredMessage message = read(inbox.take(ANSWER_TIME), name, previous);
+        Reply reply = inbox.take(ANSWER_TIME, each -> each.headers().contains(ADDED.get(0)));
+        StoredMessage message = read(reply, name, previous);
         if (message == null) {
           break;
         }

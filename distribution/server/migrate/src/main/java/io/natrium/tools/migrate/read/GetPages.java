@@ -1,5 +1,6 @@
 package io.natrium.tools.migrate.read;
 
+import io.natrium.shared.jetstream.ApiError;
 import io.natrium.tools.migrate.api.JetStream;
 import io.natrium.tools.migrate.api.StoredMessage;
 import io.natrium.tools.migrate.client.Inbox;
@@ -71,7 +72,7 @@ final class GetPages implements Pages {
       while (next <= sequence + count && (bytes < MAX_BYTES || page.isEmpty())) {
         Reply reply = replies.remove(next);
         if (reply == null) {
-          reply = inbox.take(answerTime);
+          reply = inbox.take(answerTime, Reply::isOfApi);
           bytes += reply.size();
           replies.put(sequence + reply.tag(), reply);
         } else {
@@ -81,7 +82,7 @@ final class GetPages implements Pages {
         }
       }
     } catch (RejectedException e) {
-      e.expect(RejectedException.NO_MESSAGE);
+      e.expect(ApiError.NO_MESSAGE);
     }
     return page;
   }

@@ -1,5 +1,6 @@
 package io.natrium.tools.migrate.state;
 
+import io.natrium.shared.jetstream.ApiError;
 import io.natrium.spi.json.JsonObject;
 import io.natrium.tools.migrate.api.JetStream;
 import io.natrium.tools.migrate.api.Json;
@@ -37,6 +38,9 @@ public final class Ledger {
   private final String run;
   private final Map<String, StreamRecord> records = new ConcurrentSkipListMap<>();
   private final Map<String, Long> revisions = new ConcurrentHashMap<>();
+
+  /** Behind a leaf node connection, another domain may have a stream of the same name. */
+  private volatile String domain = "";
 
   private Ledger(JetStream target, String run) {
     this.target = target;
@@ -79,6 +83,7 @@ public final class Ledger {
       throw new MigrationException(
           "the target has a stream " + STREAM + " that is not the command's");
     }
+    stream.ifPresent(found -> domain = found.domain());
     return stream.isPresent();
   }
 
@@ -136,6 +141,7 @@ public final class Ledger {
             .isEmpty()) {
       target.request(request, config(replicas, true).members());
     }
+    target.findStream(STREAM).ifPresent(found -> domain = found.domain());
   }
 
   /** Writes a record unless it is known already. */
@@ -157,9 +163,16 @@ public final class Ledger {
   private long compareAndSet(String stream, String body, Duration answerTime) {
     String expected = "Nats-Expected-Last-Subject-Sequence: " + revisions.getOrDefault(stream, 0L);
     try {
-      return target.exchange(PREFIX + stream, expected, body, answerTime).number("seq");
+      return target
+          .exchange(
+              PREFIX + stream,
+              expected,
+              body,
+              answerTime,
+              reply -> reply.isOfStream(STREAM, domain))
+          .number("seq");
     } catch (RejectedException e) {
-      e.expect(RejectedException.WRONG_LAST_SEQUENCE);
+      e.expect(ApiError.WRONG_LAST_SEQUENCE);
       // An earlier attempt may have lost only its PubAck.
       StoredMessage own =
           target
@@ -182,7 +195,7 @@ public final class Ledger {
 
   public void deleteIfEmpty() {
     if (target.findStream(STREAM).filter(info -> info.messages() == 0).isPresent()) {
-      target.request("STREAM.DELETE." + STREAM, Map.of(), RejectedException.STREAM_NOT_FOUND);
+      target.request("STREAM.DELETE." + STREAM, Map.of(), ApiError.STREAM_NOT_FOUND);
     }
   }
 }

@@ -1,13 +1,18 @@
-package io.natrium.mqtt.stream;
+package io.natrium.shared.jetstream;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.natrium.spi.session.Message;
 import io.natrium.spi.subject.Subjects;
+import java.util.Arrays;
 
 /**
  * Reads the reply subject of a delivery, which says where the message is in its stream and its
  * consumer. Reused by one owner; reading allocates nothing.
  */
 public final class StoredPlace {
+  private static final byte[] ROOT = "$JS.ACK.".getBytes(UTF_8);
+
   /** Tokens up to the name of the consumer; the long form also has domain and account. */
   private static final int NAMES = 4;
 
@@ -18,9 +23,20 @@ public final class StoredPlace {
 
   /** Reads the reply subject of a message; false if the message is no delivery of a consumer. */
   public boolean read(Message message) {
-    byte[] bytes = message.buffer();
-    int at = message.replyOffset();
-    int end = at + message.replyLength();
+    return read(message.buffer(), message.replyOffset(), message.replyLength());
+  }
+
+  /** Likewise for the subject alone, which may have a gateway's prefix. */
+  public boolean read(byte[] bytes, int offset, int length) {
+    int at = offset;
+    int end = offset + length;
+    while (at < end
+        && !Arrays.equals(bytes, at, Math.min(end, at + ROOT.length), ROOT, 0, ROOT.length)) {
+      at = Subjects.tokenEnd(bytes, at, end) + 1;
+    }
+    if (at >= end) {
+      return false;
+    }
     int tokens = Subjects.tokens(bytes, at, end - at);
     int names = tokens == NAMES + numbers.length ? NAMES : NAMES_OF_LONG_FORM;
     if (tokens < names + numbers.length) {
@@ -29,11 +45,15 @@ public final class StoredPlace {
     for (int i = 0; i < names; i++) {
       at = Subjects.tokenEnd(bytes, at, end) + 1;
     }
-    prefixLength = at - message.replyOffset();
+    prefixLength = at - offset;
     for (int i = 0; i < numbers.length; i++, at++) {
       long number = 0;
       while (at < end && bytes[at] != '.') {
-        number = number * 10 + bytes[at++] - '0';
+        int digit = bytes[at++] - '0';
+        if (digit < 0 || digit > 9 || number > (Long.MAX_VALUE - digit) / 10) {
+          return false;
+        }
+        number = number * 10 + digit;
       }
       numbers[i] = number;
     }
@@ -63,6 +83,11 @@ public final class StoredPlace {
   /** When the stream stored the message, in ms since 1970. */
   public long time() {
     return numbers[3] / 1_000_000;
+  }
+
+  /** The same in ns. */
+  public long nanos() {
+    return numbers[3];
   }
 
   /** How many messages the consumer has left. */
