@@ -32,6 +32,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.LongAdder;
@@ -98,8 +99,10 @@ final class ApiServer implements Connection.Service {
             () -> settings.options.maxRequestsPerUser(),
             this::clientsNeedCertificates,
             timeout -> reloads.filter(all -> all.isReloading("jetstream", timeout)).isPresent());
-    JetStreams jetStreams = new JetStreams(context, () -> settings.options.server().hasLeafNodes());
-    sweeper = new ChunkSweeper(jetStreams, context.executors().pool("sweeper", 1), uploadsFolder);
+    ScheduledExecutorService pool = context.executors().pool("sweeper", 1);
+    JetStreams jetStreams =
+        new JetStreams(context, pool, () -> settings.options.server().hasLeafNodes());
+    sweeper = new ChunkSweeper(jetStreams, pool, uploadsFolder);
     router = new Router(() -> settings.options.rules(), logins, jetStreams, sweeper);
     context.whenAvailable(ServerProfile.class, found -> profile = found);
     context.whenAvailable(PluginReloads.class, found -> reloads = found);

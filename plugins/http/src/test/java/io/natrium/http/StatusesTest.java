@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.natrium.http.HttpPeer.Answer;
 import io.natrium.spi.session.InternalClient;
 import io.natrium.spi.session.Message;
+import io.natrium.testkit.Bystander;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
@@ -32,25 +33,18 @@ class StatusesTest extends HttpFixture {
     start("", JETSTREAM);
     api("STREAM.CREATE.S", "{'name':'S','subjects':['s'],'max_msgs':3,'discard':'new'}");
     bucket("b", "");
-    api("STREAM.CREATE.OBJ_o", "{'name':'OBJ_o','subjects':['$O.o.>'],'allow_rollup_hdrs':true}");
-    for (String subject : List.of("*", "$KV.>", "$O.>")) {
-      for (String body :
-          List.of(
-              "",
-              "ok",
-              "{",
-              "{}",
-              "{'error':'no'}",
-              "{'stream':'T','seq':9}",
-              "{'error':{'code':400,'err_code':10060},'stream':'T'}",
-              "{'error':{'code':400,'err_code':10071},'stream':'T'}")) {
-        answer(subject, "", body);
-      }
-    }
+    api(
+        "STREAM.CREATE.OBJ_o",
+        "{'name':'OBJ_o','subjects':['$O.o.>'],'allow_direct':true,'allow_rollup_hdrs':true}");
+    Bystander.answer(server.client(), ">");
+    answer("*", "", "{'error':{'code':400,'err_code':10060},'stream':'T'}");
     for (int i = 1; i <= 3; i++) {
       assertEquals(i, call("POST streams/S/s", "x").is(200).json().number("seq"));
       assertEquals(i, call("PUT kv/b/k", "x").is(200).json().number("revision"));
       call("PUT objects/o/n" + i, "x").is(201);
+      assertEquals("x", call("GET kv/b/k", "").is(200).body());
+      assertEquals("x", call("GET objects/o/n" + i, "").is(200).body());
+      assertEquals(i, events("streams/S?start_seq=" + i).data().number("seq"));
     }
     call("POST streams/S/s", "x").is(507);
     call("POST streams/S/other", "x").is(404);

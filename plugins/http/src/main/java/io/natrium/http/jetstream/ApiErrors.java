@@ -20,8 +20,8 @@ public final class ApiErrors {
   private ApiErrors() {}
 
   /** Reads a response, and throws its error. */
-  static JsonObject read(Message response) {
-    JsonObject json = JsonObject.read(new String(response.payload(), UTF_8));
+  static JsonObject read(byte[] response) {
+    JsonObject json = JsonObject.read(new String(response, UTF_8));
     Optional<ApiError> error = ApiError.in(json);
     if (error.isPresent()) {
       throw problemOf(error.get());
@@ -70,7 +70,7 @@ public final class ApiErrors {
             Math.min(reply.payloadLength(), 200),
             ISO_8859_1);
     if (start.contains("\"err_code\":" + NOT_READABLE)) {
-      read(reply);
+      read(reply.payload());
     }
   }
 }

@@ -2,6 +2,7 @@ package io.natrium.http.jetstream;
 
 import io.natrium.http.wire.Problem;
 import io.natrium.http.wire.Stages;
+import io.natrium.shared.jetstream.ApiClient;
 import io.natrium.shared.jetstream.PubAck;
 import io.natrium.spi.account.AccountExport;
 import io.natrium.spi.account.AccountImport;
@@ -11,7 +12,6 @@ import io.natrium.spi.json.JsonOut;
 import io.natrium.spi.link.Advertisement;
 import io.natrium.spi.link.LeafDomains;
 import io.natrium.spi.plugin.PluginContext;
-import io.natrium.spi.session.InternalClient;
 import io.natrium.spi.subject.Subjects;
 import java.util.List;
 import java.util.Map;
@@ -20,6 +20,9 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
 /** What the plugin knows of the JetStreams that its messages can reach. Thread: any. */
@@ -31,6 +34,7 @@ public final class JetStreams {
   private record StreamName(String account, String stream) {}
 
   private final PluginContext context;
+  private final ScheduledExecutorService timer;
 
   /** The domains of PubAcks, which also reveal streams behind gateways and other servers' links. */
   private final Map<StreamName, String> answered = new ConcurrentHashMap<>();
@@ -39,8 +43,10 @@ public final class JetStreams {
   private final BooleanSupplier hasLeafNodes;
 
   /** The supplier says whether the configuration has leaf nodes, whose plugin may be reloading. */
-  public JetStreams(PluginContext context, BooleanSupplier hasLeafNodes) {
+  public JetStreams(
+      PluginContext context, ScheduledExecutorService timer, BooleanSupplier hasLeafNodes) {
     this.context = context;
+    this.timer = timer;
     this.hasLeafNodes = hasLeafNodes;
     context.whenAvailable(LeafDomains.class, found -> leaves = found);
   }
@@ -49,11 +55,18 @@ public final class JetStreams {
   CompletableFuture<JsonObject> ask(String account, String subject, Map<String, ?> body) {
     return Stages.attempt(
             () -> {
-              InternalClient client = context.sessions().internal(account, "http");
+              ApiClient client = new ApiClient(context.sessions().internal(account, "http"));
+              Future<?> timeout =
+                  timer.schedule(
+                      client::close, StreamClient.TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
               return client
-                  .request(subject, new JsonOut().tree(body).bytes(), StreamClient.TIMEOUT)
-                  .whenComplete((response, failure) -> client.close())
-                  .toCompletableFuture();
+                  .requestOn(subject, new JsonOut().tree(body).bytes())
+                  .whenCompleteAsync(
+                      (response, failure) -> {
+                        timeout.cancel(false);
+                        client.close();
+                      },
+                      timer);
             })
         .exceptionally(
             failure -> {

@@ -230,6 +230,7 @@ final class OrderedConsumer {
         ack.streamSequence(), Instant.EPOCH.plusNanos(ack.time()).toString(), message);
   }
 
+  /** A message without a status is another subscriber's reply to a pull. */
   private void status(Message message) {
     ApiErrors.checkReadable(message);
     String status = Caller.statusOf(message);
@@ -250,7 +251,7 @@ final class OrderedConsumer {
     } else if (status.startsWith("409 Message Size Exceeds")) {
       messagesLeft = 0;
       neededWindow = delivered == deliveredBeforePull ? Math.min(2 * window, Integer.MAX_VALUE) : 0;
-    } else if (!status.startsWith("409 Batch Completed")) {
+    } else if (!status.isEmpty() && !status.startsWith("409 Batch Completed")) {
       throw new Problem(503, "the consumer has ended: " + status);
     }
   }

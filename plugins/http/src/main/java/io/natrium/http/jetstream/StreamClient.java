@@ -62,8 +62,8 @@ public record StreamClient(
 
   CompletableFuture<JsonObject> call(String subject, Map<String, ?> body, Duration timeout) {
     return caller
-        .askJetStream(subject, Headers.NONE, new JsonOut().tree(body).bytes(), timeout)
-        .thenApply(ApiErrors::read);
+        .askJetStream(subject, new JsonOut().tree(body).bytes(), timeout)
+        .thenApply(reply -> ApiErrors.read(reply.payload()));
   }
 
   /** What the stream's leader says of it; empty if the user may not ask. */
@@ -180,8 +180,7 @@ public record StreamClient(
               }
               return Stages.recover(
                   caller
-                      .askJetStream(
-                          direct, Headers.NONE, new byte[0], mayAsk ? SHORT_TIMEOUT : TIMEOUT)
+                      .askJetStream(direct, new byte[0], mayAsk ? SHORT_TIMEOUT : TIMEOUT)
                       .thenApply(StreamClient::ofDirectGet),
                   problem -> {
                     if (problem.status() < 500) {

@@ -44,6 +44,7 @@ final class Call {
   private byte[] payload;
   private Registration timer = () -> {};
   private Predicate<Duration> waitsAgain = time -> false;
+  private Predicate<Message> mayBeAnswer = reply -> true;
   private @Nullable Addressee addressee;
   private int unjudgedBytes;
   private int doubts;
@@ -90,7 +91,12 @@ final class Call {
     }
   }
 
-  /** Without an addressee, the first reply is the answer. */
+  /** Drops other replies on their own threads. */
+  synchronized void accept(Predicate<Message> only) {
+    mayBeAnswer = only;
+  }
+
+  /** Without an addressee, the first accepted reply is the answer. */
   synchronized void waitFor(Addressee only) {
     addressee = only;
   }
@@ -99,7 +105,7 @@ final class Call {
   synchronized void offer(Message reply) {
     Addressee awaited = addressee;
     int size = reply.subjectLength() + reply.headerLength() + reply.payloadLength();
-    if (state != State.SENT) {
+    if (state != State.SENT || !mayBeAnswer.test(reply)) {
       return;
     }
     if (awaited == null) {

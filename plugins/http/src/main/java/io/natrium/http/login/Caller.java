@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.natrium.http.wire.Exchange;
 import io.natrium.http.wire.Problem;
+import io.natrium.shared.jetstream.ApiResponse;
 import io.natrium.spi.session.HeaderBlock;
 import io.natrium.spi.session.Headers;
 import io.natrium.spi.session.Message;
@@ -126,11 +127,18 @@ public final class Caller {
     return replyTo(new Call(exchange.loop(), subject, headers.bytes(), payload, timeout));
   }
 
-  /** Sends a request whose timeout does not expire because of a reload of JetStream. */
-  public CompletableFuture<Message> askJetStream(
-      String subject, Headers headers, byte[] payload, Duration timeout) {
-    Call call = new Call(exchange.loop(), subject, headers.bytes(), payload, timeout);
+  /**
+   * Sends a request to the API, and passes over the replies of other subscribers. Its timeout does
+   * not expire because of a reload of JetStream.
+   */
+  public CompletableFuture<Message> askJetStream(String subject, byte[] payload, Duration timeout) {
+    Call call = new Call(exchange.loop(), subject, new byte[0], payload, timeout);
     call.waitAgainIf(hasPaused);
+    call.accept(
+        reply ->
+            HeaderBlock.of(reply).contains("\r\nNats-Sequence:")
+                || !statusOf(reply).isEmpty()
+                || ApiResponse.isIn(reply));
     return replyTo(call);
   }
 

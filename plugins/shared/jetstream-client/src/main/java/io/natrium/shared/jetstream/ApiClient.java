@@ -32,7 +32,11 @@ public final class ApiClient implements AutoCloseable {
 
   /** Gives the payload of the response. The caller bounds its wait, and then closes this. */
   public CompletableFuture<byte[]> request(String request, byte[] body) {
-    String subject = ApiPrefix.LOCAL.subject(request);
+    return requestOn(ApiPrefix.LOCAL.subject(request), body);
+  }
+
+  /** Likewise for a whole subject, which may be of another domain. */
+  public CompletableFuture<byte[]> requestOn(String subject, byte[] body) {
     String reply = inbox + numbers.incrementAndGet();
     CompletableFuture<byte[]> response = new CompletableFuture<>();
     open.put(reply, new Open(subject, response));
