@@ -137,6 +137,8 @@ PATHS = """
 /ipqueuesz?queues=x
 /nothing
 /varz/
+//healthz
+/varz/.././connz?subs=1
 /varz?limit=%zz
 /VARZ
 $SYS.REQ.SERVER.PING

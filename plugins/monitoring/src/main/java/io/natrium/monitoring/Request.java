@@ -3,18 +3,27 @@ package io.natrium.monitoring;
 import io.netty.handler.codec.http.FullHttpRequest;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.QueryStringDecoder;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
 
 /**
  * What a peer asks for. Immutable.
  *
- * @param uri as it came
+ * @param uri path and query as they came
  * @param path decoded
  * @param query parameters, of each the first value
  * @param headers names in any case
  */
 record Request(String uri, String path, Map<String, String> query, HttpHeaders headers) {
+
+  private static final Pattern SCHEME_AND_HOST = Pattern.compile("(?i)^https?://[^/?]*/?");
+
+  /** Includes the backslash, because a browser takes what follows {@code /\} for a host. */
+  private static final Pattern UNSAFE = Pattern.compile("[^!-~]|[\\\\#]");
 
   /**
    * Reads a request.
@@ -22,7 +31,7 @@ record Request(String uri, String path, Map<String, String> query, HttpHeaders h
    * @throws IllegalArgumentException if the path is malformed
    */
   static Request of(FullHttpRequest request) {
-    String uri = request.uri();
+    String uri = SCHEME_AND_HOST.matcher(request.uri()).replaceFirst("/");
     int mark = uri.indexOf('?');
     return new Request(
         uri,
@@ -45,6 +54,31 @@ record Request(String uri, String path, Map<String, String> query, HttpHeaders h
       }
     }
     return query;
+  }
+
+  /** Where nats-server redirects to, if the path has repeated slashes or dot segments. */
+  Optional<String> cleanLocation() {
+    int mark = uri.indexOf('?');
+    String given = mark < 0 ? uri : uri.substring(0, mark);
+    Deque<String> segments = new ArrayDeque<>();
+    for (String segment : given.split("/", -1)) {
+      if (segment.equals("..")) {
+        segments.pollLast();
+      } else if (!segment.isEmpty() && !segment.equals(".")) {
+        segments.add(segment);
+      }
+    }
+    if (given.endsWith("/")) {
+      segments.add("");
+    }
+    String clean = "/" + String.join("/", segments);
+    if (clean.equals(given) || !given.startsWith("/")) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        UNSAFE
+            .matcher(clean + uri.substring(given.length()))
+            .replaceAll(found -> "%%%02X".formatted((int) found.group().charAt(0))));
   }
 
   /** A header, empty where there is none. */

@@ -8,6 +8,7 @@ import io.natrium.spi.plugin.PluginExecutors;
 import io.natrium.tcp.api.NettyHost;
 import io.netty.handler.codec.http.FullHttpRequest;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -28,6 +29,7 @@ final class Site {
   private static final String LIVENESS = "livez";
   private static final String LOOKUP = "mqttz";
   private static final int OK = 200;
+  private static final int TEMPORARY_REDIRECT = 307;
   private static final int UNAUTHORIZED = 401;
   private static final int BAD_REQUEST = 400;
   private static final int FORBIDDEN = 403;
@@ -84,6 +86,12 @@ final class Site {
       request = Request.of(received);
     } catch (IllegalArgumentException malformed) {
       return CompletableFuture.completedStage(Answer.text(BAD_REQUEST, "400 Bad Request"));
+    }
+    // Serving it here would get around the rules that a proxy has for the clean path.
+    Optional<String> clean = request.cleanLocation();
+    if (clean.isPresent()) {
+      return CompletableFuture.completedStage(
+          Answer.text(TEMPORARY_REDIRECT, "Temporary Redirect\n").with("Location", clean.get()));
     }
     String page = request.path().startsWith(below) ? request.path().substring(below.length()) : "";
     if (page.equals(LIVENESS)) {

@@ -30,6 +30,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Test;
@@ -135,6 +136,45 @@ class HttpConnectionTest {
       for (Socket socket : idle) {
         socket.close();
       }
+    }
+  }
+
+  @Test
+  void shouldRedirectUncleanPathsWithinTheServerAndShowNothingWithoutALogin() throws IOException {
+    Map<String, String> locations =
+        Map.of(
+            "//varz",
+            "/varz",
+            "//",
+            "/",
+            "/.//jsz?acc=a//../%20",
+            "/jsz?acc=a//../%20",
+            "/varz//",
+            "/varz/",
+            "/livez/../../varz/.",
+            "/varz",
+            "/healthz/../dashboard//app.js",
+            "/dashboard/app.js",
+            "//\\localhost/é",
+            "/%5Clocalhost/%C3%A9",
+            "//%2Fvarz",
+            "/%2Fvarz",
+            "http://localhost//varz",
+            "/varz");
+    try (EmbeddedServer server = start(HTTP + "monitoring { token: guest }\n")) {
+      String end = " HTTP/1.0\r\n\r\n";
+      for (Map.Entry<String, String> each : locations.entrySet()) {
+        String answer = exchange(server, "GET " + each.getKey() + end);
+        assertTrue(answer.startsWith("HTTP/1.1 307 "), answer);
+        assertTrue(answer.contains("\r\nLocation: " + each.getValue() + "\r\n"), answer);
+        assertTrue(exchange(server, "GET " + each.getValue() + end).startsWith("HTTP/1.1 401 "));
+      }
+      for (String path :
+          List.of("/healthz/%2e%2e/varz", "/livez%2F..%2Fvarz", "http://localhost/varz")) {
+        assertTrue(exchange(server, "GET " + path + end).startsWith("HTTP/1.1 401 "), path);
+      }
+      assertTrue(
+          exchange(server, "GET http://localhost/healthz" + end).startsWith("HTTP/1.1 200 "));
     }
   }
 
