@@ -1,6 +1,7 @@
 package io.natrium.s3;
 
 import com.github.davidmoten.aws.lw.client.Credentials;
+import io.natrium.s3.RenewedIdentity.Expiry;
 import io.natrium.spi.config.ConfigFields;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -31,7 +32,7 @@ sealed interface Login {
     @Override
     public Identity identity(Http http, Duration timeout) {
       return new RenewedIdentity(
-          "STS", new WebIdentity(this, http, timeout), InstantSource.system());
+          "STS", new WebIdentity(this, http, timeout), Expiry.BY_DATE, InstantSource.system());
     }
   }
 
@@ -42,6 +43,7 @@ sealed interface Login {
       return new RenewedIdentity(
           "the container's agent",
           () -> new CredentialAgent(http.requests(), timeout).ofContainer(this),
+          Expiry.BY_DATE,
           InstantSource.system());
     }
 
@@ -58,6 +60,7 @@ sealed interface Login {
       return new RenewedIdentity(
           "the instance metadata",
           () -> new CredentialAgent(http.requests(), timeout).ofInstance(this),
+          Expiry.BY_BUCKET,
           InstantSource.system());
     }
   }

@@ -4,8 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import com.github.davidmoten.aws.lw.client.Credentials;
+import io.natrium.s3.RenewedIdentity.Expiry;
 import io.natrium.s3.RenewedIdentity.Issuer;
 import io.natrium.s3.RenewedIdentity.Lease;
+import io.natrium.testkit.Await;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.concurrent.FutureTask;
@@ -19,7 +21,11 @@ class RenewedIdentityTest {
 
   private volatile Instant now = START;
   private volatile Issuer issuer = () -> lease("first", 60);
-  private final Identity identity = new RenewedIdentity("STS", () -> issuer.issue(), () -> now);
+  private Identity identity = identity(Expiry.BY_DATE);
+
+  private Identity identity(Expiry expiry) {
+    return new RenewedIdentity("the issuer", () -> issuer.issue(), expiry, () -> now);
+  }
 
   private static Lease lease(String key, long minute) {
     return new Lease(Credentials.of(key, "secret"), START.plusSeconds(60 * minute));
@@ -61,8 +67,48 @@ class RenewedIdentityTest {
   }
 
   @Test
+  void keepsAnInstancesCredentialsUntilTheBucketRejectsThem() throws IOException {
+    identity = identity(Expiry.BY_BUCKET);
+    keyAt(0);
+    issuer =
+        () -> {
+          throw new IOException("down");
+        };
+    assertEquals("first", keyAt(61));
+    assertEquals("first", keyAt(600));
+    identity.expired();
+    assertThrows(Refusal.class, () -> keyAt(601));
+  }
+
+  @Test
+  void startsWithAnInstancesExpiredCredentialsAndAsksLessOftenUntilARejection() throws IOException {
+    identity = identity(Expiry.BY_BUCKET);
+    assertEquals("first", keyAt(61));
+    issuer = () -> lease("second", 120);
+    now = now.plusSeconds(5);
+    assertEquals("first", identity.credentials().accessKey());
+    identity.expired();
+    assertEquals("second", identity.credentials().accessKey());
+  }
+
+  @Test
   void letsOtherRequestsPassASlowRenewal() throws Exception {
     keyAt(0);
+    assertEquals("first", keyDuringARenewalAt(56));
+  }
+
+  @Test
+  void letsThemPassWithExpiredCredentialsOnlyInAnOutage() throws Exception {
+    identity = identity(Expiry.BY_BUCKET);
+    keyAt(0);
+    assertEquals("second", keyDuringARenewalAt(61));
+    identity.expired();
+    issuer = () -> lease("stale", 60);
+    keyAt(62);
+    assertEquals("stale", keyDuringARenewalAt(63));
+  }
+
+  private String keyDuringARenewalAt(long minute) throws Exception {
     Semaphore asked = new Semaphore(0);
     Semaphore answered = new Semaphore(0);
     issuer =
@@ -71,11 +117,16 @@ class RenewedIdentityTest {
           answered.acquireUninterruptibly();
           return lease("second", 120);
         };
-    FutureTask<String> renewing = new FutureTask<>(() -> keyAt(56));
+    FutureTask<String> renewing = new FutureTask<>(() -> keyAt(minute));
     new Thread(renewing).start();
     asked.acquire();
-    assertEquals("first", keyAt(56));
+    FutureTask<String> other = new FutureTask<>(() -> keyAt(minute));
+    Thread thread = new Thread(other);
+    thread.start();
+    Await.until(
+        "it passes or waits", () -> other.isDone() || thread.getState() == Thread.State.WAITING);
     answered.release();
     assertEquals("second", renewing.get());
+    return other.get();
   }
 }
