@@ -12,6 +12,8 @@ if not defined JAVA set "JAVA=java"
 
 call "%HOME_DIR%\lib\start\tuning.bat" "%HOME_DIR%\conf\jvm.options"
 set "TUNING=-XX:+IgnoreUnrecognizedVMOptions -Xlog:disable -Xlog:all=error:stderr %TUNING%"
+if %MAJOR% GEQ 22 set "TUNING=--enable-native-access=ALL-UNNAMED %TUNING%"
+if %MAJOR% GEQ 23 set "TUNING=--sun-misc-unsafe-memory-access=allow %TUNING%"
 if %MAJOR% GEQ 25 set "TUNING=-XX:+UseCompactObjectHeaders %TUNING%"
 rem The last option wins, and the JVM reads these two variables before its command line.
 if not defined JAVA_TOOL_OPTIONS if not defined JDK_JAVA_OPTIONS goto start

@@ -26,8 +26,11 @@ use_g1() {
     is_decided $word && return
   done
   # The heap follows the live data, not the time spent collecting.
-  prefer -Xms40m -XX:GCTimeRatio=1 -XX:MinHeapFreeRatio=5 -XX:MaxHeapFreeRatio=20
-  prefer -XX:-G1UseAdaptiveIHOP -XX:InitiatingHeapOccupancyPercent=100 -Dnatrium.heap.keeper=concurrent
+  prefer -Xms40m -XX:MinHeapFreeRatio=5 -XX:MaxHeapFreeRatio=20
+  # Later JDKs also shrink the heap towards this ratio, until collections take half of the time.
+  [ "$best_major" -ge 26 ] || prefer -XX:GCTimeRatio=1
+  prefer -XX:-G1UseAdaptiveIHOP -Dnatrium.heap.keeper=concurrent
+  if [ "$best_major" -ge 27 ]; then prefer -XX:G1IHOP=100; else prefer -XX:InitiatingHeapOccupancyPercent=100; fi
   # Old garbage goes as fast as the pauses allow, which G1 works out only if the young size may vary.
   tuning="$tuning -XX:+UnlockExperimentalVMOptions"
   prefer -XX:NewSize=14m -XX:G1OldCSetRegionThresholdPercent=60 -XX:G1MixedGCCountTarget=16

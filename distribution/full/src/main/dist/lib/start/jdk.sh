@@ -1,6 +1,8 @@
 # shellcheck shell=sh disable=SC2034,SC2154 # the parts of bin/nats-server share variables
 # Chooses the JDK. Sets best to its folder, and best_major, best_rank and best_build to its version.
 
+last_tested=25
+
 # Sets major and rank from version: 17.0.9 has the rank 17000009.
 rank_version() {
   [ -n "$version" ] || return 1
@@ -47,10 +49,12 @@ EOF
   [ -x "$jdk/bin/java" ] && rank_version
 }
 
-# Takes the JDK that was read last, if it will do and is the newest so far.
+# Takes the JDK that was read last, if it will do and is the newest so far. An untested one is the last resort.
 consider() {
-  if [ "${major:-0}" -ge 17 ] && [ "$rank" -gt "$best_rank" ]; then
-    best=$jdk best_rank=$rank best_major=$major best_build=$build
+  merit=$rank
+  [ "${major:-0}" -gt $last_tested ] || merit=$((rank + 1000000000))
+  if [ "${major:-0}" -ge 17 ] && [ "$merit" -gt "$best_merit" ]; then
+    best=$jdk best_merit=$merit best_rank=$rank best_major=$major best_build=$build
   fi
 }
 
@@ -82,7 +86,7 @@ search() {
     [ ! -h "$dir" ] && read_release "$dir" && consider
   done
   for dir; do
-    [ -z "$best" ] && identify "${dir:-.}/java" && consider
+    { [ -z "$best" ] || [ "$best_major" -gt $last_tested ]; } && identify "${dir:-.}/java" && consider
   done
 }
 
@@ -96,7 +100,7 @@ if [ "${1-}" = bundle ]; then
   done
 fi
 
-best='' best_rank=0 best_major=0 best_build=''
+best='' best_merit=0 best_rank=0 best_major=0 best_build=''
 if [ -n "$NATRIUM_JAVA" ]; then
   case $NATRIUM_JAVA in
     */bin/java) best=${NATRIUM_JAVA%/bin/java} ;;

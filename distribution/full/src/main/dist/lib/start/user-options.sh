@@ -18,6 +18,7 @@ name_setting() {
     Xss*) setting=ThreadStackSize ;;
     Xminf* | Xmaxf* | M??HeapFreeRatio) setting=HeapFreeRatio ;;
     CompileThreshold | Tier[34]*Threshold) setting=CompileThresholdScaling ;;
+    G1IHOP) [ "$best_major" -lt 27 ] || setting=InitiatingHeapOccupancyPercent ;;
     Xlog* | verbose*) setting=Xlog ;;
   esac
 }

@@ -90,6 +90,13 @@ class JvmOptionsTest extends ScriptFixture {
   }
 
   @Test
+  void setsNoTimeRatioWhereG1WouldShrinkTowardsIt() throws Exception {
+    assertTrue(run("-js").has("-XX:GCTimeRatio=1"));
+    useJdk("26");
+    assertNull(run("-js").startingWith("-XX:GCTimeRatio"));
+  }
+
+  @Test
   void letsTheDefaultsOfTheEdgeBuildGiveWayToo() throws Exception {
     Files.copy(
         Path.of("../../edge/src/main/dist/conf/jvm.options"),
@@ -131,6 +138,26 @@ class JvmOptionsTest extends ScriptFixture {
         List.of("-XX:+Use" + collector + "GC"),
         result.lines().stream().filter(line -> line.matches("-XX:\\+Use.*GC")).toList());
     assertEquals(collector.equals("G1"), result.has("-XX:+ExplicitGCInvokesConcurrent"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "26.0.1, '', -XX:InitiatingHeapOccupancyPercent=100",
+    "26.0.1, -XX:G1IHOP=40, -XX:InitiatingHeapOccupancyPercent=100",
+    "27, '', -XX:G1IHOP=100",
+    "28-ea, '', -XX:G1IHOP=100",
+    "27, -XX:G1IHOP=40, ''",
+    "27, -XX:InitiatingHeapOccupancyPercent=40, ''"
+  })
+  void namesTheMarkingThresholdAsTheJdkDoes(String version, String theirs, String ours)
+      throws Exception {
+    useJdk(version);
+    environment.put("JAVA_TOOL_OPTIONS", theirs);
+    assertEquals(
+        ours.lines().toList(),
+        run("-js").lines().stream()
+            .filter(line -> line.matches("-XX:(G1IHOP|Initiating).*"))
+            .toList());
   }
 
   @ParameterizedTest

@@ -36,6 +36,28 @@ class StartScriptTest extends ScriptFixture {
   }
 
   @Test
+  void takesAnUntestedJdkOnlyIfItIsNamedOrTheOnlyOne() throws Exception {
+    Path programs = Files.createDirectory(root.resolve("programs"));
+    for (String name : List.of("sh", "readlink", "env", "sed", "grep")) {
+      Path usual = Path.of("/usr/bin", name);
+      Files.createSymbolicLink(
+          programs.resolve(name), Files.exists(usual) ? usual : Path.of("/bin", name));
+    }
+    environment.put("PATH", programs.toString()); // without the machine's own java
+    environment.put("NATRIUM_CACHE", "off");
+    Path untested = jdk("jdk-a", "26.0.1");
+    environment.put("NATRIUM_JAVA_DIRS", root + "/jdk-*");
+    assertEquals(untested + "/bin/java", run().lines().get(0));
+    Path linked = jdk("linked", "21").resolve("bin/java").toRealPath();
+    Files.createSymbolicLink(programs.resolve("java"), linked);
+    assertEquals(linked.toString(), run().lines().get(0));
+    jdk("jdk-c", "27-ea");
+    assertEquals(jdk("jdk-b", "17.0.9") + "/bin/java", run().lines().get(0));
+    environment.put("JAVA_HOME", untested.toString());
+    assertEquals(untested + "/bin/java", run().lines().get(0));
+  }
+
+  @Test
   void prefersJavaHomeToANewerJdkButNotToABundledRuntime() throws Exception {
     jdk("jdk-25", "25");
     environment.put("NATRIUM_JAVA_DIRS", root + "/jdk-*");
@@ -67,7 +89,7 @@ class StartScriptTest extends ScriptFixture {
     environment.remove("NATRIUM_JAVA_DIRS");
     environment.put("HOME", root + "/a user");
     environment.put("HOMEBREW_PREFIX", root + "/brew");
-    assertEquals(jdk(folder, "99") + "/bin/java", run().lines().get(0));
+    assertEquals(jdk(folder, "25.999") + "/bin/java", run().lines().get(0));
   }
 
   @ParameterizedTest
