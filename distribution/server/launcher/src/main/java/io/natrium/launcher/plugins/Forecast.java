@@ -71,6 +71,11 @@ record Forecast(List<PluginCatalog.Entry> installed, Optional<List<JsonObject>> 
         "Restarts: " + listed(others) + (others.isEmpty() ? "" : " (if able to run without it)"));
   }
 
+  /** Whether the server has another build than the one with that SHA-256, as after a rollback. */
+  boolean runsAnotherBuild(String id, String checksum) {
+    return report(id).filter(plugin -> !plugin.text("sha256").equals(checksum)).isPresent();
+  }
+
   private List<String> lines(List<String> stopping, String... first) {
     List<String> lines = new ArrayList<>(List.of(first));
     lines.add("Closes: " + listed(stopping.stream().flatMap(this::connections).toList()));

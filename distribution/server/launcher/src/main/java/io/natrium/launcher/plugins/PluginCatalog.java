@@ -186,6 +186,17 @@ public final class PluginCatalog implements AutoCloseable {
               .toList();
     }
 
+    /**
+     * Whether it has an authenticator, could register that of another plugin, or cannot be read.
+     * Only while the catalog is open.
+     */
+    boolean mayAuthenticate() {
+      // Natrium's own listeners use the registry too, for the limit on failed logins.
+      return unit == null
+          || !unit.authenticators().isEmpty()
+          || (unit.authenticators().registers() && !unit.isOfNatrium());
+    }
+
     /** What this server would take and an operator should know. */
     public List<String> warnings() {
       return Collections.unmodifiableList(warnings);

@@ -231,15 +231,20 @@ public final class PluginChanges {
   /** Deletes all jars and the JVM options of a plugin that no other plugin needs. */
   public String remove(String id) throws IOException {
     List<Path> jars = installed(id);
+    Forecast forecast = forecast();
+    boolean mayAuthenticate = false;
     try (PluginCatalog catalog = new PluginCatalog(directory, builtIn)) {
       for (PluginCatalog.Entry other : catalog.read(JarPluginSource.jars(directory), false)) {
         if (other.needs().contains(id) && !jars.contains(other.jar())) {
           throw new IOException(
               other.attribute("Plugin-Id") + " needs " + id + "; remove it first");
         }
+        mayAuthenticate |=
+            jars.contains(other.jar())
+                && (other.mayAuthenticate() || forecast.runsAnotherBuild(id, other.checksum()));
       }
     }
-    forecast().ofRemoving(id).forEach(announcements);
+    forecast.ofRemoving(id).forEach(announcements);
     if (isDryRun) {
       return "";
     }
@@ -254,10 +259,13 @@ public final class PluginChanges {
     } catch (IOException failure) {
       throw new IOException("deleted " + names(jars) + ", but " + failure.getMessage(), failure);
     }
-    return ("%s is removed from %s (%s); %s. Remove its keys from the configuration. If it was the"
-            + " only authenticator, configure another first, or the next reload or start lets"
-            + " everyone connect without credentials.%s")
-        .formatted(id, directory, names(jars), state, warning());
+    String risk =
+        mayAuthenticate
+            ? " If it was the only authenticator, configure another first, or the next reload or"
+                + " start lets everyone connect without credentials."
+            : "";
+    return "%s is removed from %s (%s); %s. Remove its keys from the configuration.%s%s"
+        .formatted(id, directory, names(jars), state, risk, warning());
   }
 
   /** Checks a jar in the place of others, and the plugins that need it; gives its checksum. */

@@ -2,6 +2,7 @@ package io.natrium.verify.plugins;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -220,7 +221,9 @@ class InstallTest {
     try (EmbeddedServer server = start()) {
       changes().install(door);
       assertEquals(200, status(server, "/readyz"));
-      assertTrue(changes().remove("door").contains("no client can log in"));
+      String said = changes().remove("door");
+      assertTrue(
+          said.contains("no client can log in") && said.contains("only authenticator"), said);
       assertEquals(503, status(server, "/readyz"));
       assertEquals(503, status(server, "/healthz?js-server-only=true"));
       assertEquals(200, status(server, "/healthz?js-enabled-only=true"));
@@ -228,6 +231,27 @@ class InstallTest {
       changes().install(door);
       assertEquals(200, status(server, "/readyz"));
       server.connect().close();
+    }
+  }
+
+  @Test
+  void warnsOfAnOpenServerOnlyIfTheRemovedPluginMayAuthenticate() throws IOException {
+    SourceJar plain = SourceJar.of("a", "");
+    PluginChanges unseen = new PluginChanges(plugins, PluginChanges.UNSEEN);
+    plain.write(plugins, "a.jar");
+    assertFalse(unseen.remove("a").contains("authenticator"));
+    SourceJar.of(
+            "a",
+            "context.auth().register(java.util.ServiceLoader.load(Authenticator.class).iterator().next());")
+        .write(plugins, "a.jar");
+    assertTrue(unseen.remove("a").contains("only authenticator"));
+    plain.write(plugins, "a.jar");
+    try (EmbeddedServer server = start()) {
+      assertFalse(changes().remove("a").contains("authenticator"));
+      changes().install(write(plain));
+      Files.writeString(plugins.resolve("a.jar"), "damaged");
+      assertTrue(
+          changes().remove("a").contains("only authenticator"), "the running build is unknown");
     }
   }
 
