@@ -22,8 +22,9 @@ var httpWorkload = workload{play: playHTTP, sizes: []int{3, 1}, operations: name
 
 var siteStreams = map[string]object{
 	"EVENTS": {"duplicate_window": duplicateWindow},
-	"KV_B":   {"subjects": []string{"$KV.B.>"}, "max_msgs_per_subject": 1, "allow_rollup_hdrs": true, "discard": "new"},
-	"OBJ_B":  {"subjects": []string{"$O.B.C.>", "$O.B.M.>"}, "allow_rollup_hdrs": true, "discard": "new"},
+	"LOSSY":  {"subjects": []string{"LOSSY.>"}, "max_msgs_per_subject": 1},
+	"KV_B":   {"subjects": []string{"$KV.B.>"}, "max_msgs_per_subject": 1, "allow_rollup_hdrs": true, "discard": "new", "duplicate_window": duplicateWindow},
+	"OBJ_B":  {"subjects": []string{"$O.B.C.>", "$O.B.M.>"}, "allow_rollup_hdrs": true, "discard": "new", "duplicate_window": duplicateWindow},
 }
 
 // What an operation takes away, as the names of outages.
@@ -46,7 +47,7 @@ type site struct {
 func openSite(c *scenario, moreSettings func(*server) string) *site {
 	each(c.servers, func(s *server) { succeed(c.ports.Assign(&s.api)) })
 	c.settings = func(s *server) string {
-		return s.plainConfig("") + fmt.Sprintf("http_api { listen: %q }\n", s.api) + moreSettings(s)
+		return s.plainConfig("") + fmt.Sprintf("http_api { listen: %q, unique_ids: true }\n", s.api) + moreSettings(s)
 	}
 	c.startAll()
 	w := &site{scenario: c, app: c.open(c.servers[0], appAccount), acknowledged: map[string]int{}}
@@ -58,11 +59,15 @@ func playHTTP(c *scenario) {
 	w := openSite(c, func(*server) string { return "" })
 	w.startFollowers()
 	defer func() { w.stopFollowers() }()
-	defer w.startWriters()()
+	lossy := newLossyStream(w)
+	defer lossy.startReaders()()
+	defer w.startWriters(lossy.publisher, w.repeaters("kv", 100), w.repeaters("objects", 200_000))()
 	w.audit()
+	lossy.audit()
 	for _, name := range c.turns() {
 		httpOperations[name](w)
 		w.audit()
+		lossy.audit()
 	}
 	c.verifyLogs()
 }

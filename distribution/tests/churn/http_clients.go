@@ -45,9 +45,9 @@ func (w *site) judgeError(err error, era int64, begin instant) {
 // A writer makes the step that a client repeats during one era. The name is new in each.
 type writer func(c *web.Client, name string, era int64) (step func() error)
 
-func (w *site) startWriters() (stop func()) {
+func (w *site) startWriters(more ...writer) (stop func()) {
 	var tasks []task
-	for i, begin := range []writer{w.publisher, w.publisher, w.registers("kv", 100), w.registers("objects", 200_000)} {
+	for i, begin := range append([]writer{w.publisher, w.publisher, w.registers("kv", 100), w.registers("objects", 200_000)}, more...) {
 		successes, c := &atomic.Int64{}, w.newClient(w.servers...)
 		w.successes = append(w.successes, successes)
 		tasks = append(tasks, func(ctx context.Context) {
@@ -109,6 +109,17 @@ func (w *site) registers(route string, size int) writer {
 			}
 			defer func() { r = nil }()
 			return r.Delete(c)
+		}
+	}
+}
+
+// repeaters writes a key or an object without conditions, so that only the Idempotency-Key makes a retry safe.
+func (w *site) repeaters(route string, size int) writer {
+	return func(c *web.Client, name string, _ int64) func() error {
+		r := &web.Repeater{Path: route + "/B/" + name, Size: size}
+		return func() error {
+			w.count("repeated-"+route, 1)
+			return r.Advance(c)
 		}
 	}
 }

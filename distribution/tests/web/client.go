@@ -1,10 +1,9 @@
-// Package web has the clients of the http plugin that churn and the soak test share.
+// Package web has the clients of the http plugin that churn, the differential test and the soak test share.
 package web
 
 import (
 	"bufio"
 	"bytes"
-	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -13,7 +12,6 @@ import (
 	"net"
 	"net/http"
 	"os"
-	"strings"
 	"time"
 )
 
@@ -83,7 +81,7 @@ func (c *Client) begin(method, path string, header http.Header, body []byte) (*h
 	if err != nil {
 		return nil, fmt.Errorf("%w: %w", ErrNoAnswer, errors.Join(unsent, err))
 	}
-	if answer.StatusCode < 300 {
+	if answer.StatusCode < 300 || answer.StatusCode == http.StatusNotModified {
 		return answer, nil
 	}
 	problem := &Problem{}
@@ -102,6 +100,20 @@ func describe(method, path string, err error) error {
 
 // Do sends a request for a path below /v1.
 func (c *Client) Do(method, path string, header http.Header, body []byte) (content []byte, etag string, err error) {
+	answer, err := c.Exchange(method, path, header, body)
+	return answer.Content, answer.Header.Get("ETag"), err
+}
+
+// An Answer is a whole response. That of a Problem has only its status.
+type Answer struct {
+	Status  int
+	Header  http.Header
+	Content []byte
+}
+
+// Exchange is Do for callers that need the status or the headers.
+func (c *Client) Exchange(method, path string, header http.Header, body []byte) (Answer, error) {
+	var content []byte
 	answer, err := c.begin(method, path, header, body)
 	if err == nil {
 		if content, err = io.ReadAll(answer.Body); err == nil && c.reader.Buffered() > 0 {
@@ -112,9 +124,9 @@ func (c *Client) Do(method, path string, header http.Header, body []byte) (conte
 		c.Close()
 	}
 	if err != nil {
-		return nil, "", describe(method, path, err)
+		return Answer{Status: StatusOf(err)}, describe(method, path, err)
 	}
-	return content, answer.Header.Get("ETag"), nil
+	return Answer{answer.StatusCode, answer.Header, content}, nil
 }
 
 // A PubAck is the answer to Store.
@@ -130,43 +142,4 @@ func (c *Client) Store(stream, key string, data []byte) (ack PubAck, err error) 
 		err = fmt.Errorf("%w: %q is no PubAck", ErrBroken, content)
 	}
 	return ack, err
-}
-
-// Follow reads the events after a sequence, until ctx or the response ends or take returns false. They must have no gap.
-func (c *Client) Follow(ctx context.Context, stream string, last uint64, take func(data string) bool) error {
-	defer c.Close()
-	answer, err := c.begin("GET", "streams/"+stream, http.Header{"Last-Event-Id": {fmt.Sprint(last)}}, nil)
-	if err != nil {
-		return describe("GET", stream, err)
-	}
-	socket := c.socket
-	defer context.AfterFunc(ctx, func() { socket.Close() })()
-	lines, fields := bufio.NewScanner(answer.Body), map[string]string{}
-	for socket.SetDeadline(time.Time{}) == nil && lines.Scan() {
-		if name, value, _ := strings.Cut(lines.Text(), ": "); lines.Text() != "" {
-			fields[name] = value
-			continue
-		}
-		var event struct {
-			Problem
-			Seq  uint64
-			Data string
-		}
-		switch err := json.Unmarshal([]byte(fields["data"]), &event); {
-		case fields["data"] == "": // a comment, or the time between retries
-		case err == nil && fields["event"] == "problem":
-			return describe("GET", stream, &event.Problem)
-		case err != nil || fields["event"] != "" || event.Seq != last+1 || fields["id"] != fmt.Sprint(event.Seq):
-			return fmt.Errorf("%w: the event %.200v follows sequence %d", ErrBroken, fields, last)
-		case !take(event.Data):
-			return nil
-		default:
-			last++
-		}
-		clear(fields)
-	}
-	if ctx.Err() != nil {
-		return nil
-	}
-	return describe("GET", stream, fmt.Errorf("%w: the events end without a reason: %v", ErrNoAnswer, lines.Err()))
 }
