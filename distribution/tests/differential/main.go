@@ -26,6 +26,8 @@ var (
 	heap          = flag.String("heap", "96m", "the candidate's heap, from which the size of its caches follows")
 	servers       = flag.Int("servers", 1, "1, or 3 for a cluster with replicated streams")
 	archive       = flag.Bool("archive", false, "move old messages to a directory; needs the plugin store-s3")
+	overHTTP      = flag.Bool("http", false, "use the candidate through the plugin http, with the operations of http.go")
+	fromLeaf      = flag.Bool("leaf", false, "with -http: send the requests to a leaf node that has a domain of its own")
 	mount         = flag.Bool("mount", false, "put each store on a tmpfs that can be filled; run behind unshare --mount")
 	kinds         = flag.String("kinds", "plain,"+strings.Join(streamKinds, ","), "the streams")
 	only          = flag.String("only", "", "operations to run, instead of all")
@@ -62,6 +64,10 @@ func checkFlags() error {
 		return errors.New("-reference, -candidate and -work are required")
 	case *servers != 1 && *servers != 3:
 		return errors.New("-servers must be 1 or 3")
+	case *fromLeaf && !*overHTTP:
+		return errors.New("-leaf needs -http")
+	case *overHTTP && (*archive || *only != "" || *skip != ""):
+		return errors.New("-http does not go with -archive, -only or -skip")
 	case *burst < 1 || *maxOps < 1:
 		return errors.New("-burst and -ops must be positive")
 	}

@@ -61,6 +61,10 @@ func (r *run) play(hasTime func() bool) (passed bool) {
 		must(r.trace.Close())
 		passed = r.counts["failures"] == 0
 	}()
+	if *overHTTP {
+		r.playHTTP(hasTime)
+		return
+	}
 	r.startServers()
 	for _, kind := range strings.Split(*kinds, ",") {
 		r.streams = append(r.streams, r.newStream(kind))

@@ -18,9 +18,11 @@ work=$(mktemp -d "${TMPDIR:-/tmp}/natrium-differential.XXXXXX")
 trap 'rm -rf "$work/home" "$work/differential"' EXIT
 go -C "$(dirname "$0")" build -buildvcs=false -o "$work/differential" .
 cp -a "$home" "$work/home"
-if ! compgen -G "$work/home/plugins/*store-s3*.jar" >/dev/null; then
-  NATRIUM_CACHE=off "$work/home/bin/natrium" plugin install store-s3 >/dev/null
-fi
+for plugin in store-s3 http; do
+  if ! compgen -G "$work/home/plugins/*$plugin-[0-9]*.jar" >/dev/null; then
+    NATRIUM_CACHE=off "$work/home/bin/natrium" plugin install $plugin >/dev/null
+  fi
+done
 
 tester=("$work/differential")
 namespace=(unshare --mount)
@@ -44,14 +46,28 @@ three_setups() {
   campaign -seed $(($1 + 2000)) -duration "$2" -archive
 }
 
+# Takes the first seed, and flags.
+over_http() {
+  campaign -http -seed "$1" "${@:2}"
+  campaign -http -seed $(($1 + 1000)) "${@:2}" -servers 3
+  campaign -http -seed $(($1 + 2000)) "${@:2}" -leaf
+}
+
 case $mode in
   ci)
     campaign -seed 1 -ops 410 -burst 3000
     campaign -seed 1001 -ops 150 -burst 3000 -servers 3
     campaign -seed 2001 -ops 250 -burst 3000 -archive
+    over_http 3001 -ops 300
     ;;
-  all) three_setups 1 20m ;;
-  new) three_setups "$(date +%s)" 5m ;;
+  all)
+    three_setups 1 20m
+    over_http 3001 -duration 3m
+    ;;
+  new)
+    three_setups "$(date +%s)" 5m
+    over_http $(($(date +%s) + 3000)) -duration 1m
+    ;;
   one) campaign ;;
 esac
 
