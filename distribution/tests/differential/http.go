@@ -43,10 +43,10 @@ type site struct {
 
 // A life is what clients have learned of a stream since its creation.
 type life struct {
-	subjects   map[uint64]string // by sequence
-	done       map[string]bool   // writes that had an idempotency key
-	mark       string            // of IDs and ETags, with its hyphen
-	formerMark string
+	subjects map[uint64]string // by sequence
+	done     map[string]bool   // writes that had an idempotency key
+	// What follows each sequence in its ID or ETag, and what did in the deleted stream of that name.
+	marks, formerMarks map[uint64]string
 }
 
 var siteStreams = []string{"PLAIN", "LAST", "FULL", "KV_ONE", "KV_MANY", "KV_ORIGIN", "OBJ_A", "OBJ_SMALL"}
@@ -144,7 +144,7 @@ func (w *site) create(name string) {
 	checked(w.js.CreateStream(interrupted, config))
 	config.Replicas = *servers
 	checked(w.candidateJS.CreateStream(interrupted, config))
-	w.lives[name] = &life{subjects: map[uint64]string{}, done: map[string]bool{}}
+	w.lives[name] = &life{subjects: map[uint64]string{}, done: map[string]bool{}, marks: map[uint64]string{}}
 	w.compareStored(name)
 }
 
@@ -158,9 +158,9 @@ func (w *site) recreate() {
 	} else {
 		w.request("POST", "streams/"+name+"/s."+name+".1", nil, nil, 404)
 	}
-	mark := w.lives[name].mark
+	marks := w.lives[name].marks
 	w.create(name)
-	w.lives[name].formerMark = mark
+	w.lives[name].formerMarks = marks
 }
 
 func (w *site) toggleSubscriber() {
@@ -253,12 +253,12 @@ func demandHeaders(answer web.Answer, stored nats.Header) {
 // learn checks an ID or an ETag without its quotes.
 func (w *site) learn(l *life, id string, sequence uint64) {
 	mark, hasSequence := strings.CutPrefix(id, fmt.Sprint(sequence))
-	isRight := mark == ""
+	known, former, isRight := l.marks[sequence], l.formerMarks[sequence], mark == ""
 	if w.hasUniqueIDs {
-		isRight = strings.HasPrefix(mark, "-") && mark != l.formerMark && (l.mark == "" || l.mark == mark)
+		isRight = strings.HasPrefix(mark, "-") && mark != former && (known == "" || known == mark)
 	}
-	demand(hasSequence && isRight, "sequence %d is called %q; the mark is %q and was %q", sequence, id, l.mark, l.formerMark)
-	l.mark = mark
+	demand(hasSequence && isRight, "sequence %d is called %q; the mark is %q and was %q", sequence, id, known, former)
+	l.marks[sequence] = mark
 }
 
 // compareStored waits, because chunks may be purged after the answer.

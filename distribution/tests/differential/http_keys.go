@@ -21,7 +21,7 @@ func (w *site) createMirror() {
 	// Without mirror_direct, which would let it answer for its origin with older values.
 	config := jetstream.StreamConfig{Name: "KV_MIRROR", Mirror: origin, MaxMsgsPerSubject: 1, AllowDirect: true, AllowRollup: true}
 	checked(checked(jetstream.New(w.subscriber, jetstream.WithDefaultTimeout(timeout))).CreateStream(interrupted, config))
-	w.lives["KV_MIRROR"] = &life{}
+	w.lives["KV_MIRROR"] = &life{marks: map[uint64]string{}}
 }
 
 // A key as the reference has it.
@@ -54,13 +54,14 @@ func (k key) subject() string { return "$KV." + k.bucket + "." + k.name }
 
 // anyTag gives the current ETag, that of another revision, or that of the same revision in a former bucket.
 func (w *site) anyTag(k key) (tag string, isCurrent bool) {
+	mark, former := k.tags.marks[k.last.Sequence], k.tags.formerMarks[k.last.Sequence]
 	switch {
 	case !k.exists || w.oneIn(4):
-		return fmt.Sprintf(`"%d%s"`, k.last.Sequence+1, k.tags.mark), false
-	case k.tags.formerMark != "" && w.oneIn(2):
-		return fmt.Sprintf(`"%d%s"`, k.last.Sequence, k.tags.formerMark), false
+		return fmt.Sprintf(`"%d%s"`, k.last.Sequence+1, mark), false
+	case former != "" && w.oneIn(2):
+		return fmt.Sprintf(`"%d%s"`, k.last.Sequence, former), false
 	}
-	return fmt.Sprintf(`"%d%s"`, k.last.Sequence, pick(w.run, "", k.tags.mark, k.tags.mark)), true
+	return fmt.Sprintf(`"%d%s"`, k.last.Sequence, pick(w.run, "", mark, mark)), true
 }
 
 // condition gives half of the writes one.

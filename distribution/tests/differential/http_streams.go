@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"maps"
 	"slices"
 
 	"github.com/nats-io/nats.go"
@@ -66,12 +67,13 @@ func (w *site) readEvents() {
 		return
 	}
 	l, after, resets := w.lives[name], w.upTo(last), 0
-	reader := &web.Reader{Path: located("streams/" + name + "?filter=" + filter), ID: fmt.Sprint(after, pick(w.run, "", l.mark))}
+	reader := &web.Reader{Path: located("streams/" + name + "?filter=" + filter), ID: fmt.Sprint(after, pick(w.run, "", l.marks[uint64(after)]))}
 	if !w.oneIn(3) {
 		reader.Path, filter = located("streams/"+name), ">"
 	}
-	if l.formerMark != "" && w.oneIn(2) {
-		reader.ID, after, resets = fmt.Sprint(w.upTo(3*last), l.formerMark), 0, 1
+	if w.hasUniqueIDs && len(l.formerMarks) > 0 && w.oneIn(2) {
+		sequence := pick(w.run, slices.Sorted(maps.Keys(l.formerMarks))...)
+		reader.ID, after, resets = fmt.Sprint(sequence, l.formerMarks[sequence]), 0, 1
 	} else if w.oneIn(4) {
 		reader.ID, after = "", 0
 	}
