@@ -71,7 +71,7 @@ install_tools() {
   done
   command -v go >/dev/null || from_conda_forge go go-nocgo
   command -v npm >/dev/null || from_conda_forge node 'nodejs>=20'
-  unpack prometheus promtool
+  unpack prometheus promtool prometheus-alertmanager
   unpack nginx
   from_go nats "github.com/nats-io/natscli/nats@$nats_cli_version"
 
