@@ -13,8 +13,9 @@ type Repeater struct {
 	Path string
 	Size int
 
-	version int  // the last that was acknowledged
-	isTried bool // the next version
+	successes int
+	version   int  // the last that was acknowledged
+	isTried   bool // the next version
 }
 
 func isDeletion(version int) bool { return version%4 == 0 }
@@ -23,17 +24,23 @@ func (r *Repeater) content(version int) []byte {
 	return (&Register{Path: r.Path, Size: r.Size}).content(version)
 }
 
-// Advance writes the next version, repeats that write or an earlier one, and expects to read the newest.
-func (r *Repeater) Advance(c *Client) error {
-	err := r.write(c, r.version+1)
-	if r.isTried = err != nil; err != nil {
-		return err
+// Advance makes one request. In turn, it writes the next version, repeats that write or an earlier one, and expects to read the newest.
+func (r *Repeater) Advance(c *Client) (err error) {
+	switch r.successes % 3 {
+	case 0:
+		err = r.write(c, r.version+1)
+		if r.isTried = err != nil; err == nil {
+			r.version++
+		}
+	case 1:
+		err = r.write(c, max(1, r.version-rand.IntN(3)))
+	default:
+		err = r.read(c)
 	}
-	r.version++
-	if err := r.write(c, max(1, r.version-rand.IntN(3))); err != nil {
-		return err
+	if err == nil {
+		r.successes++
 	}
-	return r.read(c)
+	return err
 }
 
 func (r *Repeater) write(c *Client, version int) error {
