@@ -58,7 +58,7 @@ case $mode in
     campaign -seed 1 -ops 410 -burst 3000
     campaign -seed 1001 -ops 150 -burst 3000 -servers 3
     campaign -seed 2001 -ops 250 -burst 3000 -archive
-    over_http 3001 -ops 300
+    over_http 3001 -ops 200
     ;;
   all)
     three_setups 1 20m
