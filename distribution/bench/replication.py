@@ -114,11 +114,7 @@ class Cluster(cluster_rig.Cluster):
 
     def seconds(self):
         """The processor time of all servers until now."""
-        ticks = 0
-        for server in self.running.values():
-            with open(f'/proc/{server.process.pid}/stat') as stat:
-                ticks += sum(map(int, stat.read().rsplit(')', 1)[1].split()[11:13]))
-        return ticks / os.sysconf('SC_CLK_TCK')
+        return sum(server.cpu_seconds() for server in self.running.values())
 
     def add_streams(self, count):
         def add(number):

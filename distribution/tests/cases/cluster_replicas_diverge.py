@@ -1,11 +1,10 @@
 """A server returns with messages and streams that the others have forgotten. It keeps them, and fetches fresh replicas. Natrium only."""
 # case: gate=rotation seconds=30 cpu=25
 
-import urllib.request
-
 from cluster_lib import Cluster, Worker, problem, until
 from divergence_lib import adopt, body, five_messages, fork, orphans, put, replication
 from peer import check, done
+from rig import http_text
 
 
 def lost(js: Worker) -> None:
@@ -42,8 +41,7 @@ cluster.start("a")
 kept = orphans(cluster, "a")
 check("with room it is replaced too", sorted(name for name in kept if "diverged" in kept[name]) == ["BIG", "S", "TWO"], kept)
 check("the fresh replica has the majority's messages", js.lead("a", "S") and body(js, "S", 6) == "new")
-with urllib.request.urlopen(f"http://127.0.0.1:{cluster.places['a']['http']}/metrics") as page:
-    lines = [line for line in page.read().decode().splitlines() if line.startswith("gnatsd_varz_replication_diverged_orphans")]
+lines = [line for line in http_text(cluster.places["a"]["http"], "/metrics").splitlines() if line.startswith("gnatsd_varz_replication_diverged_orphans")]
 check("the metric outlasts the replacement and a restart", [float(line.split()[-1]) for line in lines] == [3], lines)
 
 check("the orphans can be adopted", not adopt(cluster, "a", "S", "LOST") and not adopt(cluster, "a", "TWO", "TWO"))

@@ -4,11 +4,11 @@
 import os
 import signal
 import time
-import urllib.request
 
 from cluster_lib import SECOND, Cluster, Worker, numbered, port, problem, sequences
 from parity_lib import SINGLE, until
 from peer import Server, check, done
+from rig import http_text
 
 BY_SUBJECT = {"natrium.order_by": "subject"}
 HOUR = 3600 * SECOND
@@ -94,8 +94,7 @@ try:
     expect("a full look-ahead stops other keys", fetch(js, "FULL"), [1])
     said = js.info_of("FULL", "C")["config"]["metadata"].get("natrium.waits_for", "")
     check("waits_for names the key", 'look_ahead is full: key "a" waits for message 1' in said, said)
-    with urllib.request.urlopen(f"http://127.0.0.1:{monitor}/metrics", timeout=20) as page:
-        held = [line for line in page.read().decode().splitlines() if line.startswith("jetstream_consumer_order_held") and '"FULL"' in line]
+    held = [line for line in http_text(monitor, "/metrics", 20).splitlines() if line.startswith("jetstream_consumer_order_held") and '"FULL"' in line]
     check("the metrics count what is held", len(held) == 1 and float(held[0].split()[-1]) == 2, held)
     js.consumer("FULL", "C", ack_wait=HOUR, metadata={"natrium.order_by": "header:key", "natrium.look_ahead": "3"})
     expect("a larger one lets them go", fetch(js, "FULL"), [5])

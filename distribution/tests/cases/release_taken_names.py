@@ -6,11 +6,11 @@ import shutil
 import subprocess
 import sys
 import tempfile
-import urllib.request
 import zipfile
 from pathlib import Path
 
 import peer
+from rig import http_text
 
 SOURCE = """
 import io.natrium.spi.json.*;
@@ -42,12 +42,11 @@ with zipfile.ZipFile(folder / "plugins/own.jar", "w") as jar:
         jar.write(compiled, compiled.name)
 
 http = peer.free_port()
-web = urllib.request.build_opener(urllib.request.ProxyHandler({}))
 config = f'listen: "127.0.0.1:@PORT@"\nhttp: "127.0.0.1:{http}"\njetstream {{ store_dir: "@DIR@/store" }}\n'
 with peer.Server(config, env={"NATRIUM_CACHE": "off", "NATRIUM_JAVA_OPTS": f"-Dnatrium.plugins={folder}/plugins"}, ready=False) as server:
     server.await_start()
     for page in ("streamz", "historyz", "connsearchz"):
-        peer.check(f"/{page} is the plugin's", json.load(web.open(f"http://127.0.0.1:{http}/{page}")) == {"own": True})
-    peer.check("so is its field of /varz", json.load(web.open(f"http://127.0.0.1:{http}/varz"))["archive"] == "own")
+        peer.check(f"/{page} is the plugin's", json.loads(http_text(http, "/" + page)) == {"own": True})
+    peer.check("so is its field of /varz", json.loads(http_text(http, "/varz"))["archive"] == "own")
     peer.check("the log warns", "register the monitoring endpoint STREAMZ" in server.log())
 peer.done()

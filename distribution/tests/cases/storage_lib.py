@@ -5,15 +5,28 @@ import glob
 import os
 import signal
 import subprocess
+import time
 from pathlib import Path
 
-from cluster_lib import problem, sequences
-from peer import check
+from cluster_lib import Worker, problem, sequences
+from peer import check, note
 from rig import wait_until
 
 COUNT = 500
 ALL = list(range(1, COUNT + 1))
 STREAMS = {"QUEUE": "workqueue", "AGAIN": "workqueue", "LIMITS": "limits", "INTEREST": "interest", "BACKUP": "limits"}
+
+
+def check_other_stream(js: Worker, began: float, delay: float) -> None:
+    """Publishes to OTHER until shortly before the delayed reads end."""
+    longest, failures = 0.0, []
+    while time.time() < began + delay - 1:
+        sent = time.time()
+        failures += filter(None, [problem(js.ask("other", "x", None, 40))])
+        longest = max(longest, time.time() - sent)
+        time.sleep(0.05)
+    note("the slowest PubAck of OTHER, in seconds", round(longest, 3))
+    check("OTHER is not delayed", not failures and longest < delay / 2, failures)
 
 
 def fill(js, replicas):

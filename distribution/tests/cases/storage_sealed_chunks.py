@@ -4,11 +4,10 @@
 import base64
 import glob
 import os
-import time
-from collections.abc import Callable
 
 from cluster_lib import Cluster, problem
 from peer import check, done
+from rig import eventually
 
 COUNT, SIZE = 1000, 2000
 CONFIGS = {"PLAIN": {}, "S2": {"compression": "s2"}, "ZSTD": {"metadata": {"natrium.compression": "zstd"}}}
@@ -28,13 +27,6 @@ def size() -> int:
         return size()
 
 
-def eventually(condition: Callable[[], bool]) -> bool:
-    end = time.time() + 60
-    while not condition() and time.time() < end:
-        time.sleep(0.1)
-    return condition()
-
-
 start()
 js = cluster.client()
 for name, config in CONFIGS.items():
@@ -43,7 +35,7 @@ for name, config in CONFIGS.items():
 answer = js.api("STREAM.CREATE.X", {"name": "X", "metadata": {"natrium.compression": "gzip"}})
 check("an unknown codec is refused", "must be zstd" in str(problem(answer)), answer)
 
-check("chunks are written", eventually(lambda: size() > COUNT * SIZE))
+check("chunks are written", eventually(lambda: size() > COUNT * SIZE, 60))
 check("only one stream takes its size", COUNT * SIZE < size() < 1.3 * COUNT * SIZE, size())
 cluster.kill("a")  # before or after the checkpoint that knows the chunks
 start()
@@ -53,5 +45,5 @@ for name in CONFIGS:
     stored = js.api(f"STREAM.MSG.GET.{name}", {"seq": COUNT // 2})
     check(f"{name} serves one", base64.b64decode(stored["message"]["data"]) == b"x" * SIZE)
     js.api(f"STREAM.DELETE.{name}")
-check("the chunks are deleted without another publish", eventually(lambda: size() == 0), size())
+check("the chunks are deleted without another publish", eventually(lambda: size() == 0, 60), size())
 done()

@@ -5,8 +5,8 @@ import time
 
 from cluster_lib import Cluster, problem
 from heap_lib import small_heap
-from peer import check, done, note
-from storage_lib import tampered
+from peer import check, done
+from storage_lib import check_other_stream, tampered
 
 COUNT = 3000
 DELAY = 5
@@ -40,14 +40,7 @@ with tampered(cluster, f"delay_enter={DELAY * 10**6}", "bc"):
         js.put("LIMIT.a"),
     ]
     check("the leader answers", not any(map(problem, answers)), answers)
-    began, longest, failures = time.time(), 0.0, []
-    while time.time() < began + DELAY - 1:
-        sent = time.time()
-        failures += filter(None, [problem(js.ask("other", "x", None, 8 * DELAY))])
-        longest = max(longest, time.time() - sent)
-        time.sleep(0.05)
-    note("the slowest PubAck of OTHER, in seconds", round(longest, 3))
-    check("OTHER is not delayed", not failures and longest < DELAY / 2, failures)
+    check_other_stream(js, time.time(), DELAY)
     check("there is no election", not js.take(elections, 1, 0.5))
 
 for name, left in LEFT.items():

@@ -6,8 +6,8 @@ import time
 
 from cluster_lib import SECOND, Cluster, numbered, problem
 from heap_lib import small_heap
-from peer import check, done, note
-from storage_lib import tampered
+from peer import check, done
+from storage_lib import check_other_stream, tampered
 
 COUNT = 3000
 DELAY = 4
@@ -56,14 +56,7 @@ def requests(client):
 
 
 def probe(waiting):
-    began, longest, failures = time.time(), 0.0, []
-    while time.time() < began + DELAY - 1:
-        sent = time.time()
-        failures += filter(None, [problem(js.ask("other", "x", None, 40))])
-        longest = max(longest, time.time() - sent)
-        time.sleep(0.05)
-    note("the slowest PubAck of OTHER, in seconds", round(longest, 3))
-    check("OTHER is not delayed", not failures and longest < DELAY / 2, failures)
+    check_other_stream(js, time.time(), DELAY)
     early = [what for what, (inbox, _) in waiting.items() if slow.take(inbox, 1, 0.01)]
     check("the requests wait for the disk", not early, early)
 

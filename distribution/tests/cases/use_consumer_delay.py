@@ -3,12 +3,12 @@
 
 import os
 import sys
-import urllib.request
 from typing import Any
 
 from cluster_lib import SECOND, Cluster, problem
 from parity_lib import until
 from peer import check, done
+from rig import http_text
 
 NEW, OLD = sys.argv[1], os.environ.get("NATRIUM_OLD")
 cluster = Cluster(start=False)
@@ -25,8 +25,7 @@ def delay(stream: str, name: str = "worker") -> Any:
 
 
 def metric(server: str, name: str, stream: str) -> list[float]:
-    with urllib.request.urlopen(f"http://127.0.0.1:{cluster.places[server]['http']}/metrics", timeout=60) as answer:
-        lines = answer.read().decode().splitlines()
+    lines = http_text(cluster.places[server]["http"], "/metrics").splitlines()
     return sorted(float(line.split()[-1]) for line in lines if line.startswith(f"jetstream_{name}{{") and f'stream_name="{stream}"' in line)
 
 

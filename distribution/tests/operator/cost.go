@@ -4,8 +4,6 @@ import (
 	"fmt"
 	"os"
 	"slices"
-	"strconv"
-	"strings"
 	"sync"
 	"time"
 
@@ -39,15 +37,9 @@ func loginCost(referenceExe, exe string) {
 	}
 }
 
-// used is the processor time of the server so far, as Linux tells it.
-func (s *server) used() time.Duration {
-	fields := strings.Fields(string(must(os.ReadFile(fmt.Sprintf("/proc/%d/stat", s.process.Process.Pid)))))
-	return time.Duration(must(strconv.Atoi(fields[13]))+must(strconv.Atoi(fields[14]))) * 10 * time.Millisecond
-}
-
 // loginTime is the processor time for one login, of eight at a time.
 func (s *server) loginTime(users map[string]*user) time.Duration {
-	before := s.used()
+	before := must(s.process.CPUTime())
 	slots := make(chan bool, 8)
 	var all sync.WaitGroup
 	for token, u := range users {
@@ -60,7 +52,7 @@ func (s *server) loginTime(users map[string]*user) time.Duration {
 		})
 	}
 	all.Wait()
-	return (s.used() - before) / logins
+	return (must(s.process.CPUTime()) - before) / logins
 }
 
 func pushCost(exe string) {
