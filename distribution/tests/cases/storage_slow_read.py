@@ -5,8 +5,8 @@ import json
 import time
 
 from cluster_lib import Cluster, problem
-from peer import check, done
-from storage_lib import check_other_stream, tampered
+from peer import check, done, note
+from storage_lib import tampered
 
 COUNT = 100
 DELAY = 5
@@ -38,7 +38,14 @@ with tampered(cluster, f"delay_enter={DELAY * 10**6}"):
         "an increment": slow.post("sum.cold", "", {"Nats-Incr": "1"}),
     }
     get = slow.post("$JS.API.STREAM.MSG.GET.COLD", {"seq": COUNT + 2})
-    check_other_stream(js, began, DELAY)
+    longest, failures = 0.0, []
+    while time.time() < began + DELAY - 1:
+        sent = time.time()
+        failures += filter(None, [problem(js.ask("other", "x", None, 2 * DELAY))])
+        longest = max(longest, time.time() - sent)
+        time.sleep(0.05)
+    note("the slowest PubAck of OTHER, in seconds", round(longest, 3))
+    check("OTHER is not delayed", not failures and longest < DELAY / 2, failures)
     check("the reads are slow", not any(slow.take(inbox, 1, 0.05) for inbox in requests.values()))
     for what, inbox in requests.items():
         answer = slow.take(inbox, 1, 8 * DELAY)
