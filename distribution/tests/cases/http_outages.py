@@ -13,7 +13,7 @@ from types import SimpleNamespace
 
 from cluster_lib import Worker, port
 from http_lib import curl, events
-from peer import check, done
+from peer import Server, check, done
 from rig import eventually
 
 # isort: split
@@ -100,6 +100,13 @@ def absent_hub() -> None:
     hub.start("h")
     all_succeed("after the hub's return")
     check("the retries have stored nothing", [hub.client().state(name)["last_seq"] for name in ("HOOKS", "KV_keys")] == [1, 3])
+
+    leaf.kill("a")
+    default = f'leafnodes {{ remotes: [{{url: "nats://{address}"}}] }}\ndefault_js_domain {{ "$G": hub }}'
+    with Server(f'listen: "127.0.0.1:@PORT@"\nstore_dir: "@DIR@"\nhttp_api {{ listen: "127.0.0.1:{API}" }}\n{default}'):
+        assert eventually(lambda: status("objects/files/a") == 200)
+        sizes = [curl(API, "objects/files/large", "-T", "-", data=bytes(megabytes << 20))[0] for megabytes in (9, 6)]
+        check("a leaf node without JetStream frees a refused upload in its default domain", sizes == [507, 201], sizes)
 
 
 def interest_stream(site: Site) -> None:

@@ -9,10 +9,10 @@ import io.natrium.spi.config.ConfigText;
 import io.natrium.spi.config.ConfigValue;
 import io.natrium.spi.plugin.PluginContext;
 import io.natrium.spi.wire.Quoted;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,8 +26,8 @@ final class DefaultDomains {
   private static final Logger LOG = LoggerFactory.getLogger(DefaultDomains.class);
 
   private final PluginContext context;
-  private final Map<String, String> domains = new HashMap<>();
-  private final Map<String, List<Registration>> applied = new HashMap<>();
+  private final Map<String, String> domains = new ConcurrentHashMap<>();
+  private final Map<String, List<Registration>> applied = new ConcurrentHashMap<>();
   private Registration observer = () -> {};
 
   DefaultDomains(PluginContext context) {
@@ -64,6 +64,11 @@ final class DefaultDomains {
     } else if (applied.containsKey(account)) {
       applied.remove(account).forEach(Registration::close);
     }
+  }
+
+  /** The domain that is in force, empty for none. Takes no lock. */
+  String of(String account) {
+    return applied.containsKey(account) ? domains.getOrDefault(account, "") : "";
   }
 
   private static boolean isEnabled(ConfigValue jetStream) {

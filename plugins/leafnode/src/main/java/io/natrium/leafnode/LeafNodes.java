@@ -77,7 +77,19 @@ final class LeafNodes {
     context.whenAvailable(LeaderHandover.class, remotes::handOverWith);
     port = listener.map(LeafListener::port).orElse(0);
     new LeafDescription(server, remotes, port).register();
-    context.publish(LeafDomains.class, remotes::reach);
+    context.publish(
+        LeafDomains.class,
+        new LeafDomains() {
+          @Override
+          public Reach of(String account) {
+            return remotes.reach(account);
+          }
+
+          @Override
+          public String defaultOf(String account) {
+            return defaultDomains.of(account);
+          }
+        });
     context.whenAvailable(AccountChanges.class, found -> found.ifPresent(defaultDomains::follow));
     context.whenAvailable(ServerReady.class, ready -> ready.ifPresent(sign -> begin()));
   }

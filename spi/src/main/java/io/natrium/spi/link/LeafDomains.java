@@ -26,4 +26,10 @@ public interface LeafDomains {
 
   /** What an account reaches now. Does not block. */
   Reach of(String account);
+
+  /**
+   * Where {@code default_js_domain} sends the requests of an account's clients; empty for nowhere.
+   * An internal client has to name that domain itself. Does not block.
+   */
+  String defaultOf(String account);
 }

@@ -165,10 +165,8 @@ public final class BucketKey {
     if (!isNeeded || !MessageId.mayStartOver(info)) {
       return CompletableFuture.completedFuture(isNeeded ? MessageId.markOf(info) : "");
     }
-    return StreamClient.messageOf(
-            stream.all().ask(stream.caller().account(), stream.subject("STREAM.MSG.GET"), entry))
-        .thenApply(found -> MessageId.markOf(found.map(Stored::time).orElse("")))
-        .whenCompleteAsync((mark, failure) -> {}, stream.loop());
+    return StreamClient.messageOf(stream.callAsServer(stream.subject("STREAM.MSG.GET"), entry))
+        .thenApply(found -> MessageId.markOf(found.map(Stored::time).orElse("")));
   }
 
   /** An update or a first put needs no permission to read. */

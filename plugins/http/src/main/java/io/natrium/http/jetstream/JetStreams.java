@@ -75,6 +75,11 @@ public final class JetStreams {
         .thenApply(ApiErrors::read);
   }
 
+  /** The domain that a client's request reaches, which the server's own requests have to name. */
+  String domainOf(String account, String named) {
+    return named.isEmpty() ? leaves.map(all -> all.defaultOf(account)).orElse("") : named;
+  }
+
   void remember(String account, PubAck ack) {
     if (ack.domain().isEmpty()) {
       return;

@@ -22,8 +22,11 @@ import java.util.concurrent.CompletableFuture;
 final class Publication implements Addressee {
   private static final String EXPECTED_STREAM = "Nats-Expected-Stream";
 
-  /** With it, Natrium stores neither header. Other servers check the stream, and store both. */
-  private static final String EXPECTED_DOMAIN = "Nats-Expected-Domain";
+  /**
+   * Natrium checks it and stores neither header. Other servers check only the expected stream, and
+   * keep that even in what they republish, so only a post has it.
+   */
+  private static final String ADDRESS = "Nats-Expected-Address";
 
   /** What the subject of a message can reach. */
   enum Scope {
@@ -57,7 +60,7 @@ final class Publication implements Addressee {
     this.stream = stream;
     this.scope = scope;
     this.subject = subject;
-    this.headers = headers;
+    this.headers = scope == Scope.ANYWHERE ? headers.with(EXPECTED_STREAM, stream.name()) : headers;
     this.payload = payload;
     caller = stream.caller();
     target = scope == Scope.KEYS ? stream.api().forKey(subject) : subject;
@@ -65,9 +68,8 @@ final class Publication implements Addressee {
 
   /** Keeps a message out of all other streams. */
   static Headers address(StreamClient stream, Headers headers) {
-    return headers
-        .with(EXPECTED_STREAM, stream.name())
-        .with(EXPECTED_DOMAIN, stream.domain().isEmpty() ? "*" : stream.domain());
+    return headers.with(
+        ADDRESS, stream.name() + (stream.domain().isEmpty() ? "" : '.' + stream.domain()));
   }
 
   /** Publishes once. */
@@ -91,10 +93,7 @@ final class Publication implements Addressee {
                   : CompletableFuture.failedFuture(problem));
     }
     boolean fits = (long) block.length + payload.length <= caller.maxPayload();
-    return store(
-        fits || !stream.domain().isEmpty()
-            ? block
-            : headers.with(EXPECTED_STREAM, stream.name()).bytes());
+    return store(fits || !stream.domain().isEmpty() ? block : headers.bytes());
   }
 
   private CompletableFuture<Optional<PubAck>> store(byte[] block) {

@@ -96,12 +96,18 @@ public record StreamClient(
             may ->
                 may
                     ? call(subject, request, TIMEOUT).thenApply(Optional::of)
-                    : orNothing(all.ask(caller.account(), subject, request).thenApply(Optional::of))
-                        .whenCompleteAsync((info, failure) -> {}, loop()));
+                    : orNothing(callAsServer(subject, request).thenApply(Optional::of)));
   }
 
   CompletableFuture<Optional<JsonObject>> inspect(Map<String, ?> request) {
     return inspect(subject("STREAM.INFO"), request);
+  }
+
+  /** For what the user's permissions must not decide, and the user is not shown. */
+  CompletableFuture<JsonObject> callAsServer(String subject, Map<String, ?> body) {
+    ApiPrefix named = api.isLocal() ? ApiPrefix.ofDomain(all.domainOf(caller.account(), "")) : api;
+    return all.ask(caller.account(), named.text() + subject.substring(api.text().length()), body)
+        .whenCompleteAsync((response, failure) -> {}, loop());
   }
 
   static <T> CompletableFuture<Optional<T>> orNothing(CompletableFuture<Optional<T>> asked) {

@@ -58,7 +58,10 @@ public final class Upload {
     this.condition = condition;
     stream = object.stream();
     exchange = stream.caller().exchange();
-    own = new OpenUploads.Chunks(stream.caller().account(), stream.domain(), object.bucket(), nuid);
+    String account = stream.caller().account();
+    own =
+        new OpenUploads.Chunks(
+            account, stream.all().domainOf(account, stream.domain()), object.bucket(), nuid);
     int room =
         stream.caller().maxPayload() - Publication.address(stream, Headers.NONE).bytes().length;
     chunkSize = Math.max(1, Math.min(CHUNK_SIZE, room));

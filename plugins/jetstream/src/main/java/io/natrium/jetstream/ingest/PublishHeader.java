@@ -6,7 +6,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 public enum PublishHeader {
   MSG_ID("Nats-Msg-Id"),
   EXPECTED_STREAM("Nats-Expected-Stream"),
-  EXPECTED_DOMAIN("Nats-Expected-Domain"),
+  EXPECTED_ADDRESS("Nats-Expected-Address"),
   EXPECTED_LAST_SEQUENCE("Nats-Expected-Last-Sequence"),
   EXPECTED_LAST_SUBJECT_SEQUENCE("Nats-Expected-Last-Subject-Sequence"),
   EXPECTED_LAST_SUBJECT_SEQUENCE_SUBJECT("Nats-Expected-Last-Subject-Sequence-Subject"),

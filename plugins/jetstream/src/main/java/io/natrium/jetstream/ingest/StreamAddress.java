@@ -1,6 +1,6 @@
 package io.natrium.jetstream.ingest;
 
-import static io.natrium.jetstream.ingest.PublishHeader.EXPECTED_DOMAIN;
+import static io.natrium.jetstream.ingest.PublishHeader.EXPECTED_ADDRESS;
 import static io.natrium.jetstream.ingest.PublishHeader.EXPECTED_STREAM;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -8,33 +8,33 @@ import io.natrium.spi.session.Message;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Recognizes the publishes that are addressed to one stream: {@code Nats-Expected-Stream} together
- * with {@code Nats-Expected-Domain}, which is a domain or {@code *}. A gateway such as the HTTP
- * plugin adds both to its sender's message, so they are not stored, and the stream answers even
- * with {@code no_ack}. Owner: the shard.
+ * Recognizes the publishes that are addressed to one stream: {@code Nats-Expected-Address} is its
+ * name, optionally with a dot and its domain. The HTTP plugin adds that to its sender's message,
+ * and {@code Nats-Expected-Stream} for other servers. So neither is stored, and the stream answers
+ * even with {@code no_ack}. Owner: the shard.
  */
 @NullMarked
 final class StreamAddress {
-  private static final byte[] ANY_DOMAIN = {'*'};
+
   private static final int EMPTY_HEADERS = "NATS/1.0\r\n\r\n".length();
 
   private final byte[] name;
-  private final byte[] domain;
+  private final byte[] inDomain;
   private final Message bare = new Message();
   private final ScratchBuffer scratch = new ScratchBuffer();
 
   StreamAddress(String name, String domain) {
     this.name = name.getBytes(UTF_8);
-    this.domain = domain.getBytes(UTF_8);
+    inDomain = (name + '.' + domain).getBytes(UTF_8);
   }
 
   static boolean isIn(PublishHeaders headers) {
-    return headers.has(EXPECTED_DOMAIN) && headers.has(EXPECTED_STREAM);
+    return headers.has(EXPECTED_ADDRESS);
   }
 
   boolean matches(PublishHeaders headers) {
-    return headers.is(EXPECTED_STREAM, name)
-        && (headers.is(EXPECTED_DOMAIN, ANY_DOMAIN) || headers.is(EXPECTED_DOMAIN, domain));
+    return (headers.is(EXPECTED_ADDRESS, name) || headers.is(EXPECTED_ADDRESS, inDomain))
+        && (!headers.has(EXPECTED_STREAM) || headers.is(EXPECTED_STREAM, name));
   }
 
   /** The message without its address and reply subject, valid until the next call. */
@@ -48,8 +48,8 @@ final class StreamAddress {
     int line = message.headerOffset();
     while (line < end) {
       int next = headers.lineEnd(line, end);
-      if (!isBetween(headers.offset(EXPECTED_STREAM), line, next)
-          && !isBetween(headers.offset(EXPECTED_DOMAIN), line, next)) {
+      if (!isBetween(headers, EXPECTED_STREAM, line, next)
+          && !isBetween(headers, EXPECTED_ADDRESS, line, next)) {
         System.arraycopy(from, line, to, at, next - line);
         at += next - line;
       }
@@ -63,8 +63,9 @@ final class StreamAddress {
         .payload(at, message.payloadLength());
   }
 
-  private static boolean isBetween(int offset, int from, int end) {
-    return from <= offset && offset < end;
+  private static boolean isBetween(
+      PublishHeaders headers, PublishHeader header, int from, int end) {
+    return headers.has(header) && from <= headers.offset(header) && headers.offset(header) < end;
   }
 
   /** Lets go of the last message, whose array may be large. */

@@ -77,6 +77,16 @@ class LeafDomainsTest {
   }
 
   @Test
+  void shouldNameTheDefaultDomain() throws IOException {
+    servers.start(
+        "default_js_domain { \"$G\": hub }",
+        LISTEN,
+        builder -> builder.plugin("asking", new Asking()));
+    Await.until("it applies", () -> domains.defaultOf("$G").equals("hub"));
+    assertEquals("", domains.defaultOf("$SYS"));
+  }
+
+  @Test
   void shouldHaveLeavesFromTheFirstHandshakeUntilTheLastOneLeaves() throws IOException {
     EmbeddedServer hub = start(LISTEN);
     servers.rawLeaf(hub);
