@@ -100,8 +100,7 @@ final class ApiServer implements Connection.Service {
             this::clientsNeedCertificates,
             timeout -> reloads.filter(all -> all.isReloading("jetstream", timeout)).isPresent());
     ScheduledExecutorService pool = context.executors().pool("sweeper", 1);
-    JetStreams jetStreams =
-        new JetStreams(context, pool, () -> settings.options.server().hasLeafNodes());
+    JetStreams jetStreams = new JetStreams(context, pool, () -> settings.options.server().place());
     sweeper = new ChunkSweeper(jetStreams, pool, uploadsFolder);
     router = new Router(() -> settings.options.rules(), logins, jetStreams, sweeper);
     context.whenAvailable(ServerProfile.class, found -> profile = found);

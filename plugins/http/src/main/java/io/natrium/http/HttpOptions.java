@@ -1,5 +1,6 @@
 package io.natrium.http;
 
+import io.natrium.http.jetstream.JetStreams;
 import io.natrium.http.route.HeaderMapping;
 import io.natrium.http.route.OriginPolicy;
 import io.natrium.http.route.ReverseProxies;
@@ -34,7 +35,7 @@ record HttpOptions(
    *
    * @param storeDir empty for none
    */
-  record Server(String storeDir, boolean hasLeafNodes) {}
+  record Server(String storeDir, JetStreams.Place place) {}
 
   /**
    * The idle timeout is above the minute for which nginx and AWS load balancers keep a connection.
@@ -53,7 +54,7 @@ record HttpOptions(
           1024,
           OptionalLong.empty(),
           Duration.ofSeconds(65),
-          new Server("", false));
+          new Server("", new JetStreams.Place("", false, false)));
 
   /** Where open uploads are recorded. Without a store, the port keeps a machine's servers apart. */
   Path uploadsFolder() {

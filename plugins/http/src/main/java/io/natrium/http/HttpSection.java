@@ -1,5 +1,6 @@
 package io.natrium.http;
 
+import io.natrium.http.jetstream.JetStreams;
 import io.natrium.http.route.HeaderMapping;
 import io.natrium.http.route.OriginPolicy;
 import io.natrium.http.route.ReverseProxies;
@@ -62,13 +63,22 @@ final class HttpSection implements ConfigSection<HttpOptions> {
   }
 
   private static HttpOptions.Server readServer(ConfigMap root) {
-    String storeDir =
-        root.block("jetstream")
-            .flatMap(block -> block.findLast("store", "store_dir", "storedir"))
-            .or(() -> root.findLast("store_dir", "storedir"))
-            .map(entry -> entry.value() instanceof ConfigText text ? text.value() : "")
-            .orElse("");
-    return new HttpOptions.Server(storeDir, root.findLast("leaf", "leafnodes").isPresent());
+    Optional<ConfigMap> jetStream = root.block("jetstream");
+    return new HttpOptions.Server(
+        textOf(
+            jetStream
+                .flatMap(block -> block.findLast("store", "store_dir", "storedir"))
+                .or(() -> root.findLast("store_dir", "storedir"))),
+        new JetStreams.Place(
+            textOf(jetStream.flatMap(block -> block.findLast("domain"))),
+            root.findLast("leaf", "leafnodes").isPresent(),
+            root.findLast("cluster", "gateway").isPresent()));
+  }
+
+  private static String textOf(Optional<ConfigMap.Entry> entry) {
+    return entry
+        .map(found -> found.value() instanceof ConfigText text ? text.value() : "")
+        .orElse("");
   }
 
   private static HttpOptions readBlock(ConfigFields block, HttpOptions.Server server) {

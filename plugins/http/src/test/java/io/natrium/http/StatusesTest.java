@@ -63,13 +63,21 @@ class StatusesTest extends HttpFixture {
     assertFalse(events.data().has("headers"));
     assertEquals(Map.of("A", List.of("b")), events.data().object("headers").members());
     call("PUT kv/none/k", "").is(404);
-    call("POST streams/S/s?js_domain=there", "").is(504);
+    call("POST streams/S/s?js_domain=there", "").is(404);
     call("POST streams/S/s?js_domain=a.b", "").is(400);
     assertEquals(2, messages("S"));
 
     bucket("b", "");
     call("PUT kv/b/k?js_domain=here", "x".repeat(2000)).is(200);
     api("STREAM.CREATE.C", "{'name':'C','allow_msg_counter':true}");
+    for (String other : List.of("C.there", "S.here", "S")) {
+      assertEquals(
+          10060,
+          call("POST request/C", "", "Nats-Incr: +1", "Nats-Expected-Address: " + other)
+              .json()
+              .object("error")
+              .number("err_code"));
+    }
     assertEquals("5", call("POST streams/C/C", "", "Nats-Incr: +5").is(200).json().text("val"));
   }
 

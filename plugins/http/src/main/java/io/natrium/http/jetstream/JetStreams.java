@@ -1,8 +1,10 @@
 package io.natrium.http.jetstream;
 
+import io.natrium.http.login.Caller;
 import io.natrium.http.wire.Problem;
 import io.natrium.http.wire.Stages;
 import io.natrium.shared.jetstream.ApiClient;
+import io.natrium.shared.jetstream.ApiPrefix;
 import io.natrium.shared.jetstream.PubAck;
 import io.natrium.spi.account.AccountExport;
 import io.natrium.spi.account.AccountImport;
@@ -13,6 +15,7 @@ import io.natrium.spi.link.Advertisement;
 import io.natrium.spi.link.LeafDomains;
 import io.natrium.spi.plugin.PluginContext;
 import io.natrium.spi.subject.Subjects;
+import io.natrium.spi.wire.Quoted;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -23,13 +26,20 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 
 /** What the plugin knows of the JetStreams that its messages can reach. Thread: any. */
 public final class JetStreams {
   private static final int MAX_REMEMBERED = 10_000;
   private static final LeafDomains.Reach ALONE = new LeafDomains.Reach(List.of(), false, false);
   private static final LeafDomains.Reach UNKNOWN = new LeafDomains.Reach(List.of(), true, true);
+
+  /**
+   * What the configuration says, which also holds while the plugins concerned start or reload.
+   *
+   * @param hasPeers whether the server has a cluster or gateways
+   */
+  public record Place(String domain, boolean hasLeafNodes, boolean hasPeers) {}
 
   private record StreamName(String account, String stream) {}
 
@@ -40,14 +50,12 @@ public final class JetStreams {
   private final Map<StreamName, String> answered = new ConcurrentHashMap<>();
 
   private volatile Optional<LeafDomains> leaves = Optional.empty();
-  private final BooleanSupplier hasLeafNodes;
+  private final Supplier<Place> place;
 
-  /** The supplier says whether the configuration has leaf nodes, whose plugin may be reloading. */
-  public JetStreams(
-      PluginContext context, ScheduledExecutorService timer, BooleanSupplier hasLeafNodes) {
+  public JetStreams(PluginContext context, ScheduledExecutorService timer, Supplier<Place> place) {
     this.context = context;
     this.timer = timer;
-    this.hasLeafNodes = hasLeafNodes;
+    this.place = place;
     context.whenAvailable(LeafDomains.class, found -> leaves = found);
   }
 
@@ -80,6 +88,23 @@ public final class JetStreams {
     return named.isEmpty() ? leaves.map(all -> all.defaultOf(account)).orElse("") : named;
   }
 
+  /** Throws 404 for a domain that no retry can reach. */
+  public void checkDomain(Caller caller, String domain, String stream) {
+    Place own = place.get();
+    if (domain.isEmpty() || domain.equals(own.domain) || own.hasLeafNodes || own.hasPeers) {
+      return;
+    }
+    String subject = ApiPrefix.ofDomain(domain).subject("STREAM.INFO." + stream);
+    if (caller.mapped(subject).equals(subject)
+        && !leavesAccount(caller.account(), subject, false)) {
+      throw new Problem(
+          404,
+          "this server has no JetStream domain "
+              + Quoted.of(domain)
+              + ", and no other server to ask");
+    }
+  }
+
   void remember(String account, PubAck ack) {
     if (ack.domain().isEmpty()) {
       return;
@@ -101,7 +126,7 @@ public final class JetStreams {
   Optional<Set<String>> otherDomains(
       String account, String stream, String subject, boolean wasTaken) {
     LeafDomains.Reach reach =
-        leaves.map(all -> all.of(account)).orElse(hasLeafNodes.getAsBoolean() ? UNKNOWN : ALONE);
+        leaves.map(all -> all.of(account)).orElse(place.get().hasLeafNodes() ? UNKNOWN : ALONE);
     Advertisement own = context.links().advertised();
     if (reach.isHubAway()
         || (own.jetStream() && reach.hubs().contains(""))

@@ -33,11 +33,11 @@ record ApiRequest(
   /** A stream of the domain that the request names. */
   StreamClient stream(String name) {
     String domain = query.getOrDefault("js_domain", "");
-    return new StreamClient(
+    jetStreams.checkDomain(
         caller,
-        jetStreams,
         domain.isEmpty() ? "" : checked("js_domain", domain),
         checked("the stream's name", name));
+    return new StreamClient(caller, jetStreams, domain, name);
   }
 
   private static String checked(String what, String name) {
