@@ -113,4 +113,14 @@ class GapsTest extends HttpFixture {
     call("PUT kv/b/k", "", "If-Match: " + next.replace("\"", "")).is(200);
     call("DELETE kv/b/k", "", "If-Match: 2").is(204);
   }
+
+  @Test
+  void shouldFindAMirroredKeyWithoutThePermissionForInfo() throws Exception {
+    start("", USERS);
+    bucket("b", "");
+    api("STREAM.CREATE.KV_m", "{'name':'KV_m','mirror':{'name':'KV_b'}}");
+    call("PUT kv/b/k", "v").is(200);
+    expect("1", events("streams/KV_m"));
+    assertEquals("v", call("GET kv/m/k", "", HttpPeer.basic("ann:a")).is(200).body());
+  }
 }

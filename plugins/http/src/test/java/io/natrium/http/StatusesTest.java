@@ -47,6 +47,8 @@ class StatusesTest extends HttpFixture {
       assertEquals(i, events("streams/S?start_seq=" + i).data().number("seq"));
     }
     call("POST streams/S/s", "x").is(507);
+    answer("s", "", "{'stream':'S','seq':9}");
+    call("POST streams/S/s", "{\"stream\":\"S\",\"seq\":9}").is(507);
     call("POST streams/S/other", "x").is(404);
     call("POST streams/NONE/other", "x").is(404);
   }

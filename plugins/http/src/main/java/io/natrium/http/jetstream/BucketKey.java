@@ -88,8 +88,13 @@ public final class BucketKey {
 
   /** A mirror has the subjects of its origin. */
   private CompletableFuture<Optional<Stored>> lastOfOrigin() {
-    return stream
-        .checkExists()
+    // An import of the API may offer the gets alone.
+    return Stages.recover(
+            stream.inspect(Map.of()),
+            problem ->
+                problem.fate() == Problem.Fate.NO_RESPONDERS
+                    ? CompletableFuture.completedFuture(Optional.empty())
+                    : CompletableFuture.failedFuture(problem))
         .thenCompose(
             info ->
                 origin(info)

@@ -10,6 +10,7 @@ import io.natrium.spi.session.Headers;
 import io.natrium.spi.session.Message;
 import io.natrium.spi.subject.Subjects;
 import io.natrium.spi.wire.Quoted;
+import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.Optional;
 import java.util.Set;
@@ -161,7 +162,9 @@ final class Publication implements Addressee {
           ? Verdict.ANSWER
           : Verdict.OTHER;
     }
-    Optional<PubAck> ack = PubAck.read(reply.payload());
+    byte[] said = reply.payload();
+    // An echo would let a sender's body pass for the PubAck.
+    Optional<PubAck> ack = Arrays.equals(said, payload) ? Optional.empty() : PubAck.read(said);
     if (ack.isPresent() && ack.get().isFrom(stream.name(), stream.domain())) {
       answer = ack;
       return Verdict.ANSWER;
