@@ -6,6 +6,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.natrium.spi.Stable;
 import io.natrium.spi.wire.Quoted;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -48,17 +49,23 @@ public final class Headers {
 
   /** The first value of a name. */
   public Optional<String> first(String name) {
-    return all(name).stream().findFirst();
+    for (String line : lines) {
+      if (hasName(line, name)) {
+        return Optional.of(valueOf(line));
+      }
+    }
+    return Optional.empty();
   }
 
   /** The values of a name, in order. */
   public List<String> all(String name) {
-    return lines.stream()
-        .filter(line -> nameOf(line).equalsIgnoreCase(name))
-        .map(
-            line ->
-                new String(line.substring(name.length() + 1).getBytes(ISO_8859_1), UTF_8).strip())
-        .toList();
+    List<String> values = new ArrayList<>();
+    for (String line : lines) {
+      if (hasName(line, name)) {
+        values.add(valueOf(line));
+      }
+    }
+    return Collections.unmodifiableList(values);
   }
 
   /**
@@ -98,7 +105,7 @@ public final class Headers {
   /** These headers without the values of a name. */
   public Headers without(String name) {
     List<String> kept = new ArrayList<>(lines);
-    kept.removeIf(line -> nameOf(line).equalsIgnoreCase(name));
+    kept.removeIf(line -> hasName(line, name));
     return new Headers(statusLine, kept);
   }
 
@@ -110,6 +117,15 @@ public final class Headers {
   /** A copy of a message with these headers in place of its own. */
   public Message applyTo(Message message) {
     return Message.of(message.subject(), message.reply(), bytes(), message.payload());
+  }
+
+  private static boolean hasName(String line, String name) {
+    return line.indexOf(':') == name.length()
+        && line.regionMatches(true, 0, name, 0, name.length());
+  }
+
+  private static String valueOf(String line) {
+    return new String(line.substring(line.indexOf(':') + 1).getBytes(ISO_8859_1), UTF_8).strip();
   }
 
   private static String nameOf(String line) {

@@ -135,7 +135,11 @@ public final class BucketKey {
     Headers headers = id.isEmpty() ? given : given.with(StreamClient.MESSAGE_ID, id);
     boolean needsMark = uniqueIds || condition.hasMarks();
     // A mirror has to be known before a condition is checked against it. Others find out by trying.
-    return infoIf(needsMark || readsFirst(condition))
+    if (!needsMark && !readsFirst(condition)) {
+      return writeOrForward(headers, value, condition).thenApply(ack -> written(ack, ""));
+    }
+    return stream
+        .inspect(Map.of())
         .thenCompose(
             info -> {
               BucketKey target = origin(info).orElse(this);
@@ -155,13 +159,12 @@ public final class BucketKey {
                                   problem ->
                                       CompletableFuture.failedFuture(
                                           problem.with(Problem.Fate.UNKNOWN)))
-                              .thenApply(
-                                  mark ->
-                                      new Written(
-                                          ack.sequence(),
-                                          etag(ack.sequence(), mark),
-                                          ack.isDuplicate())));
+                              .thenApply(mark -> written(ack, mark)));
             });
+  }
+
+  private Written written(PubAck ack, String mark) {
+    return new Written(ack.sequence(), etag(ack.sequence(), mark), ack.isDuplicate());
   }
 
   /** Where a bucket may start over, only its own time tells an entry from a former one. */

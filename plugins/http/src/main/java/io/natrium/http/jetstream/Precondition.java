@@ -52,7 +52,8 @@ public record Precondition(List<String> ifMatch, List<String> ifNoneMatch) {
 
   /** Whether it names a revision together with the mark of its bucket. */
   boolean hasMarks() {
-    return Stream.concat(ifMatch.stream(), ifNoneMatch.stream()).anyMatch(tag -> tag.contains("-"));
+    return !isEmpty()
+        && Stream.concat(ifMatch.stream(), ifNoneMatch.stream()).anyMatch(tag -> tag.contains("-"));
   }
 
   /** The same condition on plain revisions. Tags with another mark stay, and match nothing. */

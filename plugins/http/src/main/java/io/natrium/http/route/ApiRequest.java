@@ -30,17 +30,14 @@ record ApiRequest(
   private static final int MAX_NAME_BYTES = 255;
   private static final int ID_BYTES = 18;
 
-  /** A stream of the domain that the request names. */
+  /** A stream with a valid name, of the domain that the request names. */
   StreamClient stream(String name) {
     String domain = query.getOrDefault("js_domain", "");
-    jetStreams.checkDomain(
-        caller,
-        domain.isEmpty() ? "" : checked("js_domain", domain),
-        checked("the stream's name", name));
+    jetStreams.checkDomain(caller, domain.isEmpty() ? "" : checked("js_domain", domain), name);
     return new StreamClient(caller, jetStreams, domain, name);
   }
 
-  private static String checked(String what, String name) {
+  static String checked(String what, String name) {
     if (name.getBytes(UTF_8).length > MAX_NAME_BYTES || !NAME.matcher(name).matches()) {
       throw new Problem(400, what + " is not valid");
     }

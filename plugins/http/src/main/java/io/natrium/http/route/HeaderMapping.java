@@ -182,6 +182,9 @@ public record HeaderMapping(List<String> forwarded, List<String> idempotency) {
    * send.
    */
   static String toResponse(Map<String, List<String>> headers, HttpHeaders http) {
+    if (headers.isEmpty()) {
+      return OPAQUE;
+    }
     int omitted = copy(headers, PREFIX, name -> true, MAX_RETURNED_BYTES, http);
     if (omitted > 0) {
       http.setInt("Nats-Omitted-Headers", omitted);
@@ -193,21 +196,26 @@ public record HeaderMapping(List<String> forwarded, List<String> idempotency) {
     } else if (!coding.isEmpty()) {
       return OPAQUE;
     }
-    return Stream.concat(
-            values(headers, "Content-Type").stream(),
-            values(headers, "ce-datacontenttype").stream())
-        .filter(PASSIVE_TYPE.asMatchPredicate())
-        .findFirst()
-        .orElse(OPAQUE);
+    for (String name : List.of("Content-Type", "ce-datacontenttype")) {
+      for (String type : values(headers, name)) {
+        if (PASSIVE_TYPE.matcher(type).matches()) {
+          return type;
+        }
+      }
+    }
+    return OPAQUE;
   }
 
   /** The values of a name in any case. */
   static List<String> values(Map<String, List<String>> headers, String name) {
-    return headers.entrySet().stream()
-        .filter(header -> header.getKey().equalsIgnoreCase(name))
-        .flatMap(header -> header.getValue().stream())
-        .map(String::strip)
-        .toList();
+    List<String> found = new ArrayList<>();
+    headers.forEach(
+        (key, values) -> {
+          if (key.equalsIgnoreCase(name)) {
+            values.forEach(value -> found.add(value.strip()));
+          }
+        });
+    return found;
   }
 
   /** Gives the number of those that HTTP cannot carry, or that find no room. */

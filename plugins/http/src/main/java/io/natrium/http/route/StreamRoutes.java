@@ -25,8 +25,12 @@ final class StreamRoutes {
 
   private StreamRoutes() {}
 
+  private static StreamClient stream(ApiRequest request) {
+    return request.stream(ApiRequest.checked("the stream's name", request.names().get(0)));
+  }
+
   static CompletableFuture<Void> store(ApiRequest request) {
-    StreamClient stream = request.stream(request.names().get(0));
+    StreamClient stream = stream(request);
     String subject = Target.subject(request.names().get(1));
     Headers headers = request.headersWithId();
     return request
@@ -64,12 +68,7 @@ final class StreamRoutes {
     Optional<MessageId> seen = lastEventId(request.exchange(), request.query());
 
     StreamFeed feed =
-        new StreamFeed(
-            request.stream(request.names().get(0)),
-            filter,
-            asked,
-            seen,
-            request.rules().uniqueIds());
+        new StreamFeed(stream(request), filter, asked, seen, request.rules().uniqueIds());
     return Stages.andFinally(
         feed.open()
             .thenCompose(
