@@ -20,6 +20,9 @@ record KeyTtl(Duration time, Duration maxAge) {
 
   /** Empty if the write has no TTL that the bucket would accept, or leaves no older value. */
   static Optional<KeyTtl> of(Headers headers, Optional<JsonObject> info) {
+    if (headers.first(HEADER).isEmpty()) {
+      return Optional.empty();
+    }
     JsonObject config = info.map(found -> found.object("config")).orElse(new JsonObject(Map.of()));
     // The stream minds the case of this name.
     boolean rollsUp =
