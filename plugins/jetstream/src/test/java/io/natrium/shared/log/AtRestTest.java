@@ -109,9 +109,13 @@ class AtRestTest {
     server.close();
     new StoreCommand().run(List.of("repair", server.store().toString()), System.out, System.out);
     server.start("scrub_interval: '50ms'");
-    damage("second");
+    // The start soon copies the repaired messages into a chunk, so only newer ones depend on a
+    // segment.
+    List.of("fifth", "sixth").forEach(text -> server.ask("S", text));
+    damage("fifth");
     await(() -> server.state("S").has("lost"));
     assertEquals("third", server.payload("S", 3));
+    assertEquals("sixth", server.payload("S", 6));
   }
 
   /** Changes the first place in each segment where a text stands. */
