@@ -8,7 +8,9 @@ import io.natrium.jetstream.stream.Stream;
 import io.natrium.shared.log.Packed;
 import io.natrium.shared.raft.Succession;
 import io.natrium.spi.session.Message;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.slf4j.Logger;
@@ -28,6 +30,11 @@ final class RelayReceiver {
 
   /** The ns that a relay may take beyond an election timeout. */
   private static final long PATIENCE = 10 * RelaySender.STEP;
+
+  /** So often, a millisecond apart, one relay may wait for the inboxes of its requests. */
+  private static final int MAX_INBOX_WAITS = 200;
+
+  private static final long INBOX_WAIT = 1_000_000;
 
   private enum State {
     IDLE,
@@ -55,6 +62,11 @@ final class RelayReceiver {
   private List<String> subjects = List.of();
   private int term;
   private long nextFrame;
+
+  /** A frame that waits for its inbox, and those behind it. */
+  private final ArrayDeque<Runnable> deferred = new ArrayDeque<>(0);
+
+  private int inboxWaits;
 
   RelayReceiver(Shard shard, Stream stream, Succession succession) {
     this.shard = shard;
@@ -95,10 +107,22 @@ final class RelayReceiver {
 
   /** Takes a frame from the leader of a term. */
   void take(int ofTerm, byte[] body) {
+    if (state == State.MERGING && ofTerm == term && !deferred.isEmpty()) {
+      defer(ofTerm, body);
+      return;
+    }
     Packed from = new Packed(body, 0, body.length);
     long number = from.get();
     RelaySender.Frame frame = FRAMES[from.getCount(FRAMES.length - 1)];
-    if (frame == RelaySender.Frame.BEGIN) {
+    if (frame == RelaySender.Frame.REQUEST
+        && state == State.MERGING
+        && ofTerm == term
+        && inboxWaits < MAX_INBOX_WAITS
+        && lacksInbox(body)) {
+      inboxWaits++;
+      defer(ofTerm, body);
+      succession.after(INBOX_WAIT, this::resume);
+    } else if (frame == RelaySender.Frame.BEGIN) {
       begin(ofTerm, from);
     } else if (state != State.IDLE && ofTerm == term && number >= nextFrame) {
       if (number > nextFrame) {
@@ -116,11 +140,41 @@ final class RelayReceiver {
     }
   }
 
+  /**
+   * The relay and the interest in a new inbox take different connections. A request that has
+   * overtaken that interest would be answered to nobody.
+   */
+  private boolean lacksInbox(byte[] body) {
+    Packed from = new Packed(body, 0, body.length);
+    from.get(); // the number
+    from.get(); // the frame
+    from.get(); // the kind
+    Message request = PackedMessage.read(from);
+    int reply = request.replyOffset();
+    return request.replyLength() > 0
+        && stream.outbox() != null
+        && !stream
+            .outbox()
+            .hasInterest(
+                Arrays.copyOfRange(request.buffer(), reply, reply + request.replyLength()));
+  }
+
+  private void defer(int ofTerm, byte[] body) {
+    deferred.add(() -> take(ofTerm, body));
+  }
+
+  private void resume() {
+    List<Runnable> frames = List.copyOf(deferred);
+    deferred.clear();
+    frames.forEach(Runnable::run);
+  }
+
   private void begin(int ofTerm, Packed openBatches) {
     if (ofTerm != term && succession.isCurrent(ofTerm)) {
       reset();
       term = ofTerm;
       nextFrame = 1;
+      inboxWaits = 0;
       batches = openBatches;
       held = new ArrayList<>();
       become(State.WAITING);
@@ -210,6 +264,7 @@ final class RelayReceiver {
   /** Frees all that it holds. */
   void reset() {
     if (state != State.IDLE) {
+      deferred.clear();
       takeHeld();
       junction.open();
       if (junction.takeDoubt()) {
