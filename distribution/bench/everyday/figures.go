@@ -35,12 +35,9 @@ func (s *system) report(base *system) {
 		if i == 0 || f.operation != s.figures[i-1].operation {
 			fmt.Printf("%-8s %-13s", s.name, f.operation)
 		}
-		decimals := 0
-		if f.name == "cores" {
-			decimals = 3
-		}
+		decimals := map[string]int{"cores": 3, "steal_percent": 1}[f.name]
 		fmt.Printf(" %s=%s", f.name, strconv.FormatFloat(f.summary(), 'f', decimals, 64))
-		if other := base.figures[i].summary(); s != base && other > 0 {
+		if other := base.figures[i].summary(); s != base && other > 0 && f.name != "steal_percent" {
 			fmt.Printf(" (%.2f)", f.summary()/other)
 		}
 		if i == len(s.figures)-1 || f.operation != s.figures[i+1].operation {

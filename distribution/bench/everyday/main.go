@@ -19,6 +19,7 @@ var (
 	length   = flag.Duration("time", 2*time.Second, "time of each measurement")
 	rounds   = flag.Int("rounds", 1, "measurements after one warm-up, in which the systems take turns; the medians are printed")
 	scale    = flag.Float64("rate", 1, "steady: factor on all rates")
+	slow     = flag.Duration("slow", 0, "steady: print when each call began that took longer, in UTC, to compare with a flight recording")
 	only     = flag.String("only", "", "serial: regular expression for the operations")
 	ctx      = context.Background()
 )

@@ -21,9 +21,11 @@ func serial(systems []*system) {
 		for range *rounds {
 			for _, s := range systems {
 				op := all[s][i]
-				call, cpu := repeat(s, op, *length)
+				var call, cpu float64
+				stolen := undisturbed(s, func() { call, cpu = repeat(s, op, *length) })
 				s.note(op.name, "call_us", call)
 				s.note(op.name, "cpu_us", cpu)
+				s.note(op.name, "steal_percent", stolen)
 			}
 		}
 	}
@@ -40,6 +42,7 @@ func serialOperations(s *system) []*operation {
 		}
 	}
 	all := append(operations(s),
+		&operation{name: "bare-fsync", rate: 1, call: bareFsync(s)},
 		&operation{name: "next-ack", call: next(jetstream.Msg.Ack)},
 		&operation{name: "next-confirm", call: next(func(m jetstream.Msg) error { return m.DoubleAck(ctx) })})
 	chosen := regexp.MustCompile(*only)

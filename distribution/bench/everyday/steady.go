@@ -36,12 +36,25 @@ func steady(systems []*system) {
 
 func measure(s *system, all []*operation) {
 	waits, failed := make([][]time.Duration, len(all)), make([]int64, len(all))
-	before, _ := s.usage()
-	var running sync.WaitGroup
-	for i, op := range all {
-		running.Go(func() { waits[i], failed[i] = pace(op, *length) })
-	}
-	running.Wait()
+	var before time.Duration
+	stolen := undisturbed(s, func() {
+		before, _ = s.usage()
+		var running sync.WaitGroup
+		for i, op := range all {
+			running.Go(func() {
+				calls, failures := pace(op, *length)
+				waits[i] = nil
+				failed[i] += failures
+				for _, c := range calls {
+					waits[i] = append(waits[i], c.took)
+					if *slow > 0 && c.took > *slow {
+						fmt.Printf("%-8s %-13s slow at=%s us=%d\n", s.name, op.name, c.began.UTC().Format("15:04:05.000000"), c.took.Microseconds())
+					}
+				}
+			})
+		}
+		running.Wait()
+	})
 	after, resident := s.usage()
 	for i, op := range all {
 		slices.Sort(waits[i])
@@ -56,12 +69,18 @@ func measure(s *system, all []*operation) {
 	}
 	s.note("servers", "cores", (after-before).Seconds()/length.Seconds())
 	s.note("servers", "rss_mb", float64(resident))
+	s.note("servers", "steal_percent", stolen)
 }
 
-// pace returns how long each call took, and how many failed.
-func pace(op *operation, length time.Duration) ([]time.Duration, int64) {
+type timedCall struct {
+	began time.Time
+	took  time.Duration
+}
+
+// pace returns its calls, and how many of them failed.
+func pace(op *operation, length time.Duration) ([]timedCall, int64) {
 	gap := time.Duration(float64(time.Second) / op.rate / *scale)
-	waits := make([]time.Duration, max(1, length/gap))
+	waits := make([]timedCall, max(1, length/gap))
 	var calls sync.WaitGroup
 	var failed atomic.Int64
 	first := time.Now()
@@ -72,7 +91,7 @@ func pace(op *operation, length time.Duration) ([]time.Duration, int64) {
 			if op.call(op.calls+n) != nil {
 				failed.Add(1)
 			}
-			waits[n] = time.Since(began)
+			waits[n] = timedCall{began, time.Since(began)}
 		})
 	}
 	calls.Wait()

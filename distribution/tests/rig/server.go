@@ -89,3 +89,14 @@ func (p *Process) CPUTime() (time.Duration, error) {
 	_, err = fmt.Sscan(strings.Join(strings.Fields(rest)[11:13], " "), &user, &kernel)
 	return (user + kernel) * 10 * time.Millisecond, err
 }
+
+// StealTime is the CPU time that the host of a virtual machine has given to others, on Linux.
+func StealTime() (time.Duration, error) {
+	stat, err := os.ReadFile("/proc/stat")
+	if err != nil {
+		return 0, err
+	}
+	var ticks time.Duration
+	_, err = fmt.Sscan(strings.Fields(string(stat))[8], &ticks)
+	return ticks * 10 * time.Millisecond, err
+}

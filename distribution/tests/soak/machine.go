@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"golang.org/x/sys/unix"
+	"natrium.io/tests/rig"
 )
 
 // probeMachine times work that no server takes part in, which tells a slower machine from a slower server.
@@ -62,9 +63,8 @@ func (m *cpuMeter) percent(ticks float64, err error) (float64, error) {
 
 // stolenTicks is the time in which the host of a virtual machine ran something else.
 func stolenTicks() (float64, error) {
-	stat, readErr := os.ReadFile("/proc/stat")
-	ticks, err := numberAfter(`cpu(?:\s+\d+){7}`, stat)
-	return ticks, errors.Join(readErr, err)
+	stolen, err := rig.StealTime()
+	return 100 * stolen.Seconds(), err
 }
 
 // processTicks is the user and system time of a process.
