@@ -60,6 +60,9 @@ final class BacklogFront {
   }
 
   private void findPending(PendingMessages all, StoredMessages messages) {
+    if (all.size() == 0 && pending.state == Lookup.ABSENT) {
+      return; // storing the same state again would give the collector a card to scan
+    }
     for (int left = MAX_CHECKED; left > 0; left--) {
       int slot = all.slotFrom(Math.max(pending.sequence, messages.firstSequence()));
       if (slot < 0) {

@@ -69,17 +69,31 @@ public final class DelayGauge {
     history = null;
   }
 
-  /** Reads the delay, and adds to the history. Call it at each {@link LagHistory#INTERVAL}. */
-  public Delay sample(long now) {
-    Delay delay = read(now);
-    if (delay.sequence() == 0) {
-      history = null;
+  /**
+   * Adds to the history, and returns the risk of a loss. Call it at each {@link
+   * LagHistory#INTERVAL}. It runs for each consumer of an idle server, so it works out no verdict.
+   */
+  public Risk sample(long now) {
+    Mark oldest = findOldest();
+    Risk risk = risk(headroom(now), now);
+    boolean hasBacklog = oldest.state != Lookup.ABSENT && oldest.sequence > 0;
+    if (hasBacklog) {
+      if (history == null) {
+        history = new LagHistory();
+      }
+      history.add(now, lag(), oldest.sequence, host.messages().lastSequence());
     } else {
-      history = history == null ? new LagHistory() : history;
-      history.add(now, lag(), delay.sequence(), host.messages().lastSequence());
+      history = null;
     }
-    addToChart(delay.sequence() > 0, now);
-    return delay;
+    addToChart(hasBacklog, now);
+    return risk;
+  }
+
+  private Mark findOldest() {
+    // A list reads all consumers in one round, so they share a slice.
+    long maxSteps = Math.max(STEPS, ReadQueue.SLICE_STEPS / Math.max(1, host.count()));
+    front.update(consumer, host.messages(), maxSteps);
+    return front.oldest();
   }
 
   /** Leaves a gap rather than count the backlog, which may have to read the store. */
@@ -108,10 +122,7 @@ public final class DelayGauge {
   }
 
   public Delay read(long now) {
-    // A list reads all consumers in one round, so they share a slice.
-    long maxSteps = Math.max(STEPS, ReadQueue.SLICE_STEPS / Math.max(1, host.count()));
-    front.update(consumer, host.messages(), maxSteps);
-    Mark oldest = front.oldest();
+    Mark oldest = findOldest();
     long age = oldest.age(now);
     PendingMessages pending = consumer.state().pending();
     int slot = front.pending.state == Lookup.ABSENT ? -1 : pending.find(oldest.sequence);

@@ -63,9 +63,12 @@ public final class DelaySampler extends ConsumerSchedule.Entry {
     return host.messages().readers().account();
   }
 
-  private void warn(ScheduledConsumer consumer, Delay delay, long now) {
-    if (delay.risk() != Risk.SAFE
-        && (delay.risk().compareTo(warnedOf) > 0 || now - warnedAt >= WARNING_PAUSE)) {
+  private void warn(ScheduledConsumer consumer, Risk risk, long now) {
+    if (risk != Risk.SAFE && (risk.compareTo(warnedOf) > 0 || now - warnedAt >= WARNING_PAUSE)) {
+      Delay delay = consumer.delay().read(now);
+      if (delay.risk() == Risk.SAFE) {
+        return; // the search has gone on, and found a later message
+      }
       warnedOf = delay.risk();
       warnedAt = now;
       host.context().events().nearLimits(consumer.name(), delay);
