@@ -13,7 +13,9 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
@@ -23,15 +25,21 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SegmentReads {
 
-  private static final int OVERLAP = 4 << 10;
+  static final int OVERLAP = 4 << 10;
   private static final int PAGE = (32 << 10) - OVERLAP;
   private static final int READ_AHEAD_PAGES = 8;
 
   /** More than a journal keeps between two batches, and less than a batch. */
   private static final int MAX_FRAMING = 32;
 
+  /** Appended pages that are kept at least: enough for consumers that keep up. */
+  private static final int MIN_TAIL_PAGES = 32;
+
+  /** So many pages leave the tail for each one by which it shrinks again. */
+  private static final int TAIL_DECAY = 32;
+
   /** The bytes of a segment from {@code begin} to {@code end}. */
-  static final class Page extends BlockCache.Entry {
+  final class Page extends BlockCache.Entry {
     private final Segment segment;
     private final int number;
     private final byte[] bytes;
@@ -63,6 +71,7 @@ public final class SegmentReads {
     @Override
     protected void evicted() {
       segment.pages[number] = null;
+      tail.remove(this);
     }
   }
 
@@ -75,6 +84,17 @@ public final class SegmentReads {
 
   /** Bytes of appends that still go into the cache. Without readers none do. */
   private long cachedAppends;
+
+  /**
+   * The pages that appends have filled, oldest first. Few are read twice, so they reuse each
+   * other's arrays. Filling the cache with them would have each young collection copy megabytes.
+   */
+  private final Set<Page> tail = new LinkedHashSet<>();
+
+  /** Grows while readers miss pages, up to the whole cache. */
+  private long maxTail = MIN_TAIL_PAGES;
+
+  private long retired;
 
   public SegmentReads(
       StoreFiles files, Segments segments, BlockCache cache, Loads loads, long secret) {
@@ -152,7 +172,7 @@ public final class SegmentReads {
             long begin = (long) number * PAGE;
             all.add(read(segment, number, begin, Math.min(size, begin + length)));
           }
-          return () -> all.forEach(this::add);
+          return () -> all.forEach(this::addLoaded);
         });
   }
 
@@ -172,7 +192,7 @@ public final class SegmentReads {
         page = read(segment, number, offset, recordEnd);
       }
       Page found = page;
-      return () -> add(found);
+      return () -> addLoaded(found);
     };
   }
 
@@ -183,6 +203,30 @@ public final class SegmentReads {
     ByteBuffer into = ByteBuffer.wrap(bytes, page.indexOf(begin), (int) (end - begin));
     files.read(segment, begin, into);
     Arrays.fill(bytes, into.position(), into.limit(), (byte) 0); // if the file was cut
+    return page;
+  }
+
+  private void addLoaded(Page page) {
+    // A page of the tail is loaded again for a record that reaches beyond its overlap.
+    boolean isInTail = tail.contains(page(page.segment, page.number));
+    add(page);
+    if (isInTail) {
+      tail.add(page);
+    } else {
+      maxTail = Math.min(maxTail + 2, MIN_TAIL_PAGES + cache.capacity() / PAGE);
+    }
+  }
+
+  private Page addToTail(Segment segment, int number, long from) {
+    while (tail.size() >= maxTail) {
+      cache.remove(tail.iterator().next());
+      if (++retired % TAIL_DECAY == 0 && maxTail > MIN_TAIL_PAGES) {
+        maxTail--;
+      }
+    }
+    Page page = new Page(segment, number, cache.arrays().take(PAGE + OVERLAP), from, from);
+    add(page);
+    tail.add(page);
     return page;
   }
 
@@ -254,8 +298,7 @@ public final class SegmentReads {
       long to = Math.min(end, start + PAGE + OVERLAP);
       Page page = page(segment, number);
       if (page == null && from < start + PAGE) {
-        page = new Page(segment, number, cache.arrays().take(PAGE + OVERLAP), from, from);
-        add(page);
+        page = addToTail(segment, number, from);
       }
       if (page != null && from < to && page.end <= from && from - page.end <= MAX_FRAMING) {
         Arrays.fill(page.bytes, page.indexOf(page.end), page.indexOf(from), (byte) 0);
