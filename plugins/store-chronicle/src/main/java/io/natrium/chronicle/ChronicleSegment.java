@@ -20,8 +20,8 @@ import org.slf4j.LoggerFactory;
  * the files of others. Owner: that of the journal; another thread may build it before and close it
  * afterwards.
  *
- * <p>Each batch is one document, which the appender copies into the mapped file. An fsync of the
- * file covers what was changed through its mapping.
+ * <p>Each batch is one document of the appender. Small ones are copied into the mapped file, and
+ * large ones written through it. An fsync of the file covers what was changed through its mapping.
  */
 final class ChronicleSegment {
 
@@ -40,6 +40,9 @@ final class ChronicleSegment {
 
   /** Bytes of the file that cover the library's header and indexes. */
   private static final int HEAD = 16 << 10;
+
+  /** With more bytes, the page faults of the mapping cost more than a write through the file. */
+  private static final int MAX_MAPPED = 4 << 10;
 
   private static final int INDEX_ENTRIES = 256;
 
@@ -60,6 +63,7 @@ final class ChronicleSegment {
   private final FileChannel own;
 
   private final ZerosAhead zeros;
+  private final BatchWrites writes;
 
   /** Null until the file is linked. */
   private FileChannel channel;
@@ -120,6 +124,7 @@ final class ChronicleSegment {
       // Only now, because an appender waits for the header of a file that it finds.
       created = FileChannel.open(file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
       own = created;
+      writes = new BatchWrites(own::write);
       identity = FileIdentity.of(file);
       zeros = new ZerosAhead(own::write, 0, this::usableSpace);
       zeros.fill(HEAD, 0);
@@ -192,10 +197,16 @@ final class ChronicleSegment {
     return end;
   }
 
-  /** Takes the disk space for the next batch. A failure changes nothing. */
+  /**
+   * Takes the disk space for the next batch. A failure changes nothing. A large batch takes its
+   * space as it is written, unless the disk is nearly full: a failed append ends the segment, and
+   * there may be no room for another.
+   */
   void reserve(int length) throws IOException {
     meanBatch += (Math.min(length, BatchWrites.SLICE) - meanBatch) / 16;
-    zeros.reserve(end + length + TRAILER, length, meanBatch);
+    if (length < ZerosAhead.BULK || usableSpace() < ZerosAhead.LOW_SPACE + length) {
+      zeros.reserve(end + length + TRAILER, length, meanBatch);
+    }
   }
 
   /**
@@ -203,21 +214,31 @@ final class ChronicleSegment {
    * failure, close the segment.
    */
   long append(ByteBuffer batch) throws IOException {
-    ByteBuffer onHeap =
-        batch.hasArray()
-            ? batch
-            : ByteBuffer.allocate(batch.remaining()).put(batch.duplicate()).flip();
-    long offset =
-        Library.append(
-            appender,
-            false,
-            onHeap.array(),
-            onHeap.arrayOffset() + onHeap.position(),
-            onHeap.remaining());
+    long offset = batch.remaining() <= MAX_MAPPED ? copy(batch) : write(batch);
     documents++;
     end = offset + batch.remaining();
     batch.position(batch.limit());
     return offset;
+  }
+
+  private long copy(ByteBuffer batch) throws IOException {
+    ByteBuffer onHeap =
+        batch.hasArray()
+            ? batch
+            : ByteBuffer.allocate(batch.remaining()).put(batch.duplicate()).flip();
+    return Library.append(
+        appender,
+        false,
+        onHeap.array(),
+        onHeap.arrayOffset() + onHeap.position(),
+        onHeap.remaining());
+  }
+
+  private long write(ByteBuffer batch) throws IOException {
+    // The zeros come first, so that the page of the next header is a small folio of its own.
+    zeros.skipTo(end + batch.remaining());
+    zeros.fill(end + batch.remaining() + TRAILER, 0);
+    return Library.appendThroughFile(appender, batch, writes);
   }
 
   private long usableSpace() {

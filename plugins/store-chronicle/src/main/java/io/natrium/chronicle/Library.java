@@ -1,6 +1,7 @@
 package io.natrium.chronicle;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Arrays;
 import net.openhft.chronicle.bytes.Bytes;
@@ -56,12 +57,35 @@ final class Library {
       copy(mapped, content, from, length);
       checkCopy(mapped, offset, content, from, length);
       document.close();
-      MappedPages.unload(mapped.bytesStore(), offset, length);
+
       return offset;
     } catch (RuntimeException | InternalError e) {
-      throw new IOException(
-          "Cannot append to " + appender.queue().fileAbsolutePath() + ": " + e, e);
+      throw fault(appender, e);
     }
+  }
+
+  /**
+   * Appends likewise, but writes the content through the file, which saves its zeros and its page
+   * faults. The library still frames and publishes the document, so both its ends need zeros.
+   */
+  static long appendThroughFile(ExcerptAppender appender, ByteBuffer content, BatchWrites file)
+      throws IOException {
+    try {
+      DocumentContext document = appender.writingDocument();
+      Bytes<?> mapped = document.wire().bytes();
+      long offset = mapped.writePosition();
+      file.write(content.duplicate(), offset);
+      mapped.writeSkip(content.remaining());
+      document.close();
+      return offset;
+    } catch (RuntimeException | InternalError e) {
+      throw fault(appender, e);
+    }
+  }
+
+  private static IOException fault(ExcerptAppender appender, Throwable cause) {
+    return new IOException(
+        "Cannot append to " + appender.queue().fileAbsolutePath() + ": " + cause, cause);
   }
 
   /** The library's own write of an array copies eight bytes at a time. */

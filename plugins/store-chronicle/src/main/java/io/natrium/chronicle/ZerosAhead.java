@@ -19,16 +19,22 @@ final class ZerosAhead {
   /** With less usable space, the disk is nearly full. */
   static final long LOW_SPACE = 32 << 20;
 
-  private static final int PAGE = OS.pageSize();
+  static final int PAGE = OS.pageSize();
 
   /** On ext4 each page fault walks over its whole folio. */
   static final int MAX_PIECE = Math.max(PAGE, 64 << 10);
 
   /** The mean size of batches from which writing zeros to the disk costs more than it saves. */
-  private static final int BULK = 32 << 10;
+  static final int BULK = 32 << 10;
 
-  /** Bytes ahead of small batches. An fsync takes half the time if it allocates no block. */
-  private static final int AHEAD = 1 << 20;
+  /**
+   * For so many small batches zeros are written ahead, because an fsync takes half the time if it
+   * allocates no block. The next PubAck waits for them all, so they are no more.
+   */
+  private static final int BATCHES_AHEAD = 64;
+
+  private static final int MIN_AHEAD = 128 << 10;
+  private static final int MAX_AHEAD = 1 << 20;
 
   private final ByteBuffer zeros = ByteBuffer.allocateDirect(MAX_PIECE).limit(0);
   private final BatchWrites.Output file;
@@ -50,8 +56,17 @@ final class ZerosAhead {
       fill(until, batch);
       // On a disk that is nearly full, the rest is for the records that free space.
       if (meanBatch < BULK && usableSpace.getAsLong() >= LOW_SPACE) {
-        fill(until + AHEAD, meanBatch);
+        fill(
+            until + Math.min(MAX_AHEAD, Math.max(MIN_AHEAD, BATCHES_AHEAD * meanBatch)), meanBatch);
       }
+    }
+  }
+
+  /** Leaves out the pages before an offset, which the caller writes through the file itself. */
+  void skipTo(long offset) {
+    if ((offset & -PAGE) > filled) {
+      filled = offset & -PAGE;
+      zeros.limit(0);
     }
   }
 

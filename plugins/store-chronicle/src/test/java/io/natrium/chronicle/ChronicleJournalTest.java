@@ -1,6 +1,7 @@
 package io.natrium.chronicle;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -25,6 +26,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import net.openhft.chronicle.bytes.Bytes;
 import net.openhft.chronicle.queue.ChronicleQueue;
+import net.openhft.chronicle.queue.ExcerptAppender;
 import net.openhft.chronicle.queue.ExcerptTailer;
 import net.openhft.chronicle.queue.impl.single.SingleChronicleQueueBuilder;
 import net.openhft.chronicle.queue.rollcycles.LegacyRollCycles;
@@ -67,7 +69,8 @@ class ChronicleJournalTest extends JournalContract {
     Map<Long, ByteBuffer> written = new TreeMap<>();
     try (Journal journal = provider.open(folder, 64 << 20)) {
       for (int i = 1; i <= 1000; i++) {
-        append(journal, i == 500 ? 400_000 : 4 * i, written);
+        // Mapped and written batches take turns, beyond what is mapped at a time.
+        append(journal, 4 * i + (i % 20 == 0 ? 500_000 : i % 3 * 3000), written);
       }
     }
     Files.copy(folder.resolve("0000000001.cq4"), copy.resolve("19700102-0000.cq4"));
@@ -101,7 +104,7 @@ class ChronicleJournalTest extends JournalContract {
         file.truncate(journal.segments().get(0).size() + 16);
       }
       long end = journal.segments().get(0).size();
-      assertThrows(IOException.class, () -> append(journal, 8 << 10, written));
+      assertThrows(IOException.class, () -> append(journal, 4 << 10, written));
       assertEquals(end, Files.size(folder.resolve("0000000001.cq4")));
       append(journal, 128, written);
       journal.force();
@@ -110,6 +113,26 @@ class ChronicleJournalTest extends JournalContract {
         ByteBuffer read = ByteBuffer.allocate(each.getValue().remaining());
         journal.read(each.getKey(), read);
         assertEquals(each.getValue(), read.flip());
+      }
+    }
+  }
+
+  @Test
+  void publishesNothingOfALargeBatchThatAFullDiskHasCutShort(@TempDir Path folder)
+      throws IOException {
+    BatchWrites full =
+        new BatchWrites(
+            (bytes, offset) -> {
+              throw new IOException("No space left on device");
+            });
+    try (ChronicleQueue queue = Library.queue(folder).build();
+        ExcerptAppender appender = queue.createAppender();
+        ExcerptTailer tailer = queue.createTailer()) {
+      ByteBuffer batch = ByteBuffer.allocate(64 << 10);
+      assertThrows(IOException.class, () -> Library.appendThroughFile(appender, batch, full));
+      assertEquals(0, batch.position());
+      try (DocumentContext document = tailer.readingDocument()) {
+        assertFalse(document.isPresent());
       }
     }
   }

@@ -1,6 +1,7 @@
 package io.natrium.shared.log.journal;
 
 import io.natrium.shared.log.StoreError;
+import io.natrium.shared.log.files.Segment;
 import io.natrium.spi.store.Journal;
 import io.natrium.spi.store.SegmentFiles;
 import java.io.IOException;
@@ -21,6 +22,11 @@ final class FileJournal implements Journal {
    * the time, since the file system has nothing to note.
    */
   private static final int MOST_AHEAD = 1 << 20;
+
+  /** The next PubAck waits for the zeros, so tiny batches get fewer. */
+  private static final int BATCHES_AHEAD = 64;
+
+  private static final int MIN_AHEAD = 128 << 10;
 
   /** Larger batches get no zeros, which would double what is written. */
   private static final int SMALL = 32 << 10;
@@ -66,7 +72,7 @@ final class FileJournal implements Journal {
       begin();
     }
     if (batch.remaining() <= SMALL && end + batch.remaining() > filled) {
-      fill();
+      fill(batch.remaining());
     }
     long from = end;
     long at = from;
@@ -81,9 +87,9 @@ final class FileJournal implements Journal {
     return Journal.position(number, from);
   }
 
-  private void fill() {
+  private void fill(int batch) {
     long at = Math.max(filled, end);
-    long until = at + ahead;
+    long until = at + Math.min(ahead, Math.max(MIN_AHEAD, BATCHES_AHEAD * batch));
     try {
       while (at < until) {
         zeros.clear().limit((int) Math.min(SLICE, until - at));
