@@ -86,6 +86,7 @@ public final class Training {
       }
       if (hasJetStream) {
         attempt(() -> training.useStore(hasMqtt));
+        attempt(training::sealSegments);
       }
       if (hasLeafNodes) {
         attempt(training::joinHub);
@@ -187,6 +188,17 @@ public final class Training {
           TrainingDevice.visit(server.ports().of("mqtt").get(0));
         }
       }
+    }
+  }
+
+  /** Many shards have small segments, so little has to be written. */
+  private void sealSegments() throws IOException {
+    Path store = folder.resolve("sealed");
+    try (NatsServer server =
+            start("jetstream { store_dir: '%s', file_shards: 8 }".formatted(store));
+        TrainingClient client = connect(server)) {
+      client.exchangeMessages(0);
+      new TrainingStreams(client).sealSegments();
     }
   }
 

@@ -74,6 +74,10 @@ final class TrainingClient implements AutoCloseable {
     flush();
   }
 
+  void publish(String subject, String payload) throws IOException {
+    send("PUB " + subject + " " + payload.length() + "\r\n" + payload);
+  }
+
   /** Sends a request after {@link #exchangeMessages}, and waits for any reply. */
   void request(String subject, String payload) throws IOException {
     send("PUB " + subject + " _INBOX." + ++requests + " " + payload.length() + "\r\n" + payload);

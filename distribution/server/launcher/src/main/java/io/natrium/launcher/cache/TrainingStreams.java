@@ -13,6 +13,8 @@ import java.util.stream.Stream;
 final class TrainingStreams {
 
   private static final long LOADED_WITHIN_NANOS = TimeUnit.SECONDS.toNanos(10);
+  private static final int SEALED_MESSAGES = 12_000;
+  private static final int SEALED_PAYLOAD = 1 << 10;
   private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
   /** The fields that the official clients send whatever the user has set. */
@@ -101,6 +103,29 @@ final class TrainingStreams {
     client.request("$JS.API.STREAM.INFO.S", "");
     client.request("$JS.API.STREAM.PURGE.M", "");
     client.request("$JS.API.STREAM.DELETE.M", "");
+  }
+
+  /**
+   * Fills some segments of 2 MiB, and reads from their chunks. The first checkpoint and sealing
+   * would otherwise link dozens of lambdas while all streams of a shard wait.
+   */
+  void sealSegments() throws IOException {
+    create("L", "L.>", "\"max_msgs_per_subject\":1");
+    client.request(
+        "$JS.API.CONSUMER.CREATE.L.C",
+        "{\"stream_name\":\"L\",\"config\":{\"durable_name\":\"C\"}}");
+    String payload = "x".repeat(SEALED_PAYLOAD);
+    for (int i = 0; i < SEALED_MESSAGES; i++) {
+      // The first segments are half garbage, so they are copied. The later ones are adopted.
+      String subject = "L." + (i < SEALED_MESSAGES / 4 ? i / 2 : i);
+      if (i % 100 == 0) {
+        client.request(subject, "Nats-Msg-Id: " + i, payload);
+        client.request("$JS.API.DIRECT.GET.L", "{\"seq\":" + (i / 2 + 2) + "}");
+      } else {
+        client.publish(subject, payload);
+      }
+    }
+    client.request("$JS.API.STREAM.DELETE.L", "");
   }
 
   /** A server sees too few watches to compile their code soon. */

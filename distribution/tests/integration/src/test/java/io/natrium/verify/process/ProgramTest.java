@@ -297,10 +297,10 @@ class ProgramTest {
     training.awaitEndOfLog();
     assertEquals(0, training.awaitEnd(), () -> "" + training.log());
     List<String> log = training.log();
-    // plain, configured, two of a cluster, a new and a used store, a hub and its leaf node, two
-    // with TLS
+    // plain, configured, two of a cluster, a new, a used and a sealed store, a hub and its leaf
+    // node, two with TLS
     assertEquals(
-        10, log.stream().filter(line -> line.contains("Server is ready")).count(), "" + log);
+        11, log.stream().filter(line -> line.contains("Server is ready")).count(), "" + log);
     assertTrue(log.stream().noneMatch(line -> line.contains("will be incomplete")), "" + log);
     assertEquals(4, log.stream().filter(line -> line.contains("Created MQTT stream")).count());
   }
