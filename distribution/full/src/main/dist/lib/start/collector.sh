@@ -20,7 +20,7 @@ has_large_heap() {
 }
 
 use_g1() {
-  prefer -XX:+UseG1GC -XX:+ExplicitGCInvokesConcurrent -XX:MaxGCPauseMillis=30 -XX:G1HeapRegionSize=2m -XX:MaxTenuringThreshold=2
+  prefer -XX:+UseG1GC -XX:+ExplicitGCInvokesConcurrent -XX:MaxGCPauseMillis=10 -XX:G1HeapRegionSize=2m -XX:MaxTenuringThreshold=1
   # The rest relies on a small young generation, and on a launcher that can start the marking.
   for word in NewSize DisableExplicitGC ExplicitGCInvokesConcurrent Dnatrium.heap.keeper; do
     is_decided $word && return
