@@ -24,7 +24,7 @@ var (
 var scenarios = map[string]func(*run){
 	"keys": keys, "history": history, "ids": ids, "messages": messages, "memory": memoryStream, "streams": streams,
 	"neighbours": neighbours, "interest": interest, "consumers": consumers, "pending": pending,
-	"interleaved": interleaved, "space": space, "trickle": trickle, "compression": compression, "objects": objects,
+	"interleaved": interleaved, "space": space, "trickle": trickle, "compression": compression, "objects": objects, "uploads": uploads,
 	"archive": archive, "tenants": tenants,
 }
 
