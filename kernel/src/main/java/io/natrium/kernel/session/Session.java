@@ -2,6 +2,7 @@ package io.natrium.kernel.session;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.time.temporal.ChronoUnit.NANOS;
 
 import io.natrium.kernel.account.Account;
 import io.natrium.kernel.interest.MatchResult;
@@ -62,7 +63,7 @@ public final class Session implements SubscriptionOwner, Publisher {
   private volatile String label;
   private volatile long messagesIn;
   private volatile long bytesIn;
-  private volatile Instant lastActivity = started;
+  private volatile long lastActivityNanos = Instant.EPOCH.until(started, NANOS);
   private volatile long lastLinkMillis;
   private final InputShare input;
   private boolean echo = true;
@@ -390,7 +391,8 @@ public final class Session implements SubscriptionOwner, Publisher {
     }
     if (active) {
       keepalive.heard();
-      lastActivity = Instant.now();
+      Instant now = Instant.now(); // not kept, so compiled code allocates none
+      lastActivityNanos = now.getEpochSecond() * 1_000_000_000 + now.getNano();
     }
     if (behind != null && !isClosing()) {
       pauses.waitFor(behind);
@@ -559,7 +561,7 @@ public final class Session implements SubscriptionOwner, Publisher {
 
   /** When the client last published or subscribed. */
   public Instant lastActivity() {
-    Instant own = lastActivity;
+    Instant own = Instant.EPOCH.plusNanos(lastActivityNanos);
     return lastLinkMillis > own.toEpochMilli() ? Instant.ofEpochMilli(lastLinkMillis) : own;
   }
 

@@ -11,6 +11,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -175,7 +176,7 @@ public final class SegmentFiles implements AutoCloseable {
     FileChannel last;
     boolean isNew;
     synchronized (this) {
-      ended = List.copyOf(unforced);
+      ended = unforced.isEmpty() ? Collections.emptyList() : List.copyOf(unforced);
       last = current;
       isNew = hasNewFile;
       hasNewFile = false;

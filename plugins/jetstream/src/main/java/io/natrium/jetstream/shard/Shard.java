@@ -22,6 +22,7 @@ import io.natrium.jetstream.time.ShardTime;
 import io.natrium.shared.log.FailureText;
 import io.natrium.shared.log.RecordLog;
 import io.natrium.shared.log.StoreError;
+import io.natrium.shared.log.task.SlowStep;
 import io.natrium.spi.memory.MemoryBudget;
 import io.natrium.spi.session.InternalClient;
 import io.natrium.spi.session.MessageSink;
@@ -446,7 +447,9 @@ public final class Shard implements Executor {
 
     @Override
     public boolean round(boolean isGuest) {
+      SlowStep step = SlowStep.begin();
       boolean isMore = guardedRound(isGuest);
+      step.end("round");
       try {
         if (turn.isOpen()) {
           inlineFsync.endRound(isMore || !tasks.isEmpty() || queues.waiting() > 0);

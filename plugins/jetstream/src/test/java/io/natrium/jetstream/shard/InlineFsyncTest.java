@@ -140,11 +140,11 @@ class InlineFsyncTest {
 
   @Test
   void shouldLeaveTheFsyncOfManyMessagesToAWorker() throws InterruptedException {
-    shard.execute(() -> publish(20));
+    shard.execute(() -> publish(129));
     HeldFsync fsync = fsyncs.take();
-    assertNotSame(own, fsync.thread());
     fsync.succeeds().complete(true);
-    awaitStored(20);
+    assertNotSame(own, fsync.thread());
+    awaitStored(129);
   }
 
   @Test

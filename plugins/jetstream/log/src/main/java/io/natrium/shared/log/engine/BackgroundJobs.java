@@ -10,6 +10,7 @@ import io.natrium.shared.log.files.StoreFiles;
 import io.natrium.shared.log.read.SegmentReads;
 import io.natrium.shared.log.seal.Sealer;
 import io.natrium.shared.log.seal.Sealing;
+import io.natrium.shared.log.task.SlowStep;
 import io.natrium.shared.log.task.Timers;
 import io.natrium.shared.log.task.Worker;
 import java.io.IOException;
@@ -21,6 +22,7 @@ import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -395,7 +397,14 @@ final class BackgroundJobs {
 
   private void start(Kind kind, Job job) {
     worker.run(
-        job.work(),
+        () -> {
+          SlowStep step = SlowStep.begin();
+          try {
+            job.work().run();
+          } finally {
+            step.end(kind.name().toLowerCase(Locale.ROOT));
+          }
+        },
         failure -> {
           if (failure.isPresent()) {
             failed(kind, failure.get());

@@ -35,6 +35,8 @@ public final class Candidates implements SegmentObserver {
   private long busiest;
   private long lead;
 
+  private long messages;
+
   public Candidates(KeyRing keys, RecordLog.Applier applier, long segmentSize, long heap) {
     this.keys = keys;
     this.applier = applier;
@@ -83,11 +85,17 @@ public final class Candidates implements SegmentObserver {
   @Override
   public void record(Record record, Record stored, long position, int length) {
     if (record.type() == RecordType.MESSAGE) {
+      messages++;
       vote(record.stream(), length);
     }
     if (current != null && !add(current, record, stored, position, length)) {
       take(current.segment);
     }
+  }
+
+  /** How many messages it has seen. */
+  long messages() {
+    return messages;
   }
 
   private void vote(long stream, int length) {

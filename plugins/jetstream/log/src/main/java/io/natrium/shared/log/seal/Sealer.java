@@ -42,8 +42,14 @@ public final class Sealer {
 
   private static final Logger LOG = LoggerFactory.getLogger("natrium.jetstream");
 
-  /** Messages that move in one round of the owner: about a millisecond. */
-  private static final int MOVES_PER_ROUND = 4096;
+  /** Max messages that move in one round of the owner: about a millisecond, once it is compiled. */
+  private static final int MAX_MOVES = 4096;
+
+  /** A server with little load seals too seldom to have compiled the moves, and is in no hurry. */
+  private static final int MIN_MOVES = 128;
+
+  /** Further moves for each new message, so that the log does not fill up. */
+  private static final int PACE = 8;
 
   private enum State implements Lifecycle<State> {
     IDLE,
@@ -90,6 +96,9 @@ public final class Sealer {
   private @Nullable Sealing sealing;
   private State state = State.IDLE;
   private long begun;
+
+  /** The count of stored messages that the moves have kept pace with. */
+  private long pacedMessages;
 
   // the next message of the first target, and the sequence and position of the one before it
   private int ordinal;
@@ -194,6 +203,7 @@ public final class Sealer {
   /** Takes the result of the sealing. Its messages {@link #move} next. */
   public void sealed() {
     state = state.to(State.MOVING);
+    pacedMessages = candidates.messages();
     for (NewFile written : current().written()) {
       ChunkFile file = chunks.beginMoveIn(written.number, written.size);
 
@@ -221,8 +231,10 @@ public final class Sealer {
     if (!releases.isEmpty()) {
       return state == State.MOVING;
     }
+    long answered = Math.min(candidates.messages() - pacedMessages, (MAX_MOVES - MIN_MOVES) / PACE);
+    pacedMessages += answered;
     try {
-      for (int left = MOVES_PER_ROUND; left > 0 && !targets.isEmpty(); left--) {
+      for (long left = MIN_MOVES + PACE * answered; left > 0 && !targets.isEmpty(); left--) {
         moveNext(targets.element());
       }
     } catch (RuntimeException e) {

@@ -41,7 +41,16 @@ public final class FailStop implements Executor {
 
   @Override
   public void execute(Runnable task) {
-    owner.execute(() -> run("maintain the store", task));
+    submitter(task).run();
+  }
+
+  /**
+   * Returns what {@linkplain #execute executes} a task, as often as it is run and without
+   * allocating.
+   */
+  public Runnable submitter(Runnable task) {
+    Runnable guarded = () -> run("maintain the store", task);
+    return () -> owner.execute(guarded);
   }
 
   /** Runs a step of the log now. On the owner's thread. */

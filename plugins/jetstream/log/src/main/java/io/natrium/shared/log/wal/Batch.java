@@ -5,6 +5,7 @@ import io.natrium.shared.log.RecordType;
 import io.natrium.shared.log.files.Segment;
 import io.natrium.shared.log.format.BatchHeader;
 import io.natrium.shared.log.format.RecordFormat;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Objects;
 import java.util.zip.CRC32C;
@@ -20,6 +21,7 @@ public final class Batch {
 
   private final CRC32C crc = new CRC32C();
   private byte[] bytes = new byte[FIRST_SIZE];
+  private ByteBuffer buffer = ByteBuffer.wrap(bytes);
   private int end = BatchHeader.LENGTH;
   private int count;
   private @Nullable Segment segment;
@@ -55,6 +57,7 @@ public final class Batch {
     if (bytes.length - end < size) {
       int max = end + size <= BatchGroup.LARGE ? BatchGroup.LARGE : Integer.MAX_VALUE;
       bytes = Arrays.copyOf(bytes, Math.max(end + size, Math.min(max, bytes.length * 2)));
+      buffer = ByteBuffer.wrap(bytes);
     }
   }
 
@@ -73,6 +76,11 @@ public final class Batch {
 
   public byte[] bytes() {
     return bytes;
+  }
+
+  /** The header and the records, until the next call. */
+  ByteBuffer buffer() {
+    return buffer.clear().limit(end);
   }
 
   /** Where the last record ends. */

@@ -169,7 +169,9 @@ public final class BatchGroup {
 
   /** Empties the group. */
   public void clear() {
-    batches.forEach(pool::give);
+    for (int i = 0; i < batches.size(); i++) {
+      pool.give(batches.get(i));
+    }
     batches.clear();
     if (plain != null) {
       pool.give(plain);

@@ -25,7 +25,8 @@ final class Commit {
         case REQUESTED -> next == SYNCING || next == STORED || next == REJECTED;
         case SYNCING -> next == STORED || next == REJECTED;
         case STORED -> next == APPLIED;
-        case APPLIED, REJECTED -> false;
+        case APPLIED -> next == OPEN; // for the next records
+        case REJECTED -> false;
       };
     }
   }

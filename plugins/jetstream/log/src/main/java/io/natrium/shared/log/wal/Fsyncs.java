@@ -6,9 +6,9 @@ import io.natrium.shared.log.task.Lifecycle;
 import io.natrium.shared.log.task.Timers;
 import java.io.IOException;
 import java.util.Optional;
+import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Executor;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.Consumer;
 
 /** Runs the fsyncs of a journal, one at a time. Owner: the thread of the log. */
@@ -38,14 +38,10 @@ final class Fsyncs implements DeferredFsync {
   private final JournalWriter writer;
   private final Timers timers;
   private final Consumer<Optional<IOException>> whenEnded;
-  private final BlockingQueue<Optional<IOException>> results = new LinkedBlockingQueue<>();
+  private final BlockingQueue<Optional<IOException>> results = new ArrayBlockingQueue<>(1);
   private final Runnable call = this::call;
-  private final Runnable ended = this::ended;
-  private final Runnable inBackground =
-      () -> {
-        call();
-        report();
-      };
+  private final Runnable reportEnd;
+  private final Runnable inBackground = this::callAndReport;
 
   private Optional<IOException> result = Optional.empty();
   private State state = State.IDLE;
@@ -63,6 +59,7 @@ final class Fsyncs implements DeferredFsync {
     this.writer = writer;
     this.timers = timers;
     this.whenEnded = whenEnded;
+    reportEnd = timers.owner().submitter(this::ended);
   }
 
   boolean isRunning() {
@@ -113,6 +110,11 @@ final class Fsyncs implements DeferredFsync {
     finish(results.take());
   }
 
+  private void callAndReport() {
+    call();
+    report();
+  }
+
   private void call() {
     try {
       files.journal().force();
@@ -128,7 +130,7 @@ final class Fsyncs implements DeferredFsync {
 
   private void report() {
     results.add(result);
-    timers.owner().execute(ended);
+    reportEnd.run();
   }
 
   private void ended() {

@@ -7,6 +7,7 @@ import io.natrium.shared.log.StoreError;
 import io.natrium.shared.log.files.Segment;
 import io.natrium.shared.log.files.StoreFiles;
 import io.natrium.shared.log.task.Alarm;
+import io.natrium.shared.log.task.SlowStep;
 import io.natrium.shared.log.task.Timers;
 import io.natrium.shared.log.wal.Commit.State;
 import io.natrium.spi.store.JournalProvider;
@@ -67,8 +68,8 @@ public final class GroupCommit {
   /** The delay of the fsync for asynchronous records, where the settings give none. */
   private static final long ASYNC_MILLIS = 100;
 
-  /** With more records in a commit, the next ones are likely to come during its fsync. */
-  private static final int MAX_DEFERRED = 8;
+  /** With more records in a commit, it pays to apply one commit during the fsync of the next. */
+  private static final int MAX_DEFERRED = 128;
 
   private final StoreFiles files;
   private final JournalWriter writer;
@@ -81,6 +82,7 @@ public final class GroupCommit {
   private final Fsyncs fsyncs;
   private final Alarm delayedFsync;
   private final ArrayDeque<Waiter> waiters = new ArrayDeque<>();
+  private final ArrayDeque<Commit> spare = new ArrayDeque<>();
   private final Runnable requestOpen = this::requestOpen;
 
   private Listener listener = new Listener() {};
@@ -187,7 +189,9 @@ public final class GroupCommit {
   }
 
   private void writeCheckpoint() {
+    SlowStep step = SlowStep.begin();
     timers.owner().run("write a checkpoint", () -> checkpoints.write(open.records));
+    step.end("checkpoint");
     if (!open.is(State.REQUESTED) || syncMillis != 0) {
       fsyncs.request();
     }
@@ -199,12 +203,15 @@ public final class GroupCommit {
       throw StoreError.violation("commits overlap");
     }
     Commit commit = open;
+    SlowStep step = SlowStep.begin();
     try {
       append(commit.records);
     } catch (IOException e) {
       return e;
+    } finally {
+      step.end("append");
     }
-    open = new Commit(commit.records.another());
+    open = spare.isEmpty() ? new Commit(commit.records.another()) : spare.pop();
     commit.records.batches().forEach(onAppended);
     listener.written();
     // A bucket acts on the records of an archive, so no power loss may take them back.
@@ -294,6 +301,8 @@ public final class GroupCommit {
     applying = null;
     commit.become(State.APPLIED);
     commit.records.clear();
+    commit.become(State.OPEN);
+    spare.push(commit);
     listener.applied();
   }
 

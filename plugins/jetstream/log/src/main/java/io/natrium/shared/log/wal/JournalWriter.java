@@ -187,7 +187,7 @@ public final class JournalWriter {
         header.previous = before;
         header.durable = durable;
         batch.seal(header);
-        track(batch, files.journal().append(ByteBuffer.wrap(batch.bytes(), 0, batch.end())));
+        track(batch, files.journal().append(batch.buffer()));
         before = number;
         done++;
       }

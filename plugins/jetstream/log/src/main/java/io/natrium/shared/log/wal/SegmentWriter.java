@@ -6,7 +6,6 @@ import io.natrium.shared.log.format.BatchHeader;
 import io.natrium.shared.log.format.RecordFormat;
 import io.natrium.spi.store.Journal;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.util.Optional;
 
 /**
@@ -55,7 +54,7 @@ public final class SegmentWriter {
       header.previous = header.number++;
       header.durable = header.number;
       batch.seal(header);
-      end = journal.append(ByteBuffer.wrap(batch.bytes(), 0, batch.end())) + batch.end();
+      end = journal.append(batch.buffer()) + batch.end();
     }
   }
 

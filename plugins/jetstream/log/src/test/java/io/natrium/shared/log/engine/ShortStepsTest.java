@@ -18,6 +18,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Collectors;
+import jdk.jfr.Recording;
+import jdk.jfr.consumer.RecordingFile;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -84,14 +87,14 @@ class ShortStepsTest {
   void shouldCommitButNotCheckpointWhileMessagesMove() {
     workers.publish(15_000);
     workers.runUntil(() -> streams.moves > 0);
-    assertEquals(4096, streams.moves);
+    assertEquals(128, streams.moves);
     int checkpoints = streams.checkpoints;
     for (int i = 0; i < 30_000; i++) {
       streams.log.add(asyncRecord());
     }
     streams.log.commit(); // fills the segment, so that a checkpoint is due
     assertEquals(0, streams.log.waiting());
-    assertEquals(4096, streams.moves);
+    assertEquals(128, streams.moves);
     assertEquals(checkpoints, streams.checkpoints);
     workers.pass(0);
     assertEquals(15_000, streams.moves);
@@ -112,10 +115,49 @@ class ShortStepsTest {
     assertEquals(13_990, streams.unreleased);
     workers.pass(0);
     assertEquals(0, streams.unreleased);
-    assertEquals(4096 + 1000, streams.moves);
+    assertEquals(128 + 1000, streams.moves);
     workers.pass(10_000);
     store.assertOpensAs(streams.state());
     streams = store.streams;
+  }
+
+  @Test
+  void shouldMoveFasterThanMessagesCome() {
+    workers.publish(15_000);
+    workers.runUntil(() -> streams.moves > 0);
+    for (int i = 1; i <= 600; i++) {
+      Record message = new Record().set(RecordType.MESSAGE, 1, 15_000 + i, 1);
+      message.with(Message.of("s", null, null, new byte[8])).async(true);
+      streams.log.add(message);
+    }
+    streams.log.commit();
+
+    List<Integer> steps = new ArrayList<>();
+    while (steps.size() < 3) {
+      int before = streams.moves;
+      workers.runUntil(() -> streams.moves > before);
+      steps.add(streams.moves - before);
+    }
+    assertEquals(List.of(4096, 2 * 128 + 8 * 600 - 4096, 128), steps);
+  }
+
+  @Test
+  void shouldNameItsStepsInAFlightRecording(@TempDir Path folder) throws IOException {
+    Path file = folder.resolve("steps.jfr");
+    try (Recording recording = new Recording()) {
+      recording.enable("natrium.SlowStep").withoutThreshold();
+      recording.start();
+      workers.publish(15_000);
+      workers.pass(10_000);
+      recording.dump(file);
+    }
+    Set<String> steps =
+        RecordingFile.readAllEvents(file).stream()
+            .filter(event -> event.hasField("step"))
+            .map(event -> event.getString("step"))
+            .collect(Collectors.toSet());
+    assertTrue(
+        steps.containsAll(Set.of("append", "checkpoint", "seal", "delete")), steps::toString);
   }
 
   private static Record asyncRecord() {
