@@ -330,7 +330,7 @@ public final class Shard implements Executor {
 
   /** Makes a sink for a receiver that {@linkplain Receiver#tryAnswer may answer} at once. */
   public MessageSink readerSink(long stream, Receiver receiver) {
-    Runnable reader = takesGuests || replicas != null ? wake : this::answerFromCache;
+    Runnable reader = takesGuests ? wake : this::answerAsGuest;
     return queues.entrance(stream, receiver, reader, Integer.MAX_VALUE, REQUEST_BYTES);
   }
 
@@ -409,14 +409,13 @@ public final class Shard implements Executor {
   }
 
   /** Answers gets that need no disk, if the shard is idle. On the requester's thread. */
-  private void answerFromCache() {
+  private void answerAsGuest() {
     if (!turn.ask()) {
       return;
     }
     boolean isDone = false;
     try {
-      isDone = tasks.isEmpty() && queues.tryAnswer(GUEST_GETS);
-      outboxes.flush();
+      isDone = answerFromCache();
     } finally {
       if (isDone) {
         turn.release();
@@ -424,6 +423,16 @@ public final class Shard implements Executor {
         turn.hand();
       }
     }
+  }
+
+  /**
+   * Answers gets in place of a round; gives whether nothing else waits. No timer has run, so a
+   * leader may have been replaced without knowing it: each get checks the lease by the clock.
+   */
+  public boolean answerFromCache() {
+    boolean isDone = tasks.isEmpty() && queues.tryAnswer(GUEST_GETS);
+    outboxes.flush();
+    return isDone;
   }
 
   private boolean hasRequests() {
