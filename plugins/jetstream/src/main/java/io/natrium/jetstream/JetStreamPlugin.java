@@ -20,6 +20,7 @@ import io.natrium.spi.plugin.PluginContext;
 import io.natrium.spi.plugin.ServerPlugin;
 import io.natrium.spi.plugin.ServerProfile;
 import io.natrium.spi.plugin.ServerReady;
+import io.natrium.spi.session.JetStreamSandbox;
 import io.natrium.spi.store.Archive;
 import io.natrium.spi.store.Archives;
 import io.natrium.spi.store.JournalProvider;
@@ -95,6 +96,7 @@ public final class JetStreamPlugin implements ServerPlugin {
     declaration.uses(ServerReady.class, false);
     declaration.uses(ClusterGossip.class, false);
     declaration.provides(LeaderHandover.class);
+    declaration.provides(JetStreamSandbox.class);
     KernelServices.declare(declaration);
     declaration.startWithin(LONGEST_START);
     declaration.delaysReloadBy(RunningJetStream.MAX_DELAY);

@@ -32,6 +32,7 @@ import io.natrium.spi.monitor.Monitoring;
 import io.natrium.spi.plugin.FeatureFlags;
 import io.natrium.spi.plugin.PluginContext;
 import io.natrium.spi.plugin.ServerProfile;
+import io.natrium.spi.session.JetStreamSandbox;
 import io.natrium.spi.session.Pause;
 import io.natrium.spi.store.Archives;
 import io.natrium.spi.store.JournalProvider;
@@ -76,6 +77,7 @@ final class RunningJetStream {
   private final Pause pause;
   private final BackupWorkers backups;
   private final JetStreamApi api;
+  private final Sandboxes sandboxes;
   private final Optional<JetStreamCluster> cluster;
   private final List<Registration> services = new ArrayList<>();
   private final JournalMeter meter = new JournalMeter();
@@ -97,6 +99,7 @@ final class RunningJetStream {
       Archives archives,
       KernelServices kernel) {
     pause = context.sessions().pause();
+    sandboxes = new Sandboxes(context);
     memory = context.executors().memory().scope();
     EntitledAccounts entitled = new EntitledAccounts(context.accounts());
     ConsumerDirectory consumers = new ConsumerDirectory();
@@ -174,6 +177,7 @@ final class RunningJetStream {
     describeIn(context.monitoring());
 
     services.add(api.serve(context, disk));
+    services.add(context.publish(JetStreamSandbox.class, sandboxes));
     if (returning.isEmpty()) {
       finish("take over", streams.reload().takeOver(), MAX_STEP);
       return;
@@ -350,7 +354,7 @@ final class RunningJetStream {
   private CompletionStage<Void> end() {
     services.forEach(Registration::close);
     cluster.ifPresent(JetStreamCluster::stop);
-    CompletionStage<Void> stored = streams.close();
+    CompletionStage<Void> stored = streams.close().runAfterBoth(sandboxes.close(), () -> {});
     return stored
         .exceptionally(reportedBelow -> null)
         .thenCompose(ended -> api.dismiss())

@@ -1,6 +1,7 @@
 package io.natrium.mqtt;
 
 import io.natrium.mqtt.account.MqttAccounts;
+import io.natrium.mqtt.account.Rehearsal;
 import io.natrium.mqtt.admin.SessionAdmin;
 import io.natrium.mqtt.options.MqttOptions;
 import io.natrium.mqtt.options.MqttSection;
@@ -13,12 +14,16 @@ import io.natrium.spi.plugin.DrainReason;
 import io.natrium.spi.plugin.PluginContext;
 import io.natrium.spi.plugin.PluginReloads;
 import io.natrium.spi.plugin.ServerPlugin;
+import io.natrium.spi.plugin.ServerReady;
+import io.natrium.spi.session.JetStreamSandbox;
 import io.natrium.spi.transport.TlsPolicy;
 import io.natrium.spi.transport.TransportProvider;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,6 +38,7 @@ public final class MqttPlugin implements ServerPlugin {
   private ConfigHandle<MqttOptions> options;
   private volatile MqttListener listener;
   private volatile MqttAccounts accounts;
+  private Optional<Rehearsal> rehearsal = Optional.empty();
 
   /** Makes the plugin. */
   public MqttPlugin() {}
@@ -44,6 +50,7 @@ public final class MqttPlugin implements ServerPlugin {
     // This service of jetstream only orders the start and the stop. A dependency in the manifest
     // would close all devices whenever jetstream is reloaded.
     declaration.uses(LeaderHandover.class, false).uses(PluginReloads.class, false);
+    declaration.uses(JetStreamSandbox.class, false).uses(ServerReady.class, false);
   }
 
   @Override
@@ -71,6 +78,22 @@ public final class MqttPlugin implements ServerPlugin {
     context.monitoring().describe("mqtt", out -> opened.describe(out, tcp));
     SessionAdmin.serve(context, accounts);
     LOG.info("Listening for MQTT clients on {}", opened.url());
+    rehearse(context);
+  }
+
+  /** Only on a new server: after a reload of the plugin, most of that code has run. */
+  private void rehearse(PluginContext context) {
+    Rehearsal made = accounts.newRehearsal();
+    rehearsal = Optional.of(made);
+    context.whenAvailable(JetStreamSandbox.class, made::use);
+    AtomicBoolean wasStarting = new AtomicBoolean();
+    context.whenAvailable(
+        ServerReady.class,
+        ready -> {
+          if (wasStarting.getAndSet(ready.isEmpty()) && ready.isPresent()) {
+            made.begin().thenAccept(isDone -> LOG.debug("Rehearsed a first client: {}", isDone));
+          }
+        });
   }
 
   private ReloadPlan plan(MqttOptions from, MqttOptions to) {
@@ -102,6 +125,8 @@ public final class MqttPlugin implements ServerPlugin {
 
   @Override
   public void stop() {
+    rehearsal.ifPresent(running -> running.use(Optional.empty()));
+    rehearsal = Optional.empty();
     if (listener != null) {
       listener.stopAccepting(); // no drain follows a failed start
     }

@@ -21,6 +21,7 @@ import io.natrium.spi.memory.MemoryBudget;
 import io.natrium.spi.monitor.Monitoring;
 import io.natrium.spi.plugin.PluginContext;
 import io.natrium.spi.plugin.ServerIdentity;
+import io.natrium.spi.session.InternalClient;
 import io.natrium.spi.session.LastingSink;
 import io.natrium.spi.session.MessageSink;
 import io.natrium.spi.session.Sessions;
@@ -167,6 +168,11 @@ public final class JetStreamApi {
     registrations.add(monitoring.health("disk", disk));
     registrations.add(context.links().advertise(Advertisement.jetStream(options.get().domain())));
     return () -> registrations.forEach(Registration::close);
+  }
+
+  /** Takes the requests that reach a client, for an account that the server does not have. */
+  public void serve(String account, InternalClient client) {
+    client.subscribe(ApiSubjects.PREFIX + '>', null, sink(account, ApiSubjects.PREFIX.length()));
   }
 
   private List<Registration> offer(Accounts inServer) {

@@ -114,6 +114,7 @@ public final class StreamHost extends ReplicaHost implements HealthCheck {
 
   private volatile boolean isPaused;
   private boolean isClosed;
+  private boolean hasDisk = true;
 
   /**
    * Makes the host. Nothing is opened yet.
@@ -254,6 +255,11 @@ public final class StreamHost extends ReplicaHost implements HealthCheck {
   public synchronized Replicas replicate(LocalPeer peer, Replicas.Listener listener) {
     replicas = new HostedReplicas(this, peer, listener);
     return replicas;
+  }
+
+  /** Keeps file streams in memory too. Call it before the first stream. */
+  public synchronized void keepInMemory() {
+    hasDisk = false;
   }
 
   /** Sets what opens the folders of chunks. Call it before {@link #open}. */
@@ -463,7 +469,7 @@ public final class StreamHost extends ReplicaHost implements HealthCheck {
       throw new IllegalStateException("JetStream is ending");
     }
     try {
-      if (config.storage() == Storage.FILE) {
+      if (config.storage() == Storage.FILE && hasDisk) {
         if (files == null) {
           openFiles();
         }

@@ -18,7 +18,6 @@ import io.natrium.mqtt.will.WillHeap;
 import io.natrium.mqtt.will.Wills;
 import io.natrium.spi.memory.HeapMeter;
 import io.natrium.spi.session.InternalClient;
-import io.natrium.spi.session.Sessions;
 import io.natrium.spi.subject.AccountHash;
 import io.natrium.spi.transport.IoLoop;
 import io.natrium.spi.wire.Quoted;
@@ -46,7 +45,11 @@ public final class MqttAccount {
   /** For how long a server that stops tries again to store the ends of its connections. */
   private static final Duration CLOSING = Duration.ofSeconds(1);
 
+  /** The ways to the JetStream of the account. */
+  record Clients(InternalClient own, InternalClient onBehalf, boolean isSandbox) {}
+
   private final String name;
+  private final boolean isSandbox;
   private final InternalClient client;
   private final InternalClient onBehalf;
   private final Supplier<MqttOptions> options;
@@ -76,14 +79,15 @@ public final class MqttAccount {
   MqttAccount(
       String name,
       String server,
-      Sessions sessions,
+      Clients clients,
       Supplier<MqttOptions> options,
       BooleanSupplier isPatient,
       HeapMeter willsHeap,
       ScheduledExecutorService thread) {
     this.name = name;
-    client = sessions.internal(name, "mqtt");
-    onBehalf = sessions.onBehalf(name, "mqtt");
+    client = clients.own();
+    onBehalf = clients.onBehalf();
+    isSandbox = clients.isSandbox();
     this.options = options;
     this.isPatient = isPatient;
     this.thread = thread;
@@ -93,7 +97,7 @@ public final class MqttAccount {
     retained = new RetainedMessages(onBehalf, api, server, thread);
     applicationStreams = new ApplicationStreams(api);
     groups = new SharedGroups(name, client, api, options, thread);
-    queues = new QueueLimits(name, client, api, options, thread);
+    queues = new QueueLimits(name, client, api, options, thread, isSandbox);
     wills = new Wills(client, onBehalf, api, retained, new WillHeap(willsHeap), server, thread);
     identifiers = new ClientIdentifiers(onBehalf, requests, api, server, thread);
     watch = new SessionWatch(onBehalf, api, thread);
@@ -192,6 +196,10 @@ public final class MqttAccount {
 
   boolean isWatched() {
     return watch.isRunning();
+  }
+
+  boolean hasHadClient() {
+    return ready.get() != null;
   }
 
   /** False once the account is gone or the plugin stops. */
@@ -311,7 +319,7 @@ public final class MqttAccount {
     MqttOptions.Sessions now = options.get().sessions();
     SurvivingSessions survivors =
         new SurvivingSessions(name, api, now, shared -> groups.prepare(shared, false));
-    return new MqttStreams(api, now.replicas(), survivors)
+    return new MqttStreams(api, now.replicas(), survivors, isSandbox)
         .open(hasLostMessages)
         .thenComposeAsync(
             messages ->

@@ -81,6 +81,12 @@ public final class MqttAccounts {
     thread.scheduleWithFixedDelay(this::tick, 0, TICK_MILLIS, TimeUnit.MILLISECONDS);
   }
 
+  /** Makes what prepares for the first client. */
+  public Rehearsal newRehearsal() {
+    return new Rehearsal(
+        thread, () -> byName.values().stream().anyMatch(MqttAccount::hasHadClient));
+  }
+
   /** The heap for packets that wait for clients. */
   public WaitingPackets waiting() {
     return waiting;
@@ -222,6 +228,15 @@ public final class MqttAccounts {
   public MqttAccount of(String name) {
     return byName.computeIfAbsent(
         name,
-        first -> new MqttAccount(name, server, sessions, options, this::isPatient, wills, thread));
+        first ->
+            new MqttAccount(
+                name,
+                server,
+                new MqttAccount.Clients(
+                    sessions.internal(name, "mqtt"), sessions.onBehalf(name, "mqtt"), false),
+                options,
+                this::isPatient,
+                wills,
+                thread));
   }
 }

@@ -38,6 +38,7 @@ final class QueueLimits {
   private final StreamApi api;
   private final Supplier<MqttOptions> options;
   private final Executor thread;
+  private final boolean isQuiet;
   private final LongAdder dropped = new LongAdder();
 
   /** What this server has last told JetStream, null if it has to tell it again. */
@@ -54,7 +55,9 @@ final class QueueLimits {
       InternalClient client,
       StreamApi api,
       Supplier<MqttOptions> options,
-      Executor thread) {
+      Executor thread,
+      boolean isQuiet) {
+    this.isQuiet = isQuiet;
     this.account = account;
     this.api = api;
     this.options = options;
@@ -92,7 +95,7 @@ final class QueueLimits {
     if (!StreamException.lacksStream(failure)) {
       applied = null;
       retriesAt = Monotonic.nanos() + RETRY_NANOS;
-      if (retriesAt - warnsAt >= 0 && !StreamException.isCancelled(failure)) {
+      if (!isQuiet && retriesAt - warnsAt >= 0 && !StreamException.isCancelled(failure)) {
         warnsAt = retriesAt + LOG_NANOS;
         LOG.warn(
             "Unable to update the MQTT queue limits of account {}, will try again: {}",

@@ -34,7 +34,7 @@ public record MqttOptions(
 
   static final String DEFAULT_HOST = "0.0.0.0";
 
-  static final MqttOptions NONE =
+  public static final MqttOptions NONE =
       new MqttOptions(
           DEFAULT_HOST,
           0,

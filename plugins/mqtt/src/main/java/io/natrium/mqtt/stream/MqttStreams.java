@@ -67,13 +67,16 @@ public final class MqttStreams {
   private final StreamApi api;
   private final Survivors survivors;
   private final int replicas;
+  private final boolean isQuiet;
 
   /**
    * Makes it.
    *
    * @param replicas of new streams; 0 for three, or as many as JetStream can place
+   * @param isQuiet true to keep new streams out of the log
    */
-  public MqttStreams(StreamApi api, int replicas, Survivors survivors) {
+  public MqttStreams(StreamApi api, int replicas, Survivors survivors, boolean isQuiet) {
+    this.isQuiet = isQuiet;
     this.survivors = survivors;
     this.api = api;
     this.replicas = replicas;
@@ -277,7 +280,9 @@ public final class MqttStreams {
                 out -> out.name("storage").value("file").name("num_replicas").value(count)))
         .thenApply(
             info -> {
-              LOG.info("Created MQTT stream {} with replicas {}", name, count);
+              if (!isQuiet) {
+                LOG.info("Created MQTT stream {} with replicas {}", name, count);
+              }
               return info;
             })
         .exceptionallyCompose(

@@ -75,7 +75,7 @@ class AnswersTest {
   }
 
   private void assertUndecided() {
-    var opened = new MqttStreams(api, 1, null).open(false).toCompletableFuture();
+    var opened = new MqttStreams(api, 1, null, false).open(false).toCompletableFuture();
     assertFalse(
         StreamException.isRefusal(
             assertThrows(CompletionException.class, () -> opened.getNow(null))));

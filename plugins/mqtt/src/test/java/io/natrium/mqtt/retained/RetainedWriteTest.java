@@ -40,7 +40,7 @@ class RetainedWriteTest {
             "",
             () -> Duration.ofSeconds(30));
     // No session is stored, so none has to be rebuilt.
-    new MqttStreams(api, 1, null).open(false).toCompletableFuture().join();
+    new MqttStreams(api, 1, null, false).open(false).toCompletableFuture().join();
   }
 
   @AfterAll
