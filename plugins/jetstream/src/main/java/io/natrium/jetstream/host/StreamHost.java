@@ -2,6 +2,7 @@ package io.natrium.jetstream.host;
 
 import io.natrium.jetstream.archive.Archiving;
 import io.natrium.jetstream.config.AccountLimits;
+import io.natrium.jetstream.config.ErrorCode;
 import io.natrium.jetstream.config.Storage;
 import io.natrium.jetstream.config.StreamConfig;
 import io.natrium.jetstream.heap.CappedHeap;
@@ -27,6 +28,7 @@ import io.natrium.shared.log.journal.StoreGuard;
 import io.natrium.shared.log.memory.MemoryLog;
 import io.natrium.shared.raft.LocalPeer;
 import io.natrium.shared.raft.UncleanElection;
+import io.natrium.spi.config.Problem;
 import io.natrium.spi.memory.MemoryBudget;
 import io.natrium.spi.monitor.HealthCheck;
 import io.natrium.spi.monitor.MonitorRequest;
@@ -465,9 +467,8 @@ public final class StreamHost extends ReplicaHost implements HealthCheck {
 
   @Override
   synchronized Shard shard(String account, StreamConfig config) {
-    if (isClosed) {
-      throw new IllegalStateException("JetStream is ending");
-    }
+    ErrorCode.CLUSTER_NOT_AVAILABLE.when(isClosed); // as for all requests that the end overtakes
+
     try {
       if (config.storage() == Storage.FILE && hasDisk) {
         if (files == null) {
