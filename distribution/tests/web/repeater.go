@@ -70,6 +70,8 @@ func (r *Repeater) read(c *Client) error {
 	got, _, err := c.Do("GET", r.Path, header, nil)
 	if isDeletion(r.version) && StatusOf(err) == http.StatusNotFound {
 		return nil
+	} else if StatusOf(err) == http.StatusNotFound {
+		return fmt.Errorf("%w: version %d is lost: %w", ErrWrong, r.version, err)
 	} else if err == nil && !bytes.Equal(got, want) {
 		return fmt.Errorf("%w: version %d of %s %s is read as %d bytes %.60q", ErrWrong, r.version, r.Path, header["Range"], len(got), got)
 	}
