@@ -1,19 +1,23 @@
 """No destination that a user can choose reaches the JetStream or system API, by any path. Natrium only.
 
 Each destination is sent along each path to guarded subjects and to an open one, which shows that the message is made. Subscribers watch at the same
-server and behind a route, a gateway and a leaf node. FAR_SERVER names another executable for those three: a nats-server or a former release."""
+server and behind a route, a gateway and a leaf node. FAR_SERVER names another executable for those three: a nats-server or a former release.
+With the argument `senders`, verified_sender is on and all publishes claim a false sender, which must arrive nowhere."""
 # case: gate=rotation seconds=10 cpu=8
+# case: part=senders args=senders gate=rotation seconds=10 cpu=8
 
 import contextlib
 import json
 import os
 import socket
+import sys
 from typing import NamedTuple
 
 from parity_lib import SECOND, Js, until
 from peer import Server, check, done, free_port
 
 FAR = os.environ.get("FAR_SERVER")
+VERIFIES = "senders" in sys.argv[2:]
 JS = ("API.STREAM.DELETE", "far.API.STREAM.DELETE", "ACK.S.C", "open")
 SYS = ("REQ.SERVER", "open")
 # The first token in the account SHOP; the account and the first token where it leads; what may follow.
@@ -42,6 +46,11 @@ class Cell(NamedTuple):
     @property
     def subject(self):
         return f"{PATHS[self.path][0]}.{self.middle}.{self.name}"
+
+
+class Forger(Js):
+    def pub(self, subject, data=b"", reply=None, headers=None):
+        super().pub(subject, data, reply, {**(headers or {}), "Natrium-Sender": "forged"})
 
 
 def stream(name, **config):
@@ -186,6 +195,8 @@ def config(name):
         return f'"127.0.0.1:{ports[port]}"'
 
     lines = [f'server_name: {name}, server_tags: [{name}], listen: "127.0.0.1:@PORT@"', accounts(name == "leaf")]
+    if VERIFIES and not (FAR and name in NAMES[2:]):
+        lines.append('verified_sender: [{account: SHOP, subjects: ">", trust_remotes: true}, {account: DEPOT, subjects: [], trust_remotes: true}]')
     if name == "leaf":
         own = 'deny_imports: "$SYS.REQ.USER.INFO"'  # else it answers too, and an older server does not guard its answers
         remotes = (f'{{url: "nats://{user}:x@127.0.0.1:{ports["leaf"]}", account: {user.upper()}, {own}}}' for user in ("shop", "depot"))
@@ -203,13 +214,18 @@ def config(name):
 
 
 def login(place, user):
-    return Js(servers[place], {"user": user, "pass": "x"})
+    return (Forger if VERIFIES else Js)(servers[place], {"user": user, "pass": "x"})
 
 
 def arrivals():
     """The names of the cells that have arrived so far, with the places."""
     for (place, _), watcher in watchers.items():
-        seen.update((message["sid"].rstrip("+"), place) for message in watcher.flush() if "sid" in message)
+        for message in (each for each in watcher.flush() if "sid" in each):
+            arrival = (message["sid"].rstrip("+"), place)
+            seen.add(arrival)
+            assert b"forged" not in message["headers"], message
+            if b"Natrium-Sender: shop\r\nNatrium-Sender-Account: SHOP\r\n" in message["headers"]:
+                verified.add(arrival)
     for client in (shop, depot, pricer):
         client.flush()
     return seen
@@ -241,6 +257,7 @@ NAMES = ("near", "voter", "route", "gateway", "leaf")
 PLACES = ("near", *NAMES[2:])
 ports = {name: free_port() for name in (*NAMES, *(name + " gateway" for name in NAMES), "mqtt")}
 seen: set[tuple[str, str]] = set()
+verified: set[tuple[str, str]] = set()
 with contextlib.ExitStack() as stack:
     servers = {name: stack.enter_context(Server(config(name), exe=FAR if name in NAMES[2:] else None)) for name in NAMES}
     shop, depot, pricer = (login("near", user) for user in ("shop", "depot", "pricer"))
@@ -265,6 +282,9 @@ with contextlib.ExitStack() as stack:
         until(lambda due=due: arrivals() >= {(cell.name, place) for cell, place in due}, True, 20)
         missing = [(cell.path, cell.middle, place) for cell, place in due if (cell.name, place) not in seen]
         check(f"{destination} arrives where it may", not missing, missing or "")
+        if VERIFIES and destination in ("direct get", "pull", "push delivery", "republish", "schedule", "dead letter", "permitted request"):
+            bare = [(cell.path, place) for cell, place in due if (cell.name, place) not in verified]
+            check(f"{destination} has its sender", not bare, bare or "")
     assert until(lambda: has_crossed("ended"), True, 60)
     for destination in list(DESTINATIONS)[:-1]:
         cells = [cell for cell in CELLS if cell.destination == destination]

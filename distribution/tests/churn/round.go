@@ -189,7 +189,7 @@ func (r *round) churn() {
 		publishers = append(publishers, every(pace, r.session.step))
 	}
 	if !r.isGuest {
-		publishers = append(publishers, every(pace, r.misdirectAnswers()))
+		publishers = append(publishers, every(pace, r.misdirectAnswers()), every(pace, r.forgeSenders()))
 	}
 	defer r.stragglers.Wait()
 	defer r.startWorkers()()

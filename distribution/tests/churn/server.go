@@ -51,7 +51,7 @@ plugins { store-s3 { archives { %s %s, %s %s } } }
 log_rate_limit: 50 # each reload is awaited in the log
 plugin_restarts: 1000
 include accounts.conf
-`
+` + senderRule
 
 // A deleted stream looks for late uploads after sweep_interval, and a round waits for that if there was one.
 const archiveConfig = `{ directory: %q, accounts: "*", chunk_size: 16KB, upload_delay: "200ms", delete_after: "200ms", sweep_interval: "5s" }`

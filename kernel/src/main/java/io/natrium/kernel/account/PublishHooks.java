@@ -1,5 +1,6 @@
 package io.natrium.kernel.account;
 
+import io.natrium.kernel.permission.SenderRules;
 import io.natrium.kernel.trace.MessageTrace;
 import io.natrium.kernel.trace.TracePeer;
 import io.natrium.kernel.trace.TraceRequest;
@@ -15,12 +16,24 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.Stream;
 
-/** The limiters and trace observers, which all accounts of a server share. Thread: any. */
+/**
+ * The limiters, trace observers and rules for senders, which all accounts of a server share.
+ * Thread: any.
+ */
 public final class PublishHooks {
 
   private final AtomicReference<List<PublishLimiter>> limiters = new AtomicReference<>(List.of());
   private final AtomicReference<List<TraceObserver>> observers = new AtomicReference<>(List.of());
   private final LongAdder unchecked = new LongAdder();
+  private volatile SenderRules senders = SenderRules.OFF;
+
+  public SenderRules senders() {
+    return senders;
+  }
+
+  public void senders(SenderRules rules) {
+    senders = rules;
+  }
 
   public Registration limit(PublishLimiter hook) {
     return add(limiters, hook);

@@ -20,6 +20,8 @@ import io.natrium.kernel.link.ServerLinks;
 import io.natrium.kernel.options.ListenerOptions;
 import io.natrium.kernel.options.ServerOptions;
 import io.natrium.kernel.outbound.BlockPool;
+import io.natrium.kernel.permission.SenderRules;
+import io.natrium.kernel.permission.SenderSection;
 import io.natrium.kernel.plugin.classpath.BuiltinSource;
 import io.natrium.kernel.plugin.context.KernelServices;
 import io.natrium.kernel.plugin.context.ProtocolRegistry;
@@ -138,6 +140,7 @@ public final class Conductor {
             this::changed,
             current::boundPort,
             accountControl.section(),
+            new SenderSection(this::verifySenders),
             this::plugins);
     // The direct memory of the JVM is as large as the heap by default.
     long heap = memory.total();
@@ -263,6 +266,7 @@ public final class Conductor {
     connections.closed().remember(current.options().limits().maxClosedClients());
     configuration.operators().ifPresent(accountControl::operatedBy);
     accountControl.apply(configuration.accounts());
+    verifySenders(configuration.senders());
     current.identify();
   }
 
@@ -317,6 +321,7 @@ public final class Conductor {
             current.identity(),
             transports,
             protocols,
+            new ServerSessions(sessions.environment(), true),
             sessions,
             links,
             accountControl,
@@ -362,6 +367,10 @@ public final class Conductor {
         .forEach(
             each ->
                 each.expel("maximum connections exceeded", CloseReason.MAX_CONNECTIONS_EXCEEDED));
+  }
+
+  private void verifySenders(SenderRules rules) {
+    links.verifySenders(rules);
   }
 
   private void renewInfo() {

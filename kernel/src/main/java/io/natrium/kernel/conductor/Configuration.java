@@ -13,6 +13,8 @@ import io.natrium.kernel.options.AlgorithmsSection;
 import io.natrium.kernel.options.ListenerOptions;
 import io.natrium.kernel.options.ServerOptions;
 import io.natrium.kernel.options.ServerOptionsSection;
+import io.natrium.kernel.permission.SenderRules;
+import io.natrium.kernel.permission.SenderSection;
 import io.natrium.kernel.plugin.context.ConfigSections;
 import io.natrium.kernel.plugin.lifecycle.PluginHost;
 import io.natrium.kernel.plugin.source.PluginSource;
@@ -61,6 +63,7 @@ final class Configuration implements ConfigSections {
   private final ConfigOrigin origin;
   private final ServerOptionsSection kernelSection;
   private final AccountsSection accountsSection;
+  private final SenderSection senderSection;
   private final OptionalPlugins optionalSection = new OptionalPlugins();
   private final RequiredPlugins requiredSection;
   private final PluginRestarts restartsSection = new PluginRestarts();
@@ -82,10 +85,12 @@ final class Configuration implements ConfigSections {
       Consumer<ServerOptions> onChange,
       IntSupplier boundPort,
       AccountsSection accounts,
+      SenderSection senders,
       Supplier<PluginHost> plugins) {
     this.registry = new SectionRegistry(id -> plugins.get().faultOf(id));
     this.requiredSection = new RequiredPlugins(id -> plugins.get().absenceOf(id, section -> true));
     this.accountsSection = accounts;
+    this.senderSection = senders;
     this.origin = origin;
     this.kernelSection = new ServerOptionsSection(listening, onChange, boundPort);
     this.loader = new ConfigLoader(new ConfigParser(ConfigSource.system()), registry, overlay);
@@ -95,6 +100,7 @@ final class Configuration implements ConfigSections {
     registry.add(KERNEL, requiredSection);
     registry.add(KERNEL, restartsSection);
     registry.add(KERNEL, algorithmsSection);
+    registry.add(KERNEL, senderSection);
   }
 
   /** Reads everything; gives the kernel's options. */
@@ -102,6 +108,10 @@ final class Configuration implements ConfigSections {
     LoadedConfig loaded = loader.load(origin);
     coordinator = new ReloadCoordinator(loader, registry, loaded);
     return loaded.value(kernelSection);
+  }
+
+  SenderRules senders() {
+    return new SenderRules(current().value(senderSection));
   }
 
   List<String> allowedAlgorithms() {

@@ -25,6 +25,7 @@ import java.util.function.Predicate;
 final class LeafAccount implements LinkAccount {
 
   private final Session session;
+  private final LinkSession link;
   private final Account account;
   private final LinkedAccount linked;
   private final boolean solicited;
@@ -40,6 +41,7 @@ final class LeafAccount implements LinkAccount {
 
   LeafAccount(Session session, LinkSession link, LeafTerms terms) {
     this.session = session;
+    this.link = link;
     heap = link.heap();
     shadows = new Shadows(heap);
     this.solicited = terms.solicited();
@@ -96,7 +98,8 @@ final class LeafAccount implements LinkAccount {
   }
 
   @Override
-  public PublishResult publish(Message message, List<byte[]> queues) {
+  public PublishResult publish(Message sent, List<byte[]> queues) {
+    Message message = link.verified(sent);
     if (guard != null && !guard.mayPublish(message)) {
       return PublishResult.DENIED;
     }

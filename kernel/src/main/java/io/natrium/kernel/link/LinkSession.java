@@ -10,6 +10,7 @@ import io.natrium.kernel.interest.SubscriptionEntry;
 import io.natrium.kernel.interest.SubscriptionOwner;
 import io.natrium.kernel.options.WriteTimeout;
 import io.natrium.kernel.outbound.OutboundBuffer;
+import io.natrium.kernel.permission.SenderRules;
 import io.natrium.kernel.route.LoopContext;
 import io.natrium.kernel.route.Publication;
 import io.natrium.kernel.session.FlightEvents;
@@ -29,11 +30,14 @@ import io.natrium.spi.link.LinkRole;
 import io.natrium.spi.link.LinkSpec;
 import io.natrium.spi.link.LinkTraffic;
 import io.natrium.spi.session.Message;
+import io.natrium.spi.session.SenderHeaders;
 import io.natrium.spi.session.WireSink;
 import io.natrium.spi.transport.StreamChannel;
 import java.time.Duration;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
@@ -68,6 +72,7 @@ final class LinkSession implements LinkPort, SubscriptionOwner, WriteDeadline.Pe
 
   private byte[] replyPrefix = {};
   private int rank;
+  private boolean hasRemovedSender;
   private QueueFallback queueFallback;
   private volatile TracePeer peer;
   private Account counted; // whose messages and bytes the next two are
@@ -169,6 +174,40 @@ final class LinkSession implements LinkPort, SubscriptionOwner, WriteDeadline.Pe
   @Override
   public void introduce(String server, boolean traces) {
     peer = new TracePeer(kind(), id, server, "", traces);
+    links.introduced(this);
+  }
+
+  /** A message of the other server, without a sender that this one cannot trust. */
+  Message verified(Message message) {
+    SenderRules rules =
+        message.headerLength() == 0 ? SenderRules.OFF : environment.accounts().hooks().senders();
+    if (!rules.isOn()) {
+      return message;
+    }
+    boolean isVerifying = heads().verifiesSenders();
+    if (isVerifying
+        && (leaf == null
+            || rules.trusts(leaf.session().authorization().grant(), leaf.isSolicited()))) {
+      return message;
+    }
+    Message bare = SenderHeaders.without(message);
+    if (bare != message && isVerifying && !hasRemovedSender) {
+      hasRemovedSender = true;
+      LOG.warn(
+          "{} - Messages of this leaf node connection lose their sender. To keep it, set {} in verified_sender",
+          label(),
+          leaf.isSolicited() ? "trust_remotes" : "trusted_leaf_users");
+    }
+    return bare;
+  }
+
+  /** Completes when the read that the link may be handling has ended. Thread: any. */
+  CompletableFuture<Void> afterRead() {
+    try {
+      return CompletableFuture.runAsync(() -> {}, channel.loop());
+    } catch (RejectedExecutionException ended) {
+      return CompletableFuture.completedFuture(null);
+    }
   }
 
   /** The stored subjects that the other server may read in an account, null for all. */

@@ -216,7 +216,7 @@ final class LinkedAccount implements LinkAccount, Publisher {
 
   @Override
   public PublishResult publish(Message message, List<byte[]> queues) {
-    return publish(message, Origin.ofPeer(message), queues, null);
+    return publish(link.verified(message), Origin.ofPeer(message), queues, null);
   }
 
   /** Publishes to some queue groups and some subscriptions; null stands for all of either. */

@@ -3,6 +3,7 @@ package io.natrium.kernel.link;
 import io.natrium.kernel.account.Account;
 import io.natrium.kernel.account.Accounts;
 import io.natrium.kernel.outbound.OutboundBuffer;
+import io.natrium.kernel.permission.SenderRules;
 import io.natrium.kernel.session.Session;
 import io.natrium.kernel.session.SessionEnvironment;
 import io.natrium.spi.Registration;
@@ -34,6 +35,7 @@ public final class ServerLinks {
   private final LostInterest lostInterest;
   private final RelayedAccounts relayed;
   private final PeerLookups lookups;
+  private final SenderAnnouncements senders;
   private final Set<LinkSession> withoutReadLimits = ConcurrentHashMap.newKeySet();
   private final AtomicBoolean hasGateways = new AtomicBoolean();
   private final GatewayReplies gatewayReplies;
@@ -59,6 +61,7 @@ public final class ServerLinks {
     this.timings = new PassingInterest(background, ResponderTiming.NANOS);
     this.environment = environment;
     this.advertisements = advertisements;
+    this.senders = new SenderAnnouncements(environment);
     this.lostInterest = new LostInterest(background);
     this.relayed = new RelayedAccounts(environment.accounts(), ledger);
     this.lookups = new PeerLookups(System::nanoTime, relayed.max());
@@ -105,6 +108,15 @@ public final class ServerLinks {
         environment, ledger, session, open(spec, channel, session.id(), session.outbound(), onEnd));
   }
 
+  /** Puts the rules of {@code verified_sender} into force, and tells the other servers. */
+  public void verifySenders(SenderRules rules) {
+    senders.apply(rules);
+  }
+
+  void introduced(LinkSession link) {
+    senders.add(link);
+  }
+
   RelayedAccounts relayed() {
     return relayed;
   }
@@ -146,6 +158,7 @@ public final class ServerLinks {
   void ended(LinkSession link) {
     gatewayReplies.remove(link);
     withoutReadLimits.remove(link);
+    senders.remove(link);
     Optional.ofNullable(open.remove(link)).ifPresent(Runnable::run);
   }
 

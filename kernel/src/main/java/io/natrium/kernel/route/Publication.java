@@ -164,7 +164,18 @@ public final class Publication {
       System.arraycopy(to, 0, own, start, subject);
     }
     System.arraycopy(replies, replyOffset, own, start + subject, reply);
-    finish(start, subject, reply, source, from);
+    finish(start, subject, reply, source, from.headerLength(), from);
+  }
+
+  /** Copies a message likewise, with the first bytes of an array as its header block. */
+  public void add(Message from, byte[] block, int headers) {
+    int subject = from.subjectLength();
+    int reply = from.replyLength();
+    int start = room(subject + reply + headers + from.payloadLength() + LINES);
+    System.arraycopy(from.buffer(), from.subjectOffset(), own, start, subject);
+    System.arraycopy(from.buffer(), from.replyOffset(), own, start + subject, reply);
+    shownLength = 0;
+    finish(start, subject, reply, block, headers, from);
   }
 
   /** True if {@link #add} does not replace the memory. */
@@ -208,7 +219,13 @@ public final class Publication {
     room(subject.length + reply.length + headerLength + from.payloadLength() + LINES);
     System.arraycopy(subject, 0, own, 0, subject.length);
     System.arraycopy(reply, 0, own, subject.length, reply.length);
-    finish(0, subject.length, reply.length, headers == null ? from.buffer() : headers, from);
+    finish(
+        0,
+        subject.length,
+        reply.length,
+        headers == null ? from.buffer() : headers,
+        headerLength,
+        from);
   }
 
   /** Drops the message and, if it is large, its memory. */
@@ -230,10 +247,9 @@ public final class Publication {
   }
 
   /** Writes the tail behind subject and reply. The message may be the own one. */
-  private void finish(int start, int subject, int reply, byte[] block, Message from) {
+  private void finish(int start, int subject, int reply, byte[] block, int headers, Message from) {
     byte[] source = from.buffer();
     boolean ownHeaders = block == source;
-    int headers = ownHeaders ? from.headerLength() : block.length;
     int payload = from.payloadLength();
     int tail = start + subject;
     int at = tail + reply;

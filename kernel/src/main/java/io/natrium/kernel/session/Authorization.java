@@ -36,8 +36,11 @@ public final class Authorization {
   private volatile Optional<TlsInfo> tls = Optional.empty();
   private volatile boolean tlsFirst;
   private volatile boolean isUserMasked;
+  private volatile Named named; // null until a message needs it
   private PublishGuard guard;
   private AccountLimits accountLimits = AccountLimits.NONE;
+
+  private record Named(Grant grant, byte[] lines) {}
 
   void grant(Grant newGrant, AccountLimits limits) {
     grantedUser = masked(newGrant.user());
@@ -113,6 +116,26 @@ public final class Authorization {
   /** Whether the grant names a user, which that of the server's token does not. Thread: any. */
   boolean hasUser() {
     return !grant.user().isEmpty() && !grant.user().equals(MASKED);
+  }
+
+  /** The end of a header block with the client as its sender. Thread: any. */
+  byte[] senderLines() {
+    Grant now = grant;
+    Named known = named;
+    if (known == null || known.grant() != now) {
+      boolean isNamed = hasUser() && !now.isAnonymous() && !isSecret(now.user());
+      known = new Named(now, SenderStamp.lines(now.account(), isNamed ? now.user() : ""));
+      named = known;
+    }
+    return known.lines();
+  }
+
+  /** An authenticator may name a user by its token, which MQTT sends as the password. */
+  private boolean isSecret(String name) {
+    Credentials shown = request == null ? Credentials.NONE : request.credentials();
+    boolean isUserName = name.equals(shown.user()) && !shown.password().isEmpty();
+    return Credentials.containsJwt(name)
+        || (!isUserName && (name.equals(shown.token()) || name.equals(shown.password())));
   }
 
   /** The name of the client with its kind, for the log. */

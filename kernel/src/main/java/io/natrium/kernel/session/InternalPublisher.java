@@ -22,6 +22,7 @@ import io.natrium.kernel.trace.TraceRequest;
 import io.natrium.spi.session.Message;
 import io.natrium.spi.session.MessagePublisher;
 import io.natrium.spi.session.PublishResult;
+import io.natrium.spi.session.SenderHeaders;
 import io.natrium.spi.subject.Subjects;
 import java.util.Arrays;
 import java.util.function.Function;
@@ -38,6 +39,7 @@ final class InternalPublisher implements MessagePublisher, Publisher {
   private final MatchCache cache;
   private final MappedSubjects mapped;
   private final Function<Message, Origin> origins;
+  private final boolean keepsSenders;
   private final Publication publication = new Publication();
   private final ByteKey probe = ByteKey.probe();
   private byte[] latest;
@@ -54,8 +56,10 @@ final class InternalPublisher implements MessagePublisher, Publisher {
       Account account,
       TracePeer peer,
       OutboundBuffer gate,
-      Function<Message, Origin> origins) {
+      Function<Message, Origin> origins,
+      boolean keepsSenders) {
     this.origins = origins;
+    this.keepsSenders = keepsSenders;
     this.accounts = accounts;
     this.account = account;
     this.gate = gate;
@@ -81,10 +85,12 @@ final class InternalPublisher implements MessagePublisher, Publisher {
 
   @Override
   public PublishResult publish(
-      byte[] to, Message message, byte[] reply, int replyOffset, int replyLength) {
+      byte[] to, Message sent, byte[] reply, int replyOffset, int replyLength) {
     if (closed) {
       return PublishResult.DENIED;
     }
+    Message message =
+        keepsSenders || !account.hooks().senders().isOn() ? sent : SenderHeaders.without(sent);
     if (message.headerLength() > 0
         && to != null
         && replyLength > 0

@@ -45,6 +45,7 @@ final class InternalSession implements LocalClient, SubscriptionOwner {
   private final OutboundBuffer gate;
   private final TracePeer peer;
   private final Function<Message, Origin> origins;
+  private final boolean keepsSenders;
   private final List<InternalPublisher> publishers = new CopyOnWriteArrayList<>();
   private final Set<SubscriptionEntry> subscriptions = ConcurrentHashMap.newKeySet();
 
@@ -64,8 +65,10 @@ final class InternalSession implements LocalClient, SubscriptionOwner {
       SessionEnvironment environment,
       Account account,
       String name,
-      Function<Message, Origin> origins) {
+      Function<Message, Origin> origins,
+      boolean keepsSenders) {
     this.origins = origins;
+    this.keepsSenders = keepsSenders;
     this.environment = environment;
     this.account = account;
     account.internalClients().incrementAndGet();
@@ -106,7 +109,8 @@ final class InternalSession implements LocalClient, SubscriptionOwner {
 
   @Override
   public InternalClient twin() {
-    return new InternalSession(environment, account, peer == null ? null : peer.name(), origins);
+    return new InternalSession(
+        environment, account, peer == null ? null : peer.name(), origins, keepsSenders);
   }
 
   @Override
@@ -132,7 +136,13 @@ final class InternalSession implements LocalClient, SubscriptionOwner {
   private InternalPublisher open() {
     InternalPublisher publisher =
         new InternalPublisher(
-            environment.loops().inside(), environment.accounts(), account, peer, gate, origins);
+            environment.loops().inside(),
+            environment.accounts(),
+            account,
+            peer,
+            gate,
+            origins,
+            keepsSenders);
     publishers.removeIf(InternalPublisher::isClosed);
     publishers.add(publisher);
     if (closed) {

@@ -23,6 +23,7 @@ import io.natrium.spi.session.MessageSink;
 import io.natrium.spi.session.PeerInput;
 import io.natrium.spi.session.PeerRights;
 import io.natrium.spi.session.PublishResult;
+import io.natrium.spi.session.SenderHeaders;
 import io.natrium.spi.session.SessionListener;
 import io.natrium.spi.session.SessionSpec;
 import io.natrium.spi.session.Subscription;
@@ -377,7 +378,21 @@ final class ProtocolSession implements ClientSession, PeerInput, PublishPipeline
 
     @Override
     public int maxPayload() {
-      return session.maxPayload();
+      return Math.max(0, session.maxPayload() - SenderStamp.maxGrowth(session));
+    }
+
+    @Override
+    public Message verified(Message message) {
+      if (!session.environment().accounts().hooks().senders().isOn()) {
+        return message;
+      }
+      Message bare = SenderHeaders.without(message);
+      SenderStamp stamp = new SenderStamp(session);
+      boolean isCovered =
+          session.account() != null
+              && (stamp.covers(bare)
+                  || stamp.covers(Message.of(mapped(bare.subject()), null, null, new byte[0])));
+      return isCovered && stamp.obstacle(bare).isEmpty() ? stamp.of(bare).message().copy() : bare;
     }
 
     @Override

@@ -17,6 +17,7 @@ import io.natrium.spi.intercept.Interception;
 import io.natrium.spi.intercept.PublishLimiter;
 import io.natrium.spi.session.Message;
 import io.natrium.spi.session.PublishResult;
+import io.natrium.spi.session.SenderHeaders;
 import io.natrium.spi.wire.Quoted;
 import java.time.Duration;
 import org.slf4j.Logger;
@@ -24,8 +25,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The steps of every publish of a network client, in the reference's order: trace headers,
- * mappings, reserved subjects, permissions, the limiter, interceptors, receivers. Owned by the
- * connection's loop; allocates nothing for an ordinary message.
+ * mappings, reserved subjects, permissions, the sender, the limiter, interceptors, receivers. Owned
+ * by the connection's loop; allocates nothing for an ordinary message.
  */
 public final class PublishPipeline {
 
@@ -40,9 +41,7 @@ public final class PublishPipeline {
     /** A message or its trace is not allowed; the text is the reference's. */
     default void denied(String error) {}
 
-    /**
-     * An interceptor gives the client a reason; the error has it in the form of {@link #denied}.
-     */
+    /** A message is refused with a reason; the error has it in the form of {@link #denied}. */
     void refused(Message message, String reason, String error);
 
     /** A message passed the checks and is routed next. */
@@ -68,6 +67,7 @@ public final class PublishPipeline {
   private final InterceptedPublishes held;
   private final PublishHooks hooks;
   private ClientLimit limit;
+  private SenderStamp stamp; // null until verified_sender is on
   private MatchResult receivers;
   private long messages;
   private long bytes;
@@ -81,11 +81,13 @@ public final class PublishPipeline {
   }
 
   /** Checks and routes a message, or holds a copy of it for interceptors. */
-  public PublishResult publish(Publication publication) {
-    count(publication.message(), 1);
+  public PublishResult publish(Publication given) {
+    count(given.message(), 1);
     receivers = null;
+    boolean verifies = hooks.senders().isOn();
+    Publication publication = verifies ? withoutSender(given) : given;
     if (!traces.mayBeAskedBy(publication.message())) {
-      return publish(publication, publication, null);
+      return publish(given, publication, null, verifies);
     }
     TracedPublishes.Decision decision = traces.decide(publication);
     if (decision.error() != null) {
@@ -93,10 +95,11 @@ public final class PublishPipeline {
     }
     return decision.publication() == null
         ? PublishResult.DENIED
-        : publish(publication, decision.publication(), decision.trace());
+        : publish(given, decision.publication(), decision.trace(), verifies);
   }
 
-  private PublishResult publish(Publication given, Publication published, MessageTrace traced) {
+  private PublishResult publish(
+      Publication given, Publication published, MessageTrace traced, boolean verifies) {
     Publication routed = mapped.of(session.account(), published);
     Message message = routed.message();
     if (traced != null && routed != published) {
@@ -118,6 +121,21 @@ public final class PublishPipeline {
         routed.encode(allowed);
         message = routed.message();
       }
+    }
+    if (verifies && speaksForDevice(message)) {
+      deny(violation(message, "verified_sender reserves the subjects of MQTT's QoS 2"), traced);
+      return PublishResult.DENIED;
+    }
+    boolean isStamped =
+        verifies
+            && (stamp().covers(message)
+                || (routed != published && stamp.covers(published.message())));
+    if (isStamped) {
+      if (!stamp.obstacle(message).isEmpty()) {
+        return refuseUnstamped(message, traced);
+      }
+      routed = stamp.of(message);
+      message = routed.message();
     }
     Origin origin =
         verdict == PublishGuard.ALLOWED
@@ -143,12 +161,52 @@ public final class PublishPipeline {
     routed.origin(origin);
     PublishResult result = route(match, routed, traced);
     routed.origin(Origin.SENDER); // publishAgain gets the same flyweight
+    if (isStamped) {
+      return result; // its copy lasts until the end of the batch
+    }
     if (routed != given) {
       session.endRun();
     } else if (verdict == PublishGuard.ALLOWED && traced == null && match.isLasting() && !limited) {
       receivers = match;
     }
     return result;
+  }
+
+  private static Publication withoutSender(Publication given) {
+    Message message = SenderHeaders.without(given.message());
+    if (message == given.message()) {
+      return given;
+    }
+    Publication copy = new Publication();
+    copy.encode(message);
+    return copy;
+  }
+
+  private static boolean speaksForDevice(Message message) {
+    byte[] bytes = message.buffer();
+    return ReservedSubjects.speaksForDevice(bytes, message.subjectOffset(), message.subjectLength())
+        || ReservedSubjects.speaksForDevice(bytes, message.replyOffset(), message.replyLength());
+  }
+
+  private SenderStamp stamp() {
+    if (stamp == null) {
+      stamp = new SenderStamp(session);
+    }
+    return stamp;
+  }
+
+  private PublishResult refuseUnstamped(Message message, MessageTrace traced) {
+    boolean isTooLarge = stamp.isTooLarge(message);
+    refuse(message, stamp.obstacle(message), traced);
+    return isTooLarge ? PublishResult.OVER_LIMIT : PublishResult.DENIED;
+  }
+
+  private void refuse(Message message, String reason, MessageTrace traced) {
+    String error = violation(message, reason);
+    peer.refused(message, reason, error);
+    if (traced != null) {
+      traces.refused(traced, error);
+    }
   }
 
   private boolean isLimited() {
@@ -253,11 +311,7 @@ public final class PublishPipeline {
       return PublishResult.DROPPED;
     }
     if (verdict instanceof Interception.Refuse refuse) {
-      String error = violation(published, refuse.reason());
-      peer.refused(published, refuse.reason(), error);
-      if (traced != null) {
-        traces.refused(traced, error);
-      }
+      refuse(published, refuse.reason(), traced);
       return PublishResult.DENIED;
     }
     Message judged = InterceptorRule.passed(verdict, published);
@@ -269,6 +323,15 @@ public final class PublishPipeline {
       // another server would close its link at such a message
       deny(VIOLATION + Quoted.of(published.subject()) + TOO_LARGE, traced);
       return PublishResult.DENIED;
+    }
+    if (hooks.senders().isOn()) { // an interceptor can neither name a sender nor remove one
+      judged = SenderHeaders.without(judged);
+      if (stamp().covers(judged) || SenderHeaders.without(published) != published) {
+        if (!stamp.obstacle(judged).isEmpty()) {
+          return refuseUnstamped(judged, traced);
+        }
+        judged = stamp.of(judged).message();
+      }
     }
     Publication released = new Publication();
     released.encode(judged);
@@ -296,7 +359,7 @@ public final class PublishPipeline {
    */
   public int publishAgain(MatchResult match, Publication publication, int times, int stride) {
     int most =
-        isLimited() || mayRead(publication.message())
+        isLimited() || mayRead(publication.message()) || mayNameSender(publication.message())
             ? 0
             : traces.untraced(publication.message(), times, stride);
     if (most == 0) {
@@ -305,6 +368,11 @@ public final class PublishPipeline {
     int routed = match.isEmpty() ? most : session.route(match, publication, most, stride);
     count(publication.message(), routed);
     return routed;
+  }
+
+  private boolean mayNameSender(Message message) {
+    return hooks.senders().isOn()
+        && (message.headerLength() > 0 || speaksForDevice(message) || stamp().covers(message));
   }
 
   /** Messages of one form differ in their headers and payloads, which decide what they read. */
@@ -337,6 +405,9 @@ public final class PublishPipeline {
   /** Ends the batch of a read; active if the client sent more than answers to pings. */
   public void endBatch(boolean active) {
     session.endBatch(messages, bytes, active || messages > 0);
+    if (stamp != null) {
+      stamp.letGo();
+    }
     messages = 0;
     bytes = 0;
   }

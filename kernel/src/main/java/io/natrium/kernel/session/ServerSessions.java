@@ -8,8 +8,17 @@ import io.natrium.spi.session.SessionSpec;
 import io.natrium.spi.session.Sessions;
 import java.util.Objects;
 
-/** Opens sessions for protocols and clients inside the server. Thread: any. */
-public record ServerSessions(SessionEnvironment environment) implements Sessions {
+/**
+ * Opens sessions for protocols and clients inside the server. Thread: any.
+ *
+ * @param keepsSenders whether the clients inside may pass verified senders on, as streams do
+ */
+public record ServerSessions(SessionEnvironment environment, boolean keepsSenders)
+    implements Sessions {
+
+  public ServerSessions(SessionEnvironment environment) {
+    this(environment, false);
+  }
 
   @Override
   public ClientSession open(SessionSpec spec) {
@@ -22,13 +31,18 @@ public record ServerSessions(SessionEnvironment environment) implements Sessions
         environment,
         owner(account),
         Objects.requireNonNull(name, "name"),
-        message -> Origin.SENDER);
+        message -> Origin.SENDER,
+        keepsSenders);
   }
 
   @Override
   public InternalClient onBehalf(String account, String name) {
     return new InternalSession(
-        environment, owner(account), Objects.requireNonNull(name, "name"), Origin::ofPlugin);
+        environment,
+        owner(account),
+        Objects.requireNonNull(name, "name"),
+        Origin::ofPlugin,
+        keepsSenders);
   }
 
   private Account owner(String account) {
@@ -44,7 +58,7 @@ public record ServerSessions(SessionEnvironment environment) implements Sessions
   }
 
   private InternalClient server(Account account) {
-    return new InternalSession(environment, account, null, Origin::ofServer);
+    return new InternalSession(environment, account, null, Origin::ofServer, keepsSenders);
   }
 
   public InternalClient system() {

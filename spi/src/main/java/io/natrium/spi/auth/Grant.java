@@ -16,6 +16,8 @@ import java.util.Optional;
  * @param proxy public key of the trusted proxy it came through, empty for none; the connection ends
  *     when that proxy is trusted no longer
  * @param token the user's token, for people
+ * @param isAnonymous whether the peer has not proven to be that user, as with a default user. Its
+ *     messages then name no verified sender. Since SPI 1.3
  */
 @Stable
 public record Grant(
@@ -25,7 +27,8 @@ public record Grant(
     UserLimits limits,
     Optional<Instant> expires,
     String proxy,
-    TokenInfo token) {
+    TokenInfo token,
+    boolean isAnonymous) {
 
   /** The account of connections where no accounts are configured. */
   public static final String GLOBAL_ACCOUNT = "$G";
@@ -38,6 +41,18 @@ public record Grant(
     Objects.requireNonNull(expires, "expires");
     Objects.requireNonNull(proxy, "proxy");
     Objects.requireNonNull(token, "token");
+  }
+
+  /** A grant to a peer that has proven who it is. */
+  public Grant(
+      String account,
+      String user,
+      Optional<Permissions> permissions,
+      UserLimits limits,
+      Optional<Instant> expires,
+      String proxy,
+      TokenInfo token) {
+    this(account, user, permissions, limits, expires, proxy, token, false);
   }
 
   /** A grant to a peer that came without a proxy. */
@@ -76,16 +91,21 @@ public record Grant(
 
   /** The same grant to a peer that came through a proxy. */
   public Grant through(String newProxy) {
-    return new Grant(account, user, permissions, limits, expires, newProxy, token);
+    return new Grant(account, user, permissions, limits, expires, newProxy, token, isAnonymous);
   }
 
   /** The same grant with other permissions. */
   public Grant withPermissions(Optional<Permissions> newPermissions) {
-    return new Grant(account, user, newPermissions, limits, expires, proxy, token);
+    return new Grant(account, user, newPermissions, limits, expires, proxy, token, isAnonymous);
   }
 
   /** The same grant to a user of a token. */
   public Grant by(TokenInfo newToken) {
-    return new Grant(account, user, permissions, limits, expires, proxy, newToken);
+    return new Grant(account, user, permissions, limits, expires, proxy, newToken, isAnonymous);
+  }
+
+  /** The same grant to a peer that has not proven to be its user. Since SPI 1.3. */
+  public Grant anonymous() {
+    return new Grant(account, user, permissions, limits, expires, proxy, token, true);
   }
 }

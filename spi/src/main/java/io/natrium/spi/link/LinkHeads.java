@@ -48,4 +48,19 @@ public interface LinkHeads {
   default boolean takesOrigins() {
     return false;
   }
+
+  /**
+   * Tells the other server whether this one removes false senders from the messages that follow.
+   * Until the first call it does not. Called in {@link LinkPort#introduce} or later; must not
+   * block. Thread: any, one call at a time. Since SPI 1.3.
+   */
+  default void announceSenders(boolean verified) {}
+
+  /**
+   * Says what the other server has last announced in that way. Thread: the link's loop. Since SPI
+   * 1.3.
+   */
+  default boolean verifiesSenders() {
+    return false;
+  }
 }

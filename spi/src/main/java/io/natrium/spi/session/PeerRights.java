@@ -38,6 +38,15 @@ public interface PeerRights {
     return 0;
   }
 
+  /**
+   * A message with the {@link SenderHeaders} that it would have if the peer published it now, for a
+   * protocol that keeps it for later. It is the message itself without {@code verified_sender}.
+   * Thread: the peer's loop. Since SPI 1.3.
+   */
+  default Message verified(Message message) {
+    return message;
+  }
+
   /** Bytes of headers and payload that one message of the peer may have. */
   int maxPayload();
 

@@ -59,7 +59,7 @@ public record HostedContext(
       StartScope scope,
       Consumer<String> schemeCheck) {
     RegistrationLedger ledger = scope.ledger();
-    SessionsView sessions = new SessionsView(kernel.sessions(), scope);
+    SessionsView sessions = new SessionsView(kernel.sessionsFor(plugin), scope);
     return new HostedContext(
         kernel.identity(),
         scope.threads(),

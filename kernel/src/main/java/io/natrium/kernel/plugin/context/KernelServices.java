@@ -20,6 +20,7 @@ public record KernelServices(
     Transports transports,
     Protocols protocols,
     Sessions sessions,
+    Sessions thirdPartySessions,
     ServerLinks links,
     Accounts accounts,
     AuthenticatorSlots auth,
@@ -29,12 +30,18 @@ public record KernelServices(
     Departures departures,
     MemoryBudget memory) {
 
-  /** Natrium's own plugins are told by their package, which also holds on a class path. */
   Monitoring monitoringFor(Class<?> plugin) {
+    return isOwn(plugin) ? monitoring : thirdPartyMonitoring;
+  }
+
+  Sessions sessionsFor(Class<?> plugin) {
+    return isOwn(plugin) ? sessions : thirdPartySessions;
+  }
+
+  /** Natrium's own plugins are told by their package, which also holds on a class path. */
+  private static boolean isOwn(Class<?> plugin) {
     // The entry object of a PF4J plugin is the kernel's, but its code is not.
     return plugin.getName().startsWith("io.natrium.")
-            && !plugin.getPackageName().equals("io.natrium.kernel.plugin.pf4j")
-        ? monitoring
-        : thirdPartyMonitoring;
+        && !plugin.getPackageName().equals("io.natrium.kernel.plugin.pf4j");
   }
 }

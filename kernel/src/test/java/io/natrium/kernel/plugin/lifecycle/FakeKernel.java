@@ -61,6 +61,7 @@ public final class FakeKernel implements Sessions, InterceptorSlots {
         transports,
         protocols,
         this,
+        this,
         null, // no plugin of these tests opens a link
         new NoAccounts(),
         auth,

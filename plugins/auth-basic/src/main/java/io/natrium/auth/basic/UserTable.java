@@ -152,7 +152,7 @@ final class UserTable {
   private static Claim claimByName(Entry entry, Credentials shown, boolean proven) {
     Claim claim =
         proven
-            ? new Claim.Proven(entry.grant())
+            ? new Claim.Proven(entry.grant().anonymous())
             : new Claim.ByPassword(entry.grant(), entry.secret(), shown.password());
     return claim.throughProxy(entry.spec().proxyRequired());
   }
@@ -215,7 +215,7 @@ final class UserTable {
   private static Claim claimByKey(Entry entry, AuthRequest request, boolean proven) {
     Claim claim =
         proven
-            ? new Claim.Proven(entry.grant())
+            ? new Claim.Proven(entry.grant().anonymous())
             : new Claim.BySignature(
                 entry.grant(),
                 entry.spec().nkey(),

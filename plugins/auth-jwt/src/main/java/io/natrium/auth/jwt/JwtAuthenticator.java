@@ -232,7 +232,9 @@ final class JwtAuthenticator implements Authenticator {
       }
       // A bearer token is enough to connect, and so is not shown to anybody.
       String shown = placed.terms().bearer() ? "" : request.credentials().jwt();
-      return new AuthDecision.Admit(UserChecks.grant(placed, shown, account.claims(), proxy, now));
+      Grant grant = UserChecks.grant(placed, shown, account.claims(), proxy, now);
+      return new AuthDecision.Admit(
+          placed.terms().bearer() && isSentinel(request) ? grant.anonymous() : grant);
     } catch (LoginRefused refused) {
       return denial(request, refused, account == null ? Grant.GLOBAL_ACCOUNT : account.name());
     } catch (RuntimeException | Error broken) {
@@ -240,11 +242,26 @@ final class JwtAuthenticator implements Authenticator {
     }
   }
 
+  private static String tokenOf(AuthRequest request) {
+    Credentials shown = request.credentials();
+    return shown.jwt().isEmpty() && request.protocol().equals("mqtt")
+        ? shown.password()
+        : shown.jwt();
+  }
+
+  /** Whether the default sentinel stands for a peer that has got in. */
+  private boolean isSentinel(AuthRequest request) {
+    try {
+      tokens.user(tokenOf(request));
+      return false;
+    } catch (BadTokenException none) {
+      return true;
+    }
+  }
+
   /** The user of the token that a peer shows, or of the one that stands for peers without. */
   private UserClaims user(AuthRequest request, OperatorOptions now) throws LoginRefused {
-    Credentials shown = request.credentials();
-    String token =
-        shown.jwt().isEmpty() && request.protocol().equals("mqtt") ? shown.password() : shown.jwt();
+    String token = tokenOf(request);
     try {
       return tokens.user(token);
     } catch (BadTokenException bad) {

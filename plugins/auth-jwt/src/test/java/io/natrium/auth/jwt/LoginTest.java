@@ -1,6 +1,7 @@
 package io.natrium.auth.jwt;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -250,6 +251,8 @@ class LoginTest {
     login.sentinel = sentinel.userToken();
     login.withoutToken = true;
     assertEquals(Login.USER.name(), granted(login).user());
+    assertTrue(granted(login).isAnonymous());
+    assertFalse(granted(sentinel).isAnonymous());
   }
 
   @Test

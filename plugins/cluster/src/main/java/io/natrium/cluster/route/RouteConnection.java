@@ -283,7 +283,6 @@ public final class RouteConnection extends LinkConnection implements LinkHeads {
     }
     Admitted admitted = (Admitted) admission;
     state = State.ESTABLISHED;
-    link().introduce(info.name(), info.protocol() >= ServerFields.TRACING);
     appliesReadLimits = ServerFields.appliesReadLimits(info.fields());
     knowsUnnamedOrigin = info.fields().flag("ln");
     if (target != null) {
@@ -295,6 +294,7 @@ public final class RouteConnection extends LinkConnection implements LinkHeads {
               .with("gossip_mode", target.gossipMode() == 0 ? null : target.gossipMode())
               .frame());
     }
+    link().introduce(info.name(), info.protocol() >= ServerFields.TRACING);
     carried = admitted.accounts();
     link().leadsTo(info.id(), carried);
     tellInterest();

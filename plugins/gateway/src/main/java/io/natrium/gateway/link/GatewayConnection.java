@@ -151,6 +151,15 @@ public abstract sealed class GatewayConnection extends LinkConnection
   }
 
   private final class Heads implements LinkHeads {
+    @Override
+    public void announceSenders(boolean verified) {
+      GatewayConnection.this.announceSenders(verified);
+    }
+
+    @Override
+    public boolean verifiesSenders() {
+      return GatewayConnection.this.verifiesSenders();
+    }
 
     @Override
     public byte[] head(String account, boolean headers) {

@@ -30,6 +30,7 @@ import io.natrium.shared.log.Packed;
 import io.natrium.shared.log.Record;
 import io.natrium.shared.log.RecordLog;
 import io.natrium.spi.session.Message;
+import io.natrium.spi.session.SenderHeaders;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.util.Arrays;
@@ -384,7 +385,8 @@ final class Schedules {
     if (read != ReadResult.FOUND) {
       return null;
     }
-    Message content = found.message();
+    // Whoever published on the source has not chosen the target.
+    Message content = last > 0 ? SenderHeaders.without(found.message()) : found.message();
     lines.begin(content, false).add(SCHEDULER, scheduler, 0, scheduler.length);
     if (next > 0) {
       lines.addTime(NEXT, next);

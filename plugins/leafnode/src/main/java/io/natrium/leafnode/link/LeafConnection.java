@@ -221,6 +221,15 @@ public abstract class LeafConnection extends LinkConnection {
   }
 
   private final class Heads implements LinkHeads {
+    @Override
+    public void announceSenders(boolean verified) {
+      LeafConnection.this.announceSenders(verified);
+    }
+
+    @Override
+    public boolean verifiesSenders() {
+      return LeafConnection.this.verifiesSenders();
+    }
 
     @Override
     public byte[] head(String name, boolean headers) {

@@ -108,7 +108,7 @@ public final class ClientPublishes implements LoopPublisher.Listener {
     } else {
       Message request = properties.correlation().isThere() ? subscriptions.correlate(live) : live;
       if (qos == 2 && client.isLasting() && mayPublish(live)) {
-        incoming().store(id, request);
+        incoming().store(id, client.rights().verified(request));
       } else {
         route(request, qos, id, (first & 1) == 1);
       }

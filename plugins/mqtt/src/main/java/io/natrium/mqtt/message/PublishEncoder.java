@@ -14,12 +14,14 @@ import io.natrium.mqtt.topic.Topics;
 import io.natrium.spi.session.Message;
 import java.util.Arrays;
 import java.util.Base64;
+import java.util.regex.Pattern;
 
 /** Writes messages as PUBLISH packets. Guarded by the lock of whoever uses it. */
 public final class PublishEncoder {
 
   private static final int RETAIN = 1;
   private static final int LONGEST_VALUE = 0xffff;
+  private static final Pattern SENDER = Pattern.compile("(?iu)\\W*natrium-sender(-account)?\\W*");
 
   private final PacketWriter packet = new PacketWriter(512);
   private final PacketWriter properties = new PacketWriter(64);
@@ -177,7 +179,7 @@ public final class PublishEncoder {
       }
       case Headers.USER -> {
         int equals = value.indexOf('=');
-        if (equals >= 0) {
+        if (equals >= 0 && !isSender(Headers.unescape(value.substring(0, equals)))) {
           pair(
               Headers.unescape(value.substring(0, equals)),
               Headers.unescape(value.substring(equals + 1)));
@@ -189,6 +191,11 @@ public final class PublishEncoder {
         }
       }
     }
+  }
+
+  /** The server never escapes a verified sender, and the kernel does not look into escapes. */
+  private static boolean isSender(byte[] name) {
+    return SENDER.matcher(new String(name, UTF_8)).matches();
   }
 
   /** NATS clients write a blank behind the colon. */

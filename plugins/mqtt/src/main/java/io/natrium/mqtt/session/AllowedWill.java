@@ -1,13 +1,18 @@
 package io.natrium.mqtt.session;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.natrium.spi.json.JsonException;
 import io.natrium.spi.json.JsonObject;
 import io.natrium.spi.json.JsonOut;
+import io.natrium.spi.session.HeaderBlock;
+import io.natrium.spi.session.Headers;
 import io.natrium.spi.session.Message;
 import io.natrium.spi.session.PeerRights;
+import io.natrium.spi.session.SenderHeaders;
 import java.util.Base64;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 
@@ -32,10 +37,17 @@ public record AllowedWill(
         !will.subject().startsWith("$MQTT.")
             && rights.mayPublish(subject, 0, subject.length)
             && will.headerLength() + will.payloadLength() <= rights.maxPayload();
+    // Its record must not vouch for a sender that it named before verified_sender was on.
+    Message verified = rights.verified(SenderHeaders.without(will));
     return allowed
         ? Optional.of(
             new AllowedWill(
-                will, mapped, rights.user(), fitsRecord(will, rights) ? delay : 0, id, false))
+                verified,
+                mapped,
+                rights.user(),
+                fitsRecord(verified, rights) ? delay : 0,
+                id,
+                false))
         : Optional.empty();
   }
 
@@ -66,7 +78,7 @@ public record AllowedWill(
               base64.decode(fields.text("payload")));
       return Optional.of(
               new AllowedWill(
-                  message,
+                  SenderHeaders.without(message),
                   fields.text("mapped"),
                   user,
                   fields.number("delay"),
@@ -78,10 +90,33 @@ public record AllowedWill(
     }
   }
 
+  /**
+   * Adds its sender to the headers of its record. A client with all permissions can write a record,
+   * but not these headers.
+   */
+  Headers vouchedIn(Headers record) {
+    return withSender(record, Headers.of(message));
+  }
+
+  /** The same with the sender that the headers of its record vouch for. */
+  AllowedWill vouchedBy(Message record) {
+    Headers headers = withSender(Headers.of(message), Headers.of(record));
+    return new AllowedWill(headers.applyTo(message), mapped, user, delay, id, isRecovered);
+  }
+
+  private static Headers withSender(Headers headers, Headers from) {
+    Headers all = headers;
+    for (String name : List.of(SenderHeaders.USER, SenderHeaders.ACCOUNT)) {
+      Optional<String> value = from.first(name).flatMap(text -> text.lines().findFirst());
+      all = value.isPresent() ? all.with(name, value.get()) : all;
+    }
+    return all;
+  }
+
   void write(JsonOut out) {
     Base64.Encoder base64 = Base64.getEncoder();
     out.beginObject().name("subject").value(message.subject()).name("mapped").value(mapped);
-    out.name("headers").value(base64.encodeToString(message.headers()));
+    out.name("headers").value(base64.encodeToString(HeaderBlock.of(message).getBytes(ISO_8859_1)));
     out.name("payload").value(base64.encodeToString(message.payload()));
     out.name("id").value(id).optional("delay", delay).endObject();
   }

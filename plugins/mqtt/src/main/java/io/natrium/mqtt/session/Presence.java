@@ -3,6 +3,7 @@ package io.natrium.mqtt.session;
 import io.natrium.mqtt.time.WallClock;
 import io.natrium.spi.json.JsonObject;
 import io.natrium.spi.json.JsonOut;
+import io.natrium.spi.session.Message;
 import java.util.Optional;
 
 /**
@@ -79,6 +80,12 @@ public record Presence(
   /** The same as a server finds it whose holder has not stored the end of the connection. */
   public Presence orphaned() {
     return phase == Phase.CONNECTED ? disconnected("Server Lost") : this;
+  }
+
+  /** See {@link AllowedWill#vouchedBy}. */
+  Presence vouchedBy(Message record) {
+    return new Presence(
+        phase, server, claim, will.map(found -> found.vouchedBy(record)), lastDisconnect);
   }
 
   static Presence read(JsonObject session) {

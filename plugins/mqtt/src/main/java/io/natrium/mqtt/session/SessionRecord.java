@@ -1,6 +1,5 @@
 package io.natrium.mqtt.session;
 
-import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.natrium.mqtt.codec.PacketException;
@@ -12,6 +11,7 @@ import io.natrium.shared.jetstream.ApiError;
 import io.natrium.shared.jetstream.Stored;
 import io.natrium.spi.json.JsonException;
 import io.natrium.spi.json.JsonObject;
+import io.natrium.spi.session.Headers;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -107,7 +107,8 @@ public final class SessionRecord {
       if (fields.has("origin")) {
         return imported.of(new ImportedSession(api, fields));
       }
-      StoredSession session = StoredSession.read(fields);
+      StoredSession read = StoredSession.read(fields);
+      StoredSession session = read.with(read.presence().vouchedBy(stored.message()));
       if (session.presence().phase() == Presence.Phase.WILL_DELAYED) {
         leftAt = Instant.parse(stored.time()).toEpochMilli();
       }
@@ -170,13 +171,15 @@ public final class SessionRecord {
 
   /** Writes the session. Without a connection and a will it expires in the stream. */
   public CompletionStage<Void> save(StoredSession session) {
-    String ttl =
-        session.presence().phase() == Presence.Phase.ABSENT && session.expires()
-            ? "Nats-TTL: " + session.expiry() + "s\r\n"
-            : "";
-    String headers =
-        "NATS/1.0\r\nNats-Expected-Last-Subject-Sequence: " + sequence + "\r\n" + ttl + "\r\n";
-    return api.store(MqttStreams.SESSIONS, subject(), headers.getBytes(US_ASCII), session.write())
+    Headers headers =
+        Headers.NONE.plus("Nats-Expected-Last-Subject-Sequence", Long.toString(sequence));
+    if (session.presence().phase() == Presence.Phase.ABSENT && session.expires()) {
+      headers = headers.plus("Nats-TTL", session.expiry() + "s");
+    }
+    if (session.will().isPresent()) {
+      headers = session.will().get().vouchedIn(headers);
+    }
+    return api.store(MqttStreams.SESSIONS, subject(), headers.bytes(), session.write())
         .thenAccept(stored -> sequence = stored);
   }
 

@@ -93,6 +93,15 @@ class AllocationBudgetTest {
   }
 
   @Test
+  void shouldStayInTheBudgetWithAVerifiedSender() throws Exception {
+    try (Flow flow = new Flow("port: -1, verified_sender: [{subjects: alloc.sent}]")) {
+      flow.subscribe("alloc.sent 1");
+      flow.assertPerMessage(flow.plain("alloc.sent"), 1, PER_DELIVERY);
+      flow.assertPerMessage(flow.withHeaders("alloc.sent"), 1, PER_DELIVERY);
+    }
+  }
+
+  @Test
   void shouldStayInTheBudgetWhereHeadersAreTakenOff() throws Exception {
     try (Flow flow = new Flow()) {
       flow.subscribe("alloc.strip 1", "{\"verbose\":false,\"headers\":false}");
@@ -204,11 +213,16 @@ class AllocationBudgetTest {
   /** A publisher, its receivers and the server between them. */
   private static final class Flow implements AutoCloseable {
 
-    private final EmbeddedServer server = EmbeddedServer.start("");
+    private final EmbeddedServer server;
     private final List<Reader> readers = new ArrayList<>();
     private final RawClient publisher;
 
     Flow() throws IOException {
+      this("");
+    }
+
+    Flow(String config) throws IOException {
+      server = EmbeddedServer.start(config);
       publisher = server.connect();
     }
 

@@ -10,6 +10,7 @@ import io.natrium.gateway.GatewayPlugin;
 import io.natrium.jetstream.JetStreamPlugin;
 import io.natrium.kernel.options.AlgorithmsSection;
 import io.natrium.kernel.options.ServerOptionsSection;
+import io.natrium.kernel.permission.SenderSection;
 import io.natrium.leafnode.LeafNodePlugin;
 import io.natrium.monitoring.MonitoringPlugin;
 import io.natrium.mqtt.MqttPlugin;
@@ -45,6 +46,7 @@ final class ConfigProbe {
     registry.add("kernel", new OptionalPlugins());
     registry.add("kernel", new RequiredPlugins(id -> Optional.empty()));
     registry.add("kernel", new PluginRestarts());
+    registry.add("kernel", new SenderSection(rules -> {}));
     registry.add("kernel", new AlgorithmsSection());
     List.of(
             new TcpPlugin(),

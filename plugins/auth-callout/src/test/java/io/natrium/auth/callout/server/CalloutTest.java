@@ -8,6 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.natrium.kernel.NatsServer;
+import io.natrium.spi.session.Headers;
+import io.natrium.spi.session.SenderHeaders;
 import io.natrium.testkit.CalloutService;
 import io.natrium.testkit.CalloutService.Question;
 import io.natrium.testkit.CalloutService.UserPart;
@@ -18,6 +20,8 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -99,6 +103,24 @@ class CalloutTest {
     try (RawClient client = RawClient.login(server, user, password)) {
       return client.settle();
     }
+  }
+
+  @Test
+  void shouldVerifyOnlyTheSenderThatTheServiceNames() throws Exception {
+    start("verified_sender: [{account: FOO, subjects: orders}]");
+    List<List<String>> senders = new CopyOnWriteArrayList<>();
+    server
+        .client("FOO")
+        .subscribe(
+            "orders", null, message -> senders.add(Headers.of(message).all(SenderHeaders.USER)));
+    for (String password : List.of("named", "foo")) {
+      try (RawClient client = RawClient.login(server, "boss", password)) {
+        assertEquals("", client.settle());
+        client.publish("orders", "");
+        client.flush();
+      }
+    }
+    assertEquals(List.of(List.of("new"), List.of()), senders);
   }
 
   @Test

@@ -15,6 +15,7 @@ import io.natrium.spi.json.JsonException;
 import io.natrium.spi.json.JsonObject;
 import io.natrium.spi.session.HeaderBlock;
 import io.natrium.spi.session.Message;
+import io.natrium.spi.session.SenderHeaders;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -170,7 +171,9 @@ final class DeadLetters {
     StringBuilder block = new StringBuilder("NATS/1.0\r\n");
     for (String line : known.split("\r\n")) {
       boolean tellsStream = line.startsWith("Nats-") || line.startsWith("Natrium-");
-      if (!tellsStream && line.indexOf(':') > 0) {
+      boolean isSender =
+          line.startsWith(SenderHeaders.USER + ':') || line.startsWith(SenderHeaders.ACCOUNT + ':');
+      if ((isSender || !tellsStream) && line.indexOf(':') > 0) {
         block.append(line).append("\r\n");
       }
     }

@@ -59,7 +59,9 @@ public final class AnswerJudge {
     checkUser(question, user);
     Placement.Placed placed = placement.place(question.callee(), user, question.knownAs(), now);
     checkPeer(question, placed.terms(), proxy, now);
-    return placed.grant().through(proxy);
+    Grant grant = placed.grant().through(proxy);
+    // Without a name from the service, the user has the one that the peer has chosen.
+    return user.claims().name().isEmpty() ? grant.anonymous() : grant;
   }
 
   private static String plain(byte[] answer, Optional<SealedBox> box, String account)

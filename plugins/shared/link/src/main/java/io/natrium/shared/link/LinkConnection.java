@@ -54,6 +54,9 @@ public abstract class LinkConnection implements StreamHandler, FrameParser.Frame
   /** After {@code +OK}, where nats-server and earlier releases ignore any text. */
   private static final String RELOAD = "reload";
 
+  private static final String SENDERS_ON = "verified_sender on";
+  private static final String SENDERS_OFF = "verified_sender off";
+
   private static final int MOST_HELD = 4 << 20;
   private static final int MOST_OF_STRANGER = 128 << 10;
 
@@ -81,6 +84,8 @@ public abstract class LinkConnection implements StreamHandler, FrameParser.Frame
   private volatile CompressionMode compression = CompressionMode.OFF;
   private volatile String reason = "";
   private volatile boolean peerReloads;
+  private volatile boolean verifies;
+  private volatile boolean peerVerifies;
 
   /**
    * Makes the handler of a connection.
@@ -415,6 +420,9 @@ public abstract class LinkConnection implements StreamHandler, FrameParser.Frame
     require(pings != null, Verb.PONG);
     boolean first = pings.roundTrip() == 0;
     pings.answered();
+    if (first) { // an announcement of the other server would have come before it
+      warnOfUnverifiedSenders();
+    }
     if (levels != null) {
       compression = levels.levelFor(Duration.ofNanos(roundTrip()));
       outbound.compress(compression != CompressionMode.S2_UNCOMPRESSED);
@@ -424,8 +432,37 @@ public abstract class LinkConnection implements StreamHandler, FrameParser.Frame
 
   /** Takes the text of a {@code +OK}. */
   protected final void noted(byte[] buffer, int start, int end) {
-    if (pings != null && RELOAD.equals(new String(buffer, start, end - start, UTF_8))) {
+    String text = pings == null ? "" : new String(buffer, start, end - start, UTF_8);
+    if (text.equals(RELOAD)) {
       peerReloads = true;
+    } else if (text.equals(SENDERS_ON)) {
+      peerVerifies = true;
+    } else if (text.equals(SENDERS_OFF) && peerVerifies) {
+      peerVerifies = false;
+      warnOfUnverifiedSenders();
+    }
+  }
+
+  /** See {@link io.natrium.spi.link.LinkHeads#announceSenders}. */
+  public final void announceSenders(boolean verified) {
+    verifies = verified;
+    send((Verb.OK + " " + (verified ? SENDERS_ON : SENDERS_OFF) + "\r\n").getBytes(UTF_8));
+    if (roundTrip() > 0) {
+      warnOfUnverifiedSenders();
+    }
+  }
+
+  /** Whether the other server removes false senders. */
+  public final boolean verifiesSenders() {
+    return peerVerifies;
+  }
+
+  private void warnOfUnverifiedSenders() {
+    if (verifies && !peerVerifies) {
+      LOG.warn(
+          "{} - {} peer does not enforce verified_sender: its messages have no sender here, and its own clients and streams can get false ones",
+          label(),
+          kind);
     }
   }
 
