@@ -175,6 +175,10 @@ with contextlib.ExitStack() as stack:
             publisher.send("".join(f"HPUB {subject} {len(block)} {len(block)}\r\n{block}\r\n" * 3 for block in BLOCKS))
             expect(f"each spelling on {subject} from {source}", subject, wanted, count=3 * len(BLOCKS), source=source)
 
+    publishers["reference"].send("PUB orders.kept.a\rNatrium-Sender:forged 0\r\n\r\n" * 100 + "PUB orders.behind 0\r\n\r\n")
+    expect("a message behind subjects with a line end", "orders.behind", [], source="reference")
+    check("those are dropped with a warning", bob.state("KEPT")["messages"] == 0 and until(lambda: "line end" in servers["route"].log(), True))
+
     login_of_ann = ("--user", "ann", "--password", "x")
     nats(servers["near"].port, *login_of_ann, "pub", "orders.cli", "x", "-H", "Natrium-Sender:forged")
     expect("the CLI", "orders.cli", TRUE)

@@ -99,7 +99,10 @@ final class LeafAccount implements LinkAccount {
 
   @Override
   public PublishResult publish(Message sent, List<byte[]> queues) {
-    Message message = link.verified(sent);
+    Message message = link.senders().verified(sent);
+    if (message == null) {
+      return PublishResult.NO_INTEREST;
+    }
     if (guard != null && !guard.mayPublish(message)) {
       return PublishResult.DENIED;
     }

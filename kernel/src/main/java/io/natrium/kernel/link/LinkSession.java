@@ -10,7 +10,6 @@ import io.natrium.kernel.interest.SubscriptionEntry;
 import io.natrium.kernel.interest.SubscriptionOwner;
 import io.natrium.kernel.options.WriteTimeout;
 import io.natrium.kernel.outbound.OutboundBuffer;
-import io.natrium.kernel.permission.SenderRules;
 import io.natrium.kernel.route.LoopContext;
 import io.natrium.kernel.route.Publication;
 import io.natrium.kernel.session.FlightEvents;
@@ -30,7 +29,6 @@ import io.natrium.spi.link.LinkRole;
 import io.natrium.spi.link.LinkSpec;
 import io.natrium.spi.link.LinkTraffic;
 import io.natrium.spi.session.Message;
-import io.natrium.spi.session.SenderHeaders;
 import io.natrium.spi.session.WireSink;
 import io.natrium.spi.transport.StreamChannel;
 import java.time.Duration;
@@ -63,6 +61,7 @@ final class LinkSession implements LinkPort, SubscriptionOwner, WriteDeadline.Pe
   private final Publication publication = new Publication();
   private final Publication row = new Publication();
   private final LinkedAccounts accounts;
+  private final LinkSenders senders;
   private final Map<Account, SubscriptionEntry> onwardReplies = new ConcurrentHashMap<>();
   private final AtomicBoolean slow = new AtomicBoolean();
   private volatile LinkSpec spec;
@@ -72,7 +71,6 @@ final class LinkSession implements LinkPort, SubscriptionOwner, WriteDeadline.Pe
 
   private byte[] replyPrefix = {};
   private int rank;
-  private boolean hasRemovedSender;
   private QueueFallback queueFallback;
   private volatile TracePeer peer;
   private Account counted; // whose messages and bytes the next two are
@@ -92,6 +90,7 @@ final class LinkSession implements LinkPort, SubscriptionOwner, WriteDeadline.Pe
     this.environment = environment;
     heap = environment.connections().subscriptions().share();
     this.links = links;
+    this.senders = new LinkSenders(this, environment.accounts().hooks());
     this.spec = spec;
     this.channel = channel;
     this.id = id;
@@ -177,28 +176,8 @@ final class LinkSession implements LinkPort, SubscriptionOwner, WriteDeadline.Pe
     links.introduced(this);
   }
 
-  /** A message of the other server, without a sender that this one cannot trust. */
-  Message verified(Message message) {
-    SenderRules rules =
-        message.headerLength() == 0 ? SenderRules.OFF : environment.accounts().hooks().senders();
-    if (!rules.isOn()) {
-      return message;
-    }
-    boolean isVerifying = heads().verifiesSenders();
-    if (isVerifying
-        && (leaf == null
-            || rules.trusts(leaf.session().authorization().grant(), leaf.isSolicited()))) {
-      return message;
-    }
-    Message bare = SenderHeaders.without(message);
-    if (bare != message && isVerifying && !hasRemovedSender) {
-      hasRemovedSender = true;
-      LOG.warn(
-          "{} - Messages of this leaf node connection lose their sender. To keep it, set {} in verified_sender",
-          label(),
-          leaf.isSolicited() ? "trust_remotes" : "trusted_leaf_users");
-    }
-    return bare;
+  LinkSenders senders() {
+    return senders;
   }
 
   /** Completes when the read that the link may be handling has ended. Thread: any. */

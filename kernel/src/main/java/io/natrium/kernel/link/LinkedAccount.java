@@ -216,7 +216,10 @@ final class LinkedAccount implements LinkAccount, Publisher {
 
   @Override
   public PublishResult publish(Message message, List<byte[]> queues) {
-    return publish(link.verified(message), Origin.ofPeer(message), queues, null);
+    Message verified = link.senders().verified(message);
+    return verified == null
+        ? PublishResult.NO_INTEREST
+        : publish(verified, Origin.ofPeer(verified), queues, null);
   }
 
   /** Publishes to some queue groups and some subscriptions; null stands for all of either. */
@@ -349,6 +352,7 @@ final class LinkedAccount implements LinkAccount, Publisher {
         || account == null
         || isLimitedIn(account)
         || isReturnedReply(first)
+        || link.senders().refuses(first)
         || payload != tail + Wire.digits(size) + 2
         || buffer[payload - 2] != '\r') {
       LinkAccount.super.publishRow(first, times, stride);

@@ -16,8 +16,6 @@ public final class ReservedSubjects {
   private static final byte[] SERVICE_REPLY = "_R_.".getBytes(US_ASCII);
   private static final byte[] SYSTEM_QUEUE = "_sys_".getBytes(US_ASCII);
 
-  private static final byte[] UNRELEASED = "$MQTT.qos2.in.".getBytes(US_ASCII);
-
   private ReservedSubjects() {}
 
   /**
@@ -51,11 +49,6 @@ public final class ReservedSubjects {
    */
   public static boolean needsAllPermissions(byte[] bytes, int offset, int length) {
     return length > 0 && bytes[offset] == '$' && startsWith(bytes, offset, length, MQTT);
-  }
-
-  /** True if what is sent to a subject is later published as the message of an MQTT client. */
-  public static boolean speaksForDevice(byte[] bytes, int offset, int length) {
-    return length > 0 && bytes[offset] == '$' && startsWith(bytes, offset, length, UNRELEASED);
   }
 
   /** True if a client may not join a queue group. */

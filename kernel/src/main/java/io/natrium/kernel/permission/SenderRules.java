@@ -1,10 +1,13 @@
 package io.natrium.kernel.permission;
 
+import static io.natrium.kernel.subject.WellKnownSubjects.MQTT_UNRELEASED;
+
 import io.natrium.kernel.interest.ByteKey;
 import io.natrium.kernel.permission.SenderSection.Entry;
 import io.natrium.spi.auth.Grant;
 import io.natrium.spi.session.Message;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -60,6 +63,36 @@ public final class SenderRules {
     for (Map.Entry<String, List<String>> account : subjects.entrySet()) {
       scopes.put(account.getKey(), new Scope(account.getValue()));
     }
+  }
+
+  /** Why the subjects of a client's message could forge a sender; empty if they could not. */
+  public static String forgery(Message message) {
+    if (hasLineEndInSubject(message)) {
+      return "verified_sender allows no line end in a subject";
+    }
+    return isUnreleased(message.buffer(), message.subjectOffset(), message.subjectLength())
+            || isUnreleased(message.buffer(), message.replyOffset(), message.replyLength())
+        ? "verified_sender reserves the subjects of QoS 2"
+        : "";
+  }
+
+  /** Streams write a subject into headers, where some clients begin a new line at a bare CR. */
+  public static boolean hasLineEndInSubject(Message message) {
+    byte[] bytes = message.buffer();
+    int end = message.subjectOffset() + message.subjectLength();
+    for (int at = message.subjectOffset(); at < end; at++) {
+      if (bytes[at] == '\r') {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** What is stored on such a subject is later published as the message of an MQTT client. */
+  private static boolean isUnreleased(byte[] bytes, int offset, int length) {
+    int prefix = MQTT_UNRELEASED.length;
+    return length > prefix
+        && Arrays.equals(bytes, offset, offset + prefix, MQTT_UNRELEASED, 0, prefix);
   }
 
   public boolean isOn() {

@@ -9,6 +9,7 @@ import io.natrium.kernel.interest.SubjectRule;
 import io.natrium.kernel.permission.LimitedReads;
 import io.natrium.kernel.permission.PublishGuard;
 import io.natrium.kernel.permission.ReservedSubjects;
+import io.natrium.kernel.permission.SenderRules;
 import io.natrium.kernel.route.Publication;
 import io.natrium.kernel.subject.Origin;
 import io.natrium.kernel.trace.MessageTrace;
@@ -122,8 +123,8 @@ public final class PublishPipeline {
         message = routed.message();
       }
     }
-    if (verifies && speaksForDevice(message)) {
-      deny(violation(message, "verified_sender reserves the subjects of MQTT's QoS 2"), traced);
+    if (verifies && !SenderRules.forgery(message).isEmpty()) {
+      refuse(message, SenderRules.forgery(message), traced);
       return PublishResult.DENIED;
     }
     boolean isStamped =
@@ -180,12 +181,6 @@ public final class PublishPipeline {
     Publication copy = new Publication();
     copy.encode(message);
     return copy;
-  }
-
-  private static boolean speaksForDevice(Message message) {
-    byte[] bytes = message.buffer();
-    return ReservedSubjects.speaksForDevice(bytes, message.subjectOffset(), message.subjectLength())
-        || ReservedSubjects.speaksForDevice(bytes, message.replyOffset(), message.replyLength());
   }
 
   private SenderStamp stamp() {
@@ -372,7 +367,9 @@ public final class PublishPipeline {
 
   private boolean mayNameSender(Message message) {
     return hooks.senders().isOn()
-        && (message.headerLength() > 0 || speaksForDevice(message) || stamp().covers(message));
+        && (message.headerLength() > 0
+            || !SenderRules.forgery(message).isEmpty()
+            || stamp().covers(message));
   }
 
   /** Messages of one form differ in their headers and payloads, which decide what they read. */

@@ -66,6 +66,9 @@ public final class WellKnownSubjects {
   /** The streams in which MQTT keeps sessions, messages and wills. */
   public static final byte[] MQTT = "$MQTT.".getBytes(US_ASCII);
 
+  /** The publishes with QoS 2 that their clients have yet to release. */
+  public static final byte[] MQTT_UNRELEASED = "$MQTT.qos2.in.".getBytes(US_ASCII);
+
   /** A domain's prefix may also stand before the subjects of buckets, which are no requests. */
   public static final Pattern JS_API_OF_ANY_DOMAIN =
       Pattern.compile("\\$JS\\.(API\\.|[^.]+\\.API\\.(?!\\$KV\\.|\\$OBJ\\.))");

@@ -240,6 +240,9 @@ class VerifiedSenderTest {
       ann.send(publish("orders.new", block));
       assertTrue(ann.line().contains("malformed"), block);
     }
+    ann.publish("other.a\rNatrium-Sender:boss", "");
+    assertEquals("-ERR 'Invalid Publish Subject'", ann.line()); // a pedantic client is only told so
+    assertTrue(ann.line().contains("no line end"));
     ann.publish("$MQTT.qos2.in.device.1", "");
     assertTrue(ann.line().contains("reserves the subjects"));
     ann.publish("orders.new", "x".repeat(room));
