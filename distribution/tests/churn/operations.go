@@ -73,8 +73,10 @@ func availableOperations() []operation {
 		{"migrate-plugin", 1, wholeServer, kind.isPublishedTo, migrating(turn.reloadPlugin)},
 	}
 	if !isCluster() {
+		all = append(all, operation{"bad-block", 1, wholeServer, nil, turn.spoilBlock})
+	}
+	if !isSupercluster() {
 		all = append(all, []operation{
-			{"bad-block", 1, wholeServer, nil, turn.spoilBlock},
 			{"declared-differs", 1, wholeServer, kind.isPublishedTo, holdingStream(turn.declareOtherwise)},
 			{"declared-delete", 2, wholeServer, kind.isPublishedTo, holdingStream(turn.deleteDeclared)},
 			{"declared-plugin", 1, wholeServer, kind.isPublishedTo, holdingStream(turn.deleteDeclaredBeforePlugin)},

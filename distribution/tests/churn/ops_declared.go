@@ -63,8 +63,11 @@ func (t turn) declareOtherwise() error {
 	return nil
 }
 
-func (t turn) deleteDeclared() error             { return t.deleteAmidReloads(t.reloadUnderLoad) }
-func (t turn) deleteDeclaredBeforePlugin() error { return t.deleteAmidReloads(t.reloadPlugin) }
+func (t turn) deleteDeclared() error { return t.deleteAmidReloads(t.reloadUnderLoad) }
+
+func (t turn) deleteDeclaredBeforePlugin() error {
+	return t.deleteAmidReloads(func() error { return t.reloadPluginOf(t.servers[0]) })
+}
 
 // deleteAmidReloads lets deletions race with a reload. The trigger must then bring back the stream and its consumers.
 func (t turn) deleteAmidReloads(trigger func() error) error {
@@ -74,11 +77,19 @@ func (t turn) deleteAmidReloads(trigger func() error) error {
 	t.awaitPass(t.reloadUnderLoad, "")
 	stop()
 	t.delete()
+	if t.isInDoubt.Load() { // a late deletion could hit the stream that the server creates
+		t.endRemoval(loss, unlimited)
+		t.startOver()
+		return errNoAnswer
+	}
 	t.awaitPass(trigger, fmt.Sprintf("%d created", 1+len(t.consumers)))
 	for _, c := range t.consumers {
 		t.require("find the declared "+c.String(), t.admin.api(c.subject("INFO"), nil, nil))
 	}
 	t.endRemoval(loss, 0)
+	if isCluster() {
+		t.awaitReplicas(*replicas)
+	}
 	if t.copy != nil && t.copy.role == mirror { // a mirror does not follow a new origin
 		t.copy.recreate(0)
 	}

@@ -30,8 +30,9 @@ func (t turn) reloadBriefly(accounts map[string]bool) error {
 	return nil
 }
 
-func (t turn) reloadPlugin() error {
-	s := pick(t.choices, t.servers...)
+func (t turn) reloadPlugin() error { return t.reloadPluginOf(pick(t.choices, t.servers...)) }
+
+func (t turn) reloadPluginOf(s *server) error {
 	system, idle := t.connect(s, systemAccount), t.connect(s, idleAccount)
 	if t.hasFailed() {
 		return nil

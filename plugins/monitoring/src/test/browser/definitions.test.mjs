@@ -1,4 +1,4 @@
-import { SECOND, fill, startServer } from './servers.mjs';
+import { PASSWORD, SECOND, fill, startServer } from './servers.mjs';
 import { button, card, downloaded, go, openAs, picture, review, scenario, see } from './browser.mjs';
 import { readFileSync, writeFileSync } from 'node:fs';
 import assert from 'node:assert/strict';
@@ -95,6 +95,19 @@ scenario('an import applies what it has shown, and says what it could not', asyn
   await button(page, 'Done').click();
   await button(page, 'Export').click();
   assert.match(String(await downloaded(page, button(page, 'Download'))), /"max_msgs": 9007199254740993,[^}]*"max_age": 31536000000000001/);
+});
+
+scenario('the overview lists declarations that are missing or differ', async () => {
+  const declaring = await startServer({
+    accounts: `accounts { APP { jetstream { streams: [{name: GONE}, {name: EDITED}] }, users: [{user: app, password: ${PASSWORD}}] } }`,
+  });
+  await declaring.cli('app', 'stream', 'rm', 'GONE', '--force');
+  await declaring.cli('app', 'stream', 'edit', 'EDITED', '--max-msgs=7', '--force');
+  const page = await openAs(declaring, 'app');
+  for (const text of ['Declared stream GONE is missing', 'Declared stream EDITED differs from its declaration', '"max_msgs" is 7, declared -1']) await see(page, text);
+  await picture(page, 'declarations');
+  await go(page, 'streams');
+  await see(page, '2 warnings');
 });
 
 scenario('an import has the permissions of its user', async () => {

@@ -14,6 +14,15 @@ config:
       balance: leaders
       # NACK and Terraform would take each change of natrium.waits_for for drift.
       waits_for_in_config: false
+      # The servers create these if they are missing, so you need no set-up job. Remove the "# " to use them.
+      # streams:
+      #   - name: ORDERS
+      #     subjects: ["orders.>"]
+      #     num_replicas: 3
+      #     max_age: 168h
+      #     max_bytes: 1GB
+      #     consumers: [{name: billing, ack_wait: 30s}]
+      # kv_buckets: [{bucket: settings, history: 5, num_replicas: 3}]
 
 container:
   image:

@@ -301,7 +301,14 @@ public final class JetStreamPlugin implements ServerPlugin {
         new MachineLimits(() -> options, store, context.executors().memory().total());
     RunningJetStream made =
         new RunningJetStream(
-            context, () -> profile.orElseThrow(), bounded, store, journals, this::archive, kernel);
+            context,
+            () -> profile.orElseThrow(),
+            bounded,
+            store,
+            journals,
+            this::archive,
+            kernel,
+            routes);
     try {
       made.open(context, store, bounded.get(), context.executors().serial("resume"));
     } catch (IOException | RuntimeException | Error e) {
@@ -339,11 +346,11 @@ public final class JetStreamPlugin implements ServerPlugin {
     claim = Optional.empty();
   }
 
-  /** Blocks without the lock, so that a stop need not wait. A later reload brings its own pass. */
+  /** May block, so it runs without the lock. A later reload brings its own pass. */
   private void provideDeclared() {
     JetStreamOptions wanted = options;
     RunningJetStream open = running;
-    if (open != null && wanted.enabled() && !wanted.declared().isEmpty()) {
+    if (open != null && wanted.enabled()) {
       open.provide(wanted.declared(), () -> !isEnding && options.equals(wanted));
     }
   }

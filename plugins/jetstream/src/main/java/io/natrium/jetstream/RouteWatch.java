@@ -3,17 +3,26 @@ package io.natrium.jetstream;
 import io.natrium.spi.Registration;
 import io.natrium.spi.json.JsonObject;
 import io.natrium.spi.link.ClusterGossip;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
-/** Hands over the leaders before the plugin {@code cluster} closes its routes. Thread: any. */
+/**
+ * Knows the servers that routes lead to, and hands over the leaders before the plugin {@code
+ * cluster} closes the routes. Thread: any.
+ */
 @NullMarked
 final class RouteWatch implements ClusterGossip.Listener {
 
   private final Supplier<Optional<RunningJetStream>> running;
+  private final Map<String, String> connected = new ConcurrentHashMap<>();
+  private volatile Optional<ClusterGossip> followed = Optional.empty();
   private Registration listening = () -> {};
 
   RouteWatch(Supplier<Optional<RunningJetStream>> running) {
@@ -23,7 +32,19 @@ final class RouteWatch implements ClusterGossip.Listener {
   /** Listens to another run of that plugin, or to none. */
   synchronized void follow(Optional<ClusterGossip> gossip) {
     listening.close();
+    followed = Optional.empty();
+    connected.clear();
     listening = gossip.isPresent() ? gossip.get().listen(this) : () -> {};
+    followed = gossip;
+  }
+
+  /** The configured and the connected servers; empty while that plugin is not running. */
+  Optional<List<String>> servers() {
+    return followed.map(
+        gossip ->
+            Stream.concat(gossip.configuredServers().stream(), connected.values().stream())
+                .distinct()
+                .toList());
   }
 
   @Override
@@ -34,11 +55,11 @@ final class RouteWatch implements ClusterGossip.Listener {
 
   @Override
   public void joined(String serverId, JsonObject info) {
-    // JetStream knows its peers from their heartbeats
+    connected.put(serverId, info.text("server_name", serverId));
   }
 
   @Override
   public void left(String serverId) {
-    // likewise
+    connected.remove(serverId);
   }
 }

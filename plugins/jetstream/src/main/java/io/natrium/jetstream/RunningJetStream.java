@@ -10,8 +10,8 @@ import io.natrium.jetstream.config.Feature;
 import io.natrium.jetstream.consumer.ConsumerDirectory;
 import io.natrium.jetstream.consumer.HostedConsumers;
 import io.natrium.jetstream.consumer.protocol.AckForm;
+import io.natrium.jetstream.declared.Declarations;
 import io.natrium.jetstream.declared.DeclaredStream;
-import io.natrium.jetstream.declared.Provisioning;
 import io.natrium.jetstream.heap.CappedHeap;
 import io.natrium.jetstream.host.StreamHost;
 import io.natrium.jetstream.meta.StreamId;
@@ -46,6 +46,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BiFunction;
@@ -77,6 +78,7 @@ final class RunningJetStream {
   private final Pause pause;
   private final BackupWorkers backups;
   private final JetStreamApi api;
+  private final Declarations declarations;
   private final Sandboxes sandboxes;
   private final Optional<JetStreamCluster> cluster;
   private final List<Registration> services = new ArrayList<>();
@@ -97,7 +99,8 @@ final class RunningJetStream {
       Path directory,
       JournalProvider journals,
       Archives archives,
-      KernelServices kernel) {
+      KernelServices kernel,
+      RouteWatch routes) {
     pause = context.sessions().pause();
     sandboxes = new Sandboxes(context);
     memory = context.executors().memory().scope();
@@ -134,6 +137,7 @@ final class RunningJetStream {
                     streams,
                     accounts,
                     kernel::foreignClusters,
+                    routes::servers,
                     kernel::isServerReady))
             : Optional.empty();
     cluster.ifPresent(joined -> connect(consumers, joined));
@@ -148,11 +152,12 @@ final class RunningJetStream {
     streams.use(meter.around(journals));
 
     backups = new BackupWorkers(context.executors().pool("backup", BACKUPS), directory.getParent());
+    ScheduledExecutorService answering = context.executors().pool("api", 1);
     api =
         new JetStreamApi(
             context.server(),
             context.sessions(),
-            context.executors().pool("api", 1),
+            answering,
             context.executors().pool("listing", 1),
             memory,
             backups,
@@ -160,6 +165,8 @@ final class RunningJetStream {
             accounts,
             consumers.problems(),
             cluster);
+    declarations =
+        new Declarations(new OwnRequests(), context.executors().pool("declared", 1), answering);
   }
 
   /** Recovers the streams, and serves clients. After a failure, call {@link #abort}. Blocks. */
@@ -278,6 +285,7 @@ final class RunningJetStream {
     services.add(monitoring.describe("journal", meter::describe));
     services.add(monitoring.describe("jetstream_heap", streams.heap()::describe));
     services.add(monitoring.describe("archive", streams.archiving()::describe));
+    services.add(monitoring.describe("declarations", declarations::describe));
     services.add(monitoring.health("journal", meter));
     services.add(monitoring.health("shards", streams));
     services.add(monitoring.health("losses", streams::loss));
@@ -304,10 +312,32 @@ final class RunningJetStream {
   }
 
   /**
-   * Creates the declared streams that are missing, while {@code isCurrent}. Blocks. Thread: any.
+   * Creates the declared streams that are missing, while {@code isCurrent}. Blocks, except in a
+   * cluster, whose other servers may only start once this one is ready. Thread: any.
    */
   void provide(List<DeclaredStream> declared, BooleanSupplier isCurrent) {
-    new Provisioning(api::ask, isCurrent).run(declared);
+    declarations.apply(declared, isCurrent, cluster.isEmpty());
+  }
+
+  /** The API, as the declarations use it. */
+  private final class OwnRequests implements Declarations.Api {
+    @Override
+    public CompletableFuture<String> ask(String account, String subject, String body) {
+      // A server of a cluster takes over its memory streams only at the end of a reload's pause.
+      return cluster.isEmpty()
+          ? api.ask(account, subject, body)
+          : pause
+              .whenOver()
+              .thenCompose(over -> api.ask(account, subject, body))
+              .toCompletableFuture();
+    }
+
+    @Override
+    public CompletableFuture<Optional<String>> obstacle() {
+      return cluster
+          .map(JetStreamCluster::openOffer)
+          .orElseGet(() -> CompletableFuture.completedFuture(Optional.empty()));
+    }
   }
 
   /** Makes other servers the leaders, before a planned stop. The stage does not fail. */
@@ -352,6 +382,7 @@ final class RunningJetStream {
   }
 
   private CompletionStage<Void> end() {
+    declarations.close();
     services.forEach(Registration::close);
     cluster.ifPresent(JetStreamCluster::stop);
     CompletionStage<Void> stored = streams.close().runAfterBoth(sandboxes.close(), () -> {});

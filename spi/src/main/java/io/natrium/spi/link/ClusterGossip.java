@@ -3,6 +3,7 @@ package io.natrium.spi.link;
 import io.natrium.spi.Registration;
 import io.natrium.spi.Stable;
 import io.natrium.spi.json.JsonObject;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -49,4 +50,14 @@ public interface ClusterGossip {
 
   /** Tells a listener the servers that there are, then each change. */
   Registration listen(Listener listener);
+
+  /**
+   * For each configured route, the {@code server_name} of the server that has last answered there,
+   * or its host and port if none has. A route to this server itself gives its own name.
+   *
+   * @since 1.3
+   */
+  default List<String> configuredServers() {
+    return List.of();
+  }
 }

@@ -72,7 +72,6 @@ public final class ClusterMesh implements Mesh {
     this.clusterName = clusterName;
     this.ownInfo = ownInfo;
     this.table = new RouteTable(context.server().id(), context.server().name());
-    this.gossip = new Gossip(ownInfo, table);
     this.dialer =
         new RouteDialer(
             new DialThread(executor, context.transports()),
@@ -81,6 +80,7 @@ public final class ClusterMesh implements Mesh {
             id -> table.missing(id, rule()),
             target -> new RouteConnection(this, target),
             context.server().id());
+    this.gossip = new Gossip(ownInfo, table, dialer);
     this.addresses = new ClientAddresses(context.links());
     this.login = login;
     this.others =

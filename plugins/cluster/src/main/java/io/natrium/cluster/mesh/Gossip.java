@@ -17,10 +17,12 @@ final class Gossip implements ClusterGossip {
 
   private final OwnInfo ownInfo;
   private final RouteTable table;
+  private final RouteDialer dialer;
   private final Map<String, RouteInfo> servers = new HashMap<>();
   private final List<ClusterGossip.Listener> listeners = new CopyOnWriteArrayList<>();
 
-  Gossip(OwnInfo ownInfo, RouteTable table) {
+  Gossip(OwnInfo ownInfo, RouteTable table, RouteDialer dialer) {
+    this.dialer = dialer;
     this.ownInfo = ownInfo;
     this.table = table;
   }
@@ -46,6 +48,11 @@ final class Gossip implements ClusterGossip {
     listeners.add(listener);
     servers.forEach((id, info) -> listener.joined(id, info.fields()));
     return () -> listeners.remove(listener);
+  }
+
+  @Override
+  public List<String> configuredServers() {
+    return dialer.configuredServers();
   }
 
   synchronized void joined(RouteInfo info) {

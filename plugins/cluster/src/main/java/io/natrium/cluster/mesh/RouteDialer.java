@@ -16,7 +16,9 @@ import java.net.InetAddress;
 import java.net.NetworkInterface;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -74,6 +76,9 @@ final class RouteDialer {
   private final CountDownLatch firstAttempts = new CountDownLatch(1);
   private final List<Goal> goals = new ArrayList<>();
 
+  /** The names of the servers that have answered at configured routes. */
+  private final Map<LinkUrl, String> answered = new ConcurrentHashMap<>();
+
   /**
    * Makes a dialer.
    *
@@ -100,6 +105,7 @@ final class RouteDialer {
   void configured(List<LinkUrl> routes) {
     thread.run(
         () -> {
+          answered.keySet().retainAll(routes);
           goals.removeIf(goal -> goal.explicit && !routes.contains(goal.url) && end(goal));
           for (LinkUrl url : routes) {
             if (goals.stream().noneMatch(goal -> goal.explicit && goal.url.equals(url))) {
@@ -108,6 +114,20 @@ final class RouteDialer {
           }
           noteAttempts();
         });
+  }
+
+  /** The server behind each configured route, or its address if none has answered there. */
+  List<String> configuredServers() {
+    return options.get().routes().stream()
+        .map(url -> answered.getOrDefault(url, url.toString()))
+        .toList();
+  }
+
+  private void identified(Goal goal, RouteInfo server) {
+    goal.serverId = server.id();
+    if (goal.explicit) {
+      answered.put(goal.url, server.name().isEmpty() ? server.id() : server.name());
+    }
   }
 
   /** Blocks until each configured server has answered or failed once, for less than a second. */
@@ -264,7 +284,7 @@ final class RouteDialer {
             if (route.target().filter(target -> target.url() == goal.url).isPresent()) {
               attempted(goal);
               goal.backoff.succeeded();
-              goal.serverId = route.info().id();
+              identified(goal, route.info());
               goal.address = route.channel().peer().attributes().get(PeerInfo.ADDRESS);
               next(goal);
             }
@@ -288,6 +308,7 @@ final class RouteDialer {
     } else if (opened && id.equals(ownId)) {
       LOG.debug("Detected route to self, ignoring {}", goal.url);
       attempted(goal);
+      identified(goal, route.info());
       goals.remove(goal);
       end(goal);
     } else if (opened && goal.busy && id.isEmpty()) {
@@ -297,6 +318,9 @@ final class RouteDialer {
       if (opened) {
         attempted(goal);
         goal.serverId = id;
+      }
+      if (opened && !id.isEmpty()) {
+        identified(goal, route.info());
       }
       if (refused) {
         goal.address = null;

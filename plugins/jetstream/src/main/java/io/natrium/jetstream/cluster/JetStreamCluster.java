@@ -66,6 +66,7 @@ public final class JetStreamCluster {
   private final MetaMembership membership;
   private final Decisions decisions;
   private final Reconciler reconciler;
+  private final OpenOffers offers;
   private final DurableRecorder durables;
   private final StreamLeaders leaders;
   private final Leadership leadership;
@@ -97,6 +98,8 @@ public final class JetStreamCluster {
    *
    * @param options in force
    * @param host not opened yet
+   * @param routed the servers that routes lead to, by name or else by address; empty while the
+   *     plugin {@code cluster} is not running
    */
   public JetStreamCluster(
       PluginContext context,
@@ -105,6 +108,7 @@ public final class JetStreamCluster {
       ReplicaHost host,
       LocalAccounts local,
       GatewayDomains domains,
+      Supplier<Optional<List<String>>> routed,
       BooleanSupplier isServerReady) {
     this.server = context.server();
     this.profile = profile;
@@ -138,17 +142,14 @@ public final class JetStreamCluster {
             replicas,
             new ReplicaSizes(peers, calls, replicas, host),
             local);
+    Census census = new Census(system, peers, domains, control);
     membership =
-        new MetaMembership(
-            node.meta(),
-            peers,
-            new Census(system, peers, domains, control),
-            () -> options.get().cluster(),
-            control);
+        new MetaMembership(node.meta(), peers, census, () -> options.get().cluster(), control);
     decisions = new Decisions(node, membership);
     durables = new DurableRecorder(node, decisions);
     Foundings foundings = new Foundings(node);
     reconciler = new Reconciler(node, decisions, durables, foundings);
+    offers = new OpenOffers(node, reconciler, census, routed);
     admission =
         new Admission(
             node, reconciler, durables.catchUp(), host, membership.notices(), isServerReady);
@@ -221,7 +222,8 @@ public final class JetStreamCluster {
             node.state().durablesSince(),
             membership.notices().outgoing(),
             membership.notices().needsCatchUp(),
-            node.meta().isEmpty());
+            node.meta().isEmpty(),
+            offers.own());
     String cluster = profile.get().cluster();
     return new Peer(
         server.name(),
@@ -357,6 +359,11 @@ public final class JetStreamCluster {
         .map(stream -> node.obstacle(stream.peers(), feature))
         .orElseGet(
             () -> Optional.of(feature.key() + " needs the replicas of the stream to be known"));
+  }
+
+  /** Why a new stream could take the place of one that a server has yet to offer, if it could. */
+  public CompletableFuture<Optional<String>> openOffer() {
+    return CompletableFuture.supplyAsync(offers::obstacle, control);
   }
 
   /** Whether all servers with JetStream support a feature. Thread: any. */

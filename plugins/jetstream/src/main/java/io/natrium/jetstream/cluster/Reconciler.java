@@ -103,6 +103,17 @@ final class Reconciler {
             });
   }
 
+  /** Whether this server may have a stream that the cluster has yet to adopt. */
+  boolean mayOffer() {
+    return node.meta().hasSynced()
+        ? waiting.stream().anyMatch(id -> awaitsOffer(id) && !isBuried(id))
+        : !node.replicas().all().isEmpty();
+  }
+
+  private boolean awaitsOffer(StreamId id) {
+    return node.replica(id).isPresent() && node.state().stream(id).isEmpty();
+  }
+
   /** Looks again at the streams that wait for something. */
   void tick() {
     if (node.meta().hasSynced()) {
@@ -135,9 +146,8 @@ final class Reconciler {
     }
     if (next(id).isEmpty()) {
       failures.remove(id);
-      boolean awaitsOffer = node.replica(id).isPresent() && node.state().stream(id).isEmpty();
       if (!isUnassigned(id)
-          && !awaitsOffer
+          && !awaitsOffer(id)
           && !node.hasDiverged(id)
           && assignment(id).flatMap(Assignment::change).isEmpty()) {
         waiting.remove(id);

@@ -24,6 +24,9 @@ public enum Feature {
   /** Dates of messages that step back with the clock. No metadata switches them on. */
   CLOCK_STEPS("natrium.clock_steps", false),
 
+  /** Heartbeats that tell of streams to adopt. No metadata switches them on. */
+  OPEN_OFFERS("natrium.open_offers", false),
+
   /** Consumers that keep the order of each key. */
   ORDER_BY("natrium.order_by", false),
 

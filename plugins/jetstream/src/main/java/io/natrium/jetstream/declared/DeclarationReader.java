@@ -38,11 +38,12 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 
 /**
- * Reads declarations, and checks them as the API of a server with an empty store would. Thread:
- * whoever reads the configuration.
+ * Reads declarations, and checks them as the API of a server or cluster without streams would.
+ * Thread: whoever reads the configuration.
  */
 public final class DeclarationReader {
 
@@ -67,14 +68,16 @@ public final class DeclarationReader {
   }
 
   private final ServerLimits server;
+  private final boolean isClustered;
   private final Problems problems;
 
   /** Bytes that the streams of all accounts so far reserve. */
   private final Map<Storage, Long> reserved = new EnumMap<>(Storage.class);
 
   /** Makes a reader for all accounts of one configuration. */
-  public DeclarationReader(ServerLimits server, Problems problems) {
+  public DeclarationReader(ServerLimits server, boolean isClustered, Problems problems) {
     this.server = server;
+    this.isClustered = isClustered;
     this.problems = problems;
   }
 
@@ -93,8 +96,10 @@ public final class DeclarationReader {
                     : each.config().sources().isEmpty() ? 0 : 1));
 
     Checked all = new Checked(new TreeMap<>());
-    StreamRules rules =
-        new StreamRules(server, limits, all, Optional.of(kind -> reserved.getOrDefault(kind, 0L)));
+    // In a cluster, only the meta leader knows which servers have room.
+    Optional<ToLongFunction<Storage>> taken =
+        isClustered ? Optional.empty() : Optional.of(kind -> reserved.getOrDefault(kind, 0L));
+    StreamRules rules = new StreamRules(server, limits, all, taken);
     List<Written> valid = new ArrayList<>();
     for (Written each : written) {
       check(each, rules)
@@ -216,7 +221,7 @@ public final class DeclarationReader {
     }
     long max = server.max(config.storage());
     long taken = reserved.getOrDefault(config.storage(), 0L);
-    if (max >= 0 && ArchivePolicy.reservedBytes(config) > max - taken) {
+    if (!isClustered && max >= 0 && ArchivePolicy.reservedBytes(config) > max - taken) {
       return "; %s is %s bytes, of which other declared streams reserve %s"
           .formatted(memory ? "max_memory_store" : "max_file_store", max, taken);
     }
@@ -267,7 +272,7 @@ public final class DeclarationReader {
       return Optional.empty();
     }
     try {
-      ErrorCode.STREAM_REPLICAS_NOT_SUPPORTED.when(written.numReplicas() > 1);
+      ErrorCode.STREAM_REPLICAS_NOT_SUPPORTED.when(!isClustered && written.numReplicas() > 1);
       ConsumerConfig config = rules.check(written, false);
       for (int max : List.of(rules.maxConsumers(config), rules.maxInTier(config))) {
         ErrorCode.MAXIMUM_CONSUMERS_LIMIT.when(max > 0 && others.size() >= max);

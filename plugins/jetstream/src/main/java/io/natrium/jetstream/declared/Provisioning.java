@@ -1,19 +1,18 @@
 package io.natrium.jetstream.declared;
 
 import io.natrium.jetstream.config.ApiException;
-import io.natrium.jetstream.config.ConsumerConfigJson;
 import io.natrium.jetstream.config.ErrorCode;
-import io.natrium.jetstream.config.JsonFields;
-import io.natrium.jetstream.config.StreamConfigJson;
-import io.natrium.spi.config.Position;
+import io.natrium.jetstream.declared.Asset.Name;
+import io.natrium.jetstream.declared.Findings.Finding;
+import io.natrium.jetstream.declared.Findings.State;
 import io.natrium.spi.json.JsonObject;
 import io.natrium.spi.json.JsonOut;
-import io.natrium.spi.wire.Quoted;
 import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -24,193 +23,254 @@ import org.slf4j.LoggerFactory;
 
 /**
  * One pass over the declarations. It asks the API only for information and for creations, which
- * change nothing that exists, whatever clients do meanwhile. Owned by the thread that runs it.
+ * change nothing that exists, whatever clients and other servers do meanwhile. Each asset gets one
+ * final outcome, so what a client deletes afterwards stays deleted until the next pass.
+ *
+ * <p>Owned by the thread that runs its current round; any thread may describe or review it.
  */
-public final class Provisioning {
-
-  /** The JetStream API. */
-  @FunctionalInterface
-  public interface Api {
-
-    /** Answers a request whose subject lacks the prefix. A rejection fails the future. */
-    CompletableFuture<String> ask(String account, String subject, String body);
-  }
+final class Provisioning {
 
   private enum Outcome {
+    /** The only one that can change: the next round tries again. */
+    WAITING,
     CREATED,
     SAME,
     DIFFERENT,
     SKIPPED
   }
 
-  private enum Kind {
-    STREAM(ErrorCode.STREAM_NOT_FOUND),
-    CONSUMER(ErrorCode.CONSUMER_NOT_FOUND);
-
-    final int missing;
-
-    Kind(ErrorCode missing) {
-      this.missing = missing.number();
-    }
-  }
-
-  /** A stream or consumer, with its name in subjects and its JSON. */
-  private record Asset(
-      Kind kind, String account, String path, Position position, String request, String config) {
-
-    @Override
-    public String toString() {
-      return "%s %s of account %s (%s)"
-          .formatted(JsonFields.text(kind), Quoted.of(path), Quoted.of(account), position);
-    }
-  }
-
   private static final Logger LOG = LoggerFactory.getLogger(Provisioning.class);
   private static final long PATIENCE_SECONDS = 60;
+  private static final String UNTIL_RELOAD = "a reload of the configuration creates it";
 
-  /** The errors of a stream or consumer that a client creates, restores or deletes meanwhile. */
-  private static final Set<Integer> RACES =
-      Set.of(
-          ErrorCode.STREAM_NAME_IN_USE.number(),
-          ErrorCode.STREAM_NOT_FOUND.number(),
-          ErrorCode.CONSUMER_ALREADY_EXISTS.number());
+  /** The errors of a stream or consumer that somebody else creates or restores meanwhile. */
+  private static final List<ErrorCode> TAKEN =
+      List.of(ErrorCode.STREAM_NAME_IN_USE, ErrorCode.CONSUMER_ALREADY_EXISTS);
 
-  private final Api api;
-  private final BooleanSupplier isCurrent;
-  private final Map<Outcome, Integer> counts = new EnumMap<>(Outcome.class);
+  /** The errors that end when leaders are elected, or other servers start, reload or upgrade. */
+  private static final List<ErrorCode> TEMPORARY =
+      List.of(
+          ErrorCode.CLUSTER_NOT_AVAILABLE,
+          ErrorCode.CLUSTER_NOT_LEADER,
+          ErrorCode.CLUSTER_NO_PEERS,
+          ErrorCode.STREAM_OFFLINE,
+          ErrorCode.CONSUMER_OFFLINE,
+          ErrorCode.NOT_ENABLED_FOR_ACCOUNT,
+          ErrorCode.REQUIRED_API_LEVEL);
 
-  /** Makes a pass that ends early once {@code isCurrent} is false. */
-  public Provisioning(Api api, BooleanSupplier isCurrent) {
+  private final Declarations.Api api;
+  private final BooleanSupplier isWanted;
+  private final List<Asset> assets;
+  private final Findings findings;
+  private final Map<Name, Outcome> outcomes = new HashMap<>();
+  private volatile boolean isReplaced;
+
+  /** Makes a pass that ends early once {@code isWanted} is false. */
+  Provisioning(Declarations.Api api, List<DeclaredStream> streams, BooleanSupplier isWanted) {
     this.api = api;
-    this.isCurrent = isCurrent;
+    this.isWanted = isWanted;
+    assets = Asset.inOrder(streams);
+    findings = new Findings(assets);
   }
 
-  /** Creates what is missing, and logs what differs or fails. Blocks. */
-  public void run(List<DeclaredStream> streams) {
-    try {
-      provideAll(streams);
-      if (isCurrent.getAsBoolean()) {
-        LOG.info(
-            "Declared streams and consumers: {} created, {} as declared, {} different, {} skipped",
-            count(Outcome.CREATED),
-            count(Outcome.SAME),
-            count(Outcome.DIFFERENT),
-            count(Outcome.SKIPPED));
+  boolean isCurrent() {
+    return !isReplaced && isWanted.getAsBoolean();
+  }
+
+  /** Makes no further request. Thread: any. */
+  void end() {
+    isReplaced = true;
+  }
+
+  int size() {
+    return assets.size();
+  }
+
+  void describe(JsonOut out) {
+    findings.describe(out);
+  }
+
+  /**
+   * Creates what is missing and has no outcome yet, and looks again at the rest. Blocks.
+   *
+   * @return why some assets need another round; empty once all have an outcome
+   */
+  Optional<String> round() throws InterruptedException {
+    List<String> waits = new ArrayList<>();
+    for (Asset asset : assets) {
+      if (!isCurrent()) {
+        return Optional.empty();
       }
-    } catch (TimeoutException stalled) {
-      LOG.error(
-          "The store gave no answer for {} s; reload to create the remaining declared streams",
-          PATIENCE_SECONDS);
-    } catch (InterruptedException stopped) {
-      Thread.currentThread().interrupt();
-    }
-  }
-
-  private int count(Outcome outcome) {
-    return counts.getOrDefault(outcome, 0);
-  }
-
-  /** Consumers follow their stream at once, because an interest stream keeps nothing until then. */
-  private void provideAll(List<DeclaredStream> streams)
-      throws InterruptedException, TimeoutException {
-    List<Asset> needOtherStreams = new ArrayList<>();
-    for (DeclaredStream stream : streams) {
-      if (provide(asset(stream)) == Outcome.SKIPPED) {
-        counts.merge(Outcome.SKIPPED, stream.consumers().size(), Integer::sum);
-        continue;
-      }
-      for (DeclaredStream.Consumer consumer : stream.consumers()) {
-        if (consumer.config().deadLetterStream().isEmpty()) {
-          provide(asset(stream, consumer));
+      Name name = asset.name();
+      try {
+        if (outcomes.getOrDefault(name, Outcome.WAITING) != Outcome.WAITING) {
+          get(review(asset));
         } else {
-          needOtherStreams.add(asset(stream, consumer));
+          outcomes.put(name, provide(asset));
         }
+      } catch (TimeoutException stalled) {
+        return Optional.of("JetStream gave no answer for " + PATIENCE_SECONDS + " s");
+      } catch (ExecutionException failure) {
+        outcomes.put(name, failed(asset, failure));
+      }
+      if (outcomes.get(name) == Outcome.WAITING) {
+        waits.add(findings.of(name).reason());
       }
     }
-    for (Asset consumer : needOtherStreams) {
-      provide(consumer);
+    if (waits.isEmpty() && isCurrent()) {
+      summarize();
     }
+    return waits.stream().findFirst();
   }
 
-  private static Asset asset(DeclaredStream stream) {
-    JsonOut config = new JsonOut();
-    StreamConfigJson.write(stream.config(), config);
-    String json = config.text();
-    return new Asset(
-        Kind.STREAM, stream.account(), stream.config().name(), stream.position(), json, json);
+  private void summarize() {
+    Map<Outcome, Integer> counts = new EnumMap<>(Outcome.class);
+    outcomes.values().forEach(each -> counts.merge(each, 1, Integer::sum));
+    LOG.info(
+        "Declared streams and consumers: {} created, {} as declared, {} different, {} skipped",
+        counts.getOrDefault(Outcome.CREATED, 0),
+        counts.getOrDefault(Outcome.SAME, 0),
+        counts.getOrDefault(Outcome.DIFFERENT, 0),
+        counts.getOrDefault(Outcome.SKIPPED, 0));
   }
 
-  private static Asset asset(DeclaredStream stream, DeclaredStream.Consumer consumer) {
-    String name = stream.config().name();
-    JsonOut request = new JsonOut().beginObject().name("stream_name").value(name);
-    ConsumerConfigJson.write(
-        consumer.written(), request.name("action").value("create").name("config"));
-    JsonOut config = new JsonOut();
-    ConsumerConfigJson.write(consumer.config(), config);
-    return new Asset(
-        Kind.CONSUMER,
-        stream.account(),
-        name + '.' + consumer.config().name(),
-        consumer.position(),
-        request.endObject().text(),
-        config.text());
-  }
-
-  private Outcome provide(Asset asset) throws InterruptedException, TimeoutException {
-    Outcome outcome = Outcome.SKIPPED;
-    try {
-      outcome = isCurrent.getAsBoolean() ? compareOrCreate(asset) : outcome;
-    } catch (ExecutionException failure) {
-      report(asset, failure);
-    }
-    counts.merge(outcome, 1, Integer::sum);
-    return outcome;
-  }
-
-  private void report(Asset asset, ExecutionException failure) {
-    if (!isCurrent.getAsBoolean()) {
-      LOG.debug("The declared {} is left to the next pass", asset, failure);
-    } else if (!(failure.getCause() instanceof ApiException refusal)) {
-      LOG.error("Cannot provide the declared {}", asset, failure);
-    } else if (RACES.contains(refusal.error().errCode())) {
-      LOG.warn("Skipped the declared {}: a client is creating, restoring or deleting it", asset);
-    } else {
-      LOG.error(
-          "Cannot provide the declared {}: {} ({})",
-          asset,
-          refusal.getMessage(),
-          refusal.error().errCode());
-    }
-  }
-
-  private Outcome compareOrCreate(Asset asset)
+  private Outcome provide(Asset asset)
       throws InterruptedException, TimeoutException, ExecutionException {
-    JsonObject existing;
+    if (asset.kind() == Asset.Kind.CONSUMER) {
+      Outcome ofStream = outcomes.get(new Name(asset.account(), asset.stream()));
+      if (ofStream == Outcome.SKIPPED || ofStream == Outcome.WAITING) {
+        findings.note(asset, findings.of(new Name(asset.account(), asset.stream())));
+        return ofStream;
+      }
+    }
+    Optional<Outcome> existing = get(compare(asset));
+    return existing.isPresent() ? existing.get() : create(asset);
+  }
+
+  private Outcome create(Asset asset)
+      throws InterruptedException, TimeoutException, ExecutionException {
+    Optional<String> obstacle =
+        asset
+            .after()
+            .filter(other -> outcomes.get(new Name(asset.account(), other)) == Outcome.WAITING)
+            .map(other -> "it needs the stream " + other);
+    if (obstacle.isEmpty() && asset.kind() == Asset.Kind.STREAM) {
+      obstacle = get(api.obstacle());
+    }
+    if (obstacle.isPresent()) {
+      findings.note(asset, new Finding(State.MISSING, obstacle.get()));
+      return Outcome.WAITING;
+    }
+    findings.note(asset, new Finding(State.MISSING, "it is being created"));
     try {
-      existing = JsonObject.read(ask(asset, "INFO", "")).object("config");
+      get(api.ask(asset.account(), asset.subject("CREATE"), asset.request()));
     } catch (ExecutionException failure) {
-      if (!(failure.getCause() instanceof ApiException refusal)
-          || refusal.error().errCode() != asset.kind().missing) {
+      if (!isAny(TAKEN, failure)) {
         throw failure;
       }
-      ask(asset, "CREATE", asset.request());
-      LOG.info("Created the declared {}", asset);
-      return Outcome.CREATED;
+      return get(compare(asset)).orElseThrow(() -> failure);
     }
-    List<String> differences = Differences.between(existing, JsonObject.read(asset.config()));
+    LOG.info("Created the declared {}", asset);
+    findings.note(asset, Finding.AS_DECLARED);
+    return Outcome.CREATED;
+  }
+
+  private Outcome failed(Asset asset, ExecutionException failure) {
+    if (!isCurrent()) {
+      LOG.debug("The declared {} is left to the next pass", asset, failure);
+      return Outcome.WAITING;
+    }
+    String reason = reason(failure);
+    if (isAny(TEMPORARY, failure)) {
+      findings.note(asset, new Finding(findings.of(asset.name()).state(), reason));
+      return Outcome.WAITING;
+    }
+    State state = findings.of(asset.name()).state();
+    if (isAny(TAKEN, failure) || ErrorCode.STREAM_NOT_FOUND.isCauseOf(failure.getCause())) {
+      state = State.MISSING;
+      LOG.warn("Skipped the declared {}: a client is creating, restoring or deleting it", asset);
+      reason = UNTIL_RELOAD;
+    } else if (failure.getCause() instanceof ApiException) {
+      LOG.error("Cannot provide the declared {}: {}", asset, reason);
+    } else {
+      LOG.error("Cannot provide the declared {}", asset, failure);
+    }
+    findings.note(asset, new Finding(state, reason));
+    return Outcome.SKIPPED;
+  }
+
+  /** Follows what clients do to the assets, once all have their outcomes. Does not block. */
+  CompletableFuture<Void> review() {
+    CompletableFuture<Void> done = CompletableFuture.completedFuture(null);
+    for (Asset asset : assets) {
+      done =
+          done.thenCompose(
+              former -> isCurrent() ? review(asset) : CompletableFuture.completedFuture(null));
+    }
+    return done;
+  }
+
+  private CompletableFuture<Void> review(Asset asset) {
+    return compare(asset)
+        .handle(
+            (found, failure) -> {
+              if (failure == null
+                  ? found.isEmpty()
+                  : ErrorCode.STREAM_NOT_FOUND.isCauseOf(failure)) {
+                noteGone(asset);
+              } else if (failure != null) {
+                LOG.debug("The declared {} cannot be checked now", asset, failure);
+              }
+              return null;
+            });
+  }
+
+  private void noteGone(Asset asset) {
+    if (findings.of(asset.name()).state() != State.MISSING) {
+      LOG.warn("The declared {} is gone; {}", asset, UNTIL_RELOAD);
+      findings.note(asset, new Finding(State.MISSING, UNTIL_RELOAD));
+    }
+  }
+
+  /** Empty if the asset does not exist. */
+  private CompletableFuture<Optional<Outcome>> compare(Asset asset) {
+    return api.ask(asset.account(), asset.subject("INFO"), "")
+        .thenApply(info -> Optional.of(compare(asset, JsonObject.read(info).object("config"))))
+        .exceptionallyCompose(
+            failure ->
+                asset.kind().missing.isCauseOf(failure)
+                    ? CompletableFuture.completedFuture(Optional.empty())
+                    : CompletableFuture.failedFuture(failure));
+  }
+
+  /** Warns once of each difference. */
+  private Outcome compare(Asset asset, JsonObject existing) {
+    String differences =
+        String.join("; ", Differences.between(existing, JsonObject.read(asset.config())));
     if (differences.isEmpty()) {
+      findings.note(asset, Finding.AS_DECLARED);
       return Outcome.SAME;
     }
-    LOG.warn(
-        "The {} differs from its declaration and stays as it is: {}",
-        asset,
-        String.join("; ", differences));
+    Finding finding = new Finding(State.DIFFERENT, differences);
+    if (!finding.equals(findings.of(asset.name()))) {
+      LOG.warn("The {} differs from its declaration and stays as it is: {}", asset, differences);
+      findings.note(asset, finding);
+    }
     return Outcome.DIFFERENT;
   }
 
-  private String ask(Asset asset, String verb, String body)
+  private static boolean isAny(List<ErrorCode> codes, ExecutionException failure) {
+    return codes.stream().anyMatch(code -> code.isCauseOf(failure.getCause()));
+  }
+
+  private static String reason(ExecutionException failure) {
+    return failure.getCause() instanceof ApiException refusal
+        ? refusal.getMessage() + " (" + refusal.error().errCode() + ')'
+        : String.valueOf(failure.getCause());
+  }
+
+  private static <T> T get(CompletableFuture<T> answer)
       throws InterruptedException, TimeoutException, ExecutionException {
-    return api.ask(asset.account(), asset.kind().name() + '.' + verb + '.' + asset.path(), body)
-        .get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+    return answer.get(PATIENCE_SECONDS, TimeUnit.SECONDS);
   }
 }

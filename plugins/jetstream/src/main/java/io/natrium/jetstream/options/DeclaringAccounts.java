@@ -29,7 +29,7 @@ final class DeclaringAccounts {
       ServerLimits server,
       ClusterSettings cluster,
       Problems problems) {
-    DeclarationReader reader = new DeclarationReader(server, problems);
+    DeclarationReader reader = new DeclarationReader(server, cluster.isClustered(), problems);
     List<DeclaredStream> all = new ArrayList<>();
     blocks.forEach(
         (account, block) -> {
@@ -38,7 +38,7 @@ final class DeclaringAccounts {
               account.equals(Grant.GLOBAL_ACCOUNT)
                   ? AccountLimits.NONE
                   : new AccountLimitsReader(new Problems()).read(block).orElseThrow();
-          obstacle(account, root, cluster)
+          obstacle(account, root)
               .ifPresentOrElse(
                   why ->
                       problems.error(block.position(), "cannot declare streams or buckets " + why),
@@ -47,11 +47,7 @@ final class DeclaringAccounts {
     return List.copyOf(all);
   }
 
-  private static Optional<String> obstacle(
-      String account, ConfigMap root, ClusterSettings cluster) {
-    if (cluster.isClustered()) {
-      return Optional.of("in a JetStream cluster; create them through the API");
-    }
+  private static Optional<String> obstacle(String account, ConfigMap root) {
     if (root.findLast(
             "operator",
             "operators",

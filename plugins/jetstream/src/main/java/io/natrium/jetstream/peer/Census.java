@@ -61,6 +61,15 @@ public final class Census {
     return domains.foreignClusters();
   }
 
+  public boolean lacksJetStream(String server) {
+    return without.containsKey(server);
+  }
+
+  /** Whether a server without JetStream has answered from a cluster. */
+  public boolean hasAnswered(String cluster) {
+    return without.containsValue(cluster);
+  }
+
   /** Leaves out those of {@link #foreignClusters}. */
   public int serversWithoutJetStream() {
     Set<String> foreign = foreignClusters();

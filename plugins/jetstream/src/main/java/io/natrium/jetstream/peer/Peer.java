@@ -71,7 +71,20 @@ public record Peer(
       long durablesSince,
       Removed removed,
       boolean needsCatchUp,
-      boolean isEmpty) {}
+      boolean isEmpty,
+      Offers offers) {}
+
+  /**
+   * What may still bring streams into the cluster.
+   *
+   * @param isOpen whether the server may have a stream that the meta group lacks
+   * @param awaited the servers of its routes for which it cannot rule that out
+   */
+  public record Offers(boolean isOpen, List<String> awaited) {
+    public Offers {
+      awaited = List.copyOf(awaited);
+    }
+  }
 
   /**
    * Tells servers that they are no members any more.
@@ -131,6 +144,7 @@ public record Peer(
     out.optional("removed", meta.removed().peers())
         .optional("removed_as_of", meta.removed().revision());
     out.optional("needs_catch_up", meta.needsCatchUp()).optional("empty", meta.isEmpty());
+    out.optional("offering", meta.offers().isOpen()).optional("awaited", meta.offers().awaited());
     return out.optional("leaving", isLeaving).endObject().bytes();
   }
 
@@ -157,7 +171,8 @@ public record Peer(
             beat.number("durables_since"),
             new Removed(beat.texts("removed"), beat.number("removed_as_of")),
             beat.flag("needs_catch_up"),
-            beat.flag("empty")),
+            beat.flag("empty"),
+            new Offers(beat.flag("offering"), beat.texts("awaited"))),
         beat.flag("leaving"));
   }
 }

@@ -100,6 +100,7 @@ final class SimulatedHost extends ReplicaHost implements LocalAccounts {
             this,
             this,
             Set::of,
+            () -> Optional.of(List.of()),
             () -> true);
     cluster.describeIn(stub(Monitoring.class, kernel));
     server.directory.onDurableChange(cluster.durables()::changed);

@@ -37,6 +37,19 @@ function outageNotes(outage) {
   }));
 }
 
+const DECLARED = { missing: 'is missing', different: 'differs from its declaration', unchecked: 'cannot be checked' };
+
+/** The server lists only the first few, so one more note counts the rest. */
+function declarationNotes() {
+  const { problems = [], missing = 0, different = 0 } = live.varz.declarations ?? {};
+  const unlisted = missing + different - problems.filter(one => one.state !== 'unchecked').length;
+  const note = { tone: 'warn', href: '#/streams' };
+  return [
+    ...problems.map(one => ({ ...note, title: `Declared ${one.kind} ${one.name} ${DECLARED[one.state]}`, text: `account ${one.account} · ${one.reason}` })),
+    ...(unlisted > 0 ? [{ ...note, title: `${plural(unlisted, 'more declaration')} missing or different`, text: 'see the log' }] : []),
+  ];
+}
+
 function serverNotes(plugins, outage) {
   const causes = outageNotes(outage);
   return [
@@ -51,6 +64,7 @@ function serverNotes(plugins, outage) {
       .map(one => ({ tone: 'bad', title: `Plugin ${one.plugin} cannot check some logins`, text: one.fault, href: '#/server' })),
     ...(plugins?.refused ?? [])
       .map(one => ({ tone: 'warn', title: `Plugin file ${one.source.split(/[\\/]/).at(-1)} is refused`, text: `${one.reason} · ${plugins.plugins.some(running => running.source === one.source) ? 'replace' : 'replace or remove'} it before the next start`, href: '#/server' })),
+    ...declarationNotes(),
   ];
 }
 

@@ -34,6 +34,8 @@ function state() {
   if (lacksMetaLeader()) return ['bad', 'no meta leader', 'cluster'];
   if (problems) return ['bad', plural(problems, 'problem'), 'server'];
   if (warnings.count) return ['warn', plural(warnings.count, 'warning'), 'overview'];
+  const unmet = (live.varz.declarations?.missing ?? 0) + (live.varz.declarations?.different ?? 0);
+  if (unmet) return ['warn', plural(unmet, 'warning'), 'overview'];
   if (!live.health) return ['', 'health unknown', 'server'];
   const servers = Math.max(live.varz.jetstream?.meta?.cluster_size ?? 0, (live.varz.remotes ?? 0) + 1);
   return servers > 1 ? ['good', `${servers} servers online`, 'cluster'] : ['good', 'server healthy', 'server'];

@@ -266,7 +266,7 @@ class DeclaredStreamsTest {
       textBlock =
           """
       accounts { A {} } ~ jetstream { streams: [{name: S}] } | move them
-      server_name: a ~ jetstream { extension_hint: will_extend, streams: [{name: S}] } | in a JetStream cluster
+      server_name: a ~ jetstream { extension_hint: will_extend, streams: [{name: S, num_replicas: 6}] } | maximum replicas
       jetstream: true, accounts { A { jetstream { max_file: 1, streams: [ ~ {name: S, max_bytes: 2}] } } } | max_file
       jetstream: true, system_account: A, accounts { A { ~ jetstream { streams: [{name: S}] } } } | system account
       jetstream: true, accounts { A { jetstream { max_streams: 1, streams: [{name: S} ~ {name: T}] } } } | maximum number
