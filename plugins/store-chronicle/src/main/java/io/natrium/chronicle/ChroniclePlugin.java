@@ -54,6 +54,8 @@ public final class ChroniclePlugin implements ServerPlugin {
   public void start(PluginContext context) throws IOException {
     checkEnvironment();
     ScheduledExecutorService background = context.executors().pool("prepare", 1);
+    // The library remembers each thread that it has run on, so a timer keeps this one from ending.
+    background.schedule(() -> {}, Long.MAX_VALUE, TimeUnit.DAYS);
     CompletableFuture<Void> ready = new CompletableFuture<>();
     context.whenAvailable(ServerReady.class, found -> found.ifPresent(any -> ready.complete(null)));
     boolean isStarting = !ready.isDone();

@@ -26,7 +26,10 @@ public interface PluginExecutors {
    */
   Executor strand(Executor pool);
 
-  /** A pool for work that may block, with timers. */
+  /**
+   * A pool for work that may block, with timers. It starts its threads as they are needed, and ends
+   * idle ones.
+   */
   ScheduledExecutorService pool(String name, int threads);
 
   /**

@@ -39,7 +39,7 @@ public record KernelServices(
   }
 
   /** Natrium's own plugins are told by their package, which also holds on a class path. */
-  private static boolean isOwn(Class<?> plugin) {
+  public static boolean isOwn(Class<?> plugin) {
     // The entry object of a PF4J plugin is the kernel's, but its code is not.
     return plugin.getName().startsWith("io.natrium.")
         && !plugin.getPackageName().equals("io.natrium.kernel.plugin.pf4j");

@@ -27,6 +27,14 @@ public final class ControlThread {
   private static final int STACK_LINES = 24;
   private static final Runnable END = () -> {};
 
+  /** Changes under the lock: between the first two, and from either to the last. */
+  private enum Life {
+    WORKING,
+    /** Has no thread until the next callback. */
+    RESTING,
+    ENDED
+  }
+
   private final String pluginId;
   private final PluginMeter meter;
   private final ThreadSpawner spawner;
@@ -34,7 +42,8 @@ public final class ControlThread {
   private final List<Thread> abandoned = new ArrayList<>();
   private ClassLoader context;
   private int threads;
-  private volatile boolean ended;
+  private volatile Life life = Life.WORKING;
+  private volatile boolean mayRest;
   private volatile boolean engaged;
   private volatile Thread current;
 
@@ -47,7 +56,10 @@ public final class ControlThread {
     begin();
   }
 
-  private void begin() {
+  private synchronized void begin() {
+    if (life == Life.RESTING) {
+      life = Life.WORKING;
+    }
     threads++;
     String name = "natrium-" + pluginId + "-control-" + threads;
     Thread thread = spawner.make(name, context, this::work);
@@ -58,15 +70,31 @@ public final class ControlThread {
   private void work() {
     while (Thread.currentThread() == current) {
       try {
-        Runnable task = queue.take();
-        if (task == END) {
+        Runnable task =
+            mayRest ? queue.poll(PluginThreads.IDLE_SECONDS, TimeUnit.SECONDS) : queue.take();
+        if (task == END || task == null && rests()) {
           return;
         }
-        task.run();
+        if (task != null) {
+          task.run();
+        }
       } catch (InterruptedException e) {
         LOG.trace("control thread of plugin {} interrupted", pluginId);
       }
     }
+  }
+
+  private synchronized boolean rests() {
+    if (life == Life.WORKING && isCurrent() && queue.isEmpty()) {
+      life = Life.RESTING;
+      return true;
+    }
+    return false;
+  }
+
+  /** Lets the thread end while it is idle, for a plugin that keeps nothing in it. */
+  public void restWhenIdle() {
+    mayRest = true;
   }
 
   /**
@@ -81,7 +109,7 @@ public final class ControlThread {
     return engaged;
   }
 
-  /** The thread that runs the callbacks now. */
+  /** The thread that runs the callbacks now, or has run the last one. */
   public Thread thread() {
     return current;
   }
@@ -103,11 +131,9 @@ public final class ControlThread {
   /** Hands over a callback that is waited for later. */
   public <T> Pending<T> begin(String what, Callable<T> body) {
     Pending<T> pending = new Pending<>(what);
-    if (ended) {
+    if (!enqueue(() -> run(what, body, pending.answer))) {
       String reason = "plugin " + pluginId + " is unloaded";
       pending.answer.completeExceptionally(new PluginCallFailed(reason, false));
-    } else {
-      queue.add(() -> run(what, body, pending.answer));
     }
     return pending;
   }
@@ -232,10 +258,11 @@ public final class ControlThread {
         });
   }
 
-  private void enqueue(Runnable task) {
-    if (!ended) {
-      queue.add(task);
+  private synchronized boolean enqueue(Runnable task) {
+    if (life == Life.RESTING) {
+      begin();
     }
+    return life != Life.ENDED && queue.add(task);
   }
 
   /** Whether a callback that overran is still running. */
@@ -250,7 +277,9 @@ public final class ControlThread {
    * @return the threads that did not end in time, abandoned ones included
    */
   public List<Thread> end(Duration wait) {
-    ended = true;
+    synchronized (this) {
+      life = Life.ENDED;
+    }
     Thread last = current;
     queue.add(END);
     try {

@@ -14,7 +14,6 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -23,15 +22,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The threads of one plugin, from one start to the following stop. A serial executor has a thread
- * of its own while it has work and gives it back after half a minute without.
+ * The threads of one plugin, from one start to the following stop. Executors have threads only
+ * while they have work, and for a moment after it.
  *
  * <p>Thread: any, except {@link #end}, which the host calls.
  */
 public final class PluginThreads implements PluginExecutors {
 
   private static final Logger LOG = LoggerFactory.getLogger(PluginThreads.class);
-  private static final long IDLE_SECONDS = 30;
+  static final long IDLE_SECONDS = 2;
   private static final int STACK_LINES = 6;
 
   /** How long tasks may go on while peers or messages wait for their end. */
@@ -125,10 +124,7 @@ public final class PluginThreads implements PluginExecutors {
 
   @Override
   public ScheduledExecutorService pool(String name, int threads) {
-    ScheduledThreadPoolExecutor pool = new ScheduledThreadPoolExecutor(threads, threads(name));
-    pool.setRemoveOnCancelPolicy(true);
-    pool.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
-    pool.setContinueExistingPeriodicTasksAfterShutdownPolicy(false);
+    ScheduledExecutorService pool = new WorkerPool(threads, threads(name));
     keep(pool);
     return pool;
   }

@@ -90,6 +90,7 @@ public final class ThreadSpawner implements AutoCloseable {
               ownThreads.add(made);
               return made;
             });
+    timer.setMaximumPoolSize(1); // or an ending thread and a new task could each start one
     timer.setKeepAliveTime(1, TimeUnit.SECONDS);
     timer.allowCoreThreadTimeOut(true);
     timer.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);

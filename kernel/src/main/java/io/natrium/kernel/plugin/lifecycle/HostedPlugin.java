@@ -291,6 +291,9 @@ final class HostedPlugin {
     HostedDeclaration made = new HostedDeclaration(id, environment.sections(), control, deadline);
     try {
       entry = await(control.begin("making the entry object", unit::create), deadline);
+      if (KernelServices.isOwn(entry.getClass())) {
+        control.restWhenIdle(); // others may hold a lock or a thread local from start to stop
+      }
       await(control.begin("declare", Executors.callable(() -> entry.declare(made))), deadline);
       declaration = made;
       state = PluginState.DECLARED;

@@ -1,9 +1,13 @@
 package io.natrium.kernel.plugin.execution;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -33,6 +37,26 @@ class ControlThreadTest {
 
       assertFalse(control.call("later", WAIT, started::get));
       control.end(WAIT);
+    }
+  }
+
+  @Test
+  void shouldRestOnlyIfAllowedAndComeBackForTheNextCallback() throws Exception {
+    try (ThreadSpawner spawner = new ThreadSpawner()) {
+      ClassLoader loader = getClass().getClassLoader();
+      ControlThread keeping = new ControlThread("foreign", loader, new PluginMeter(), spawner);
+      ControlThread resting = new ControlThread("own", loader, new PluginMeter(), spawner);
+      resting.restWhenIdle();
+      Thread kept = keeping.call("start", WAIT, Thread::currentThread);
+      Thread first = resting.call("start", WAIT, Thread::currentThread);
+      first.join(WAIT.toMillis());
+      assertFalse(first.isAlive());
+
+      assertSame(kept, keeping.call("stop", WAIT, Thread::currentThread));
+      assertTrue(resting.call("stop", WAIT, resting::isCurrent));
+      assertEquals(List.of(), keeping.end(WAIT));
+      assertEquals(List.of(), resting.end(WAIT));
+      assertThrows(PluginCallFailed.class, () -> resting.call("late", WAIT, () -> true));
     }
   }
 }

@@ -23,8 +23,10 @@ final class DirectoryEvents implements AutoCloseable {
 
   private final Path directory;
 
-  /** On macOS the JDK itself polls, and seldom. */
-  private boolean available = !System.getProperty("os.name", "").startsWith("Mac");
+  /** On macOS the JDK itself polls, and seldom. A small build polls to spare the JDK's thread. */
+  private boolean available =
+      !System.getProperty("os.name", "").startsWith("Mac")
+          && !"poll".equals(System.getProperty("natrium.plugins.watch"));
 
   private @Nullable WatchService service;
   private @Nullable WatchKey key;

@@ -58,9 +58,6 @@ final class FileShards {
   private static final long MIN_SEGMENT = 2 << 20;
   private static final long MAX_CHECKPOINT_MINUTES = 2;
 
-  /** Reads that may wait for the disk at the same time. A thread begins when it is first needed. */
-  private static final int READERS = 8;
-
   /**
    * Who makes the Raft groups of the shards.
    *
@@ -100,13 +97,14 @@ final class FileShards {
       StoreGuard guard,
       JetStreamOptions options,
       PluginExecutors executors,
+      ScheduledExecutorService readers,
       ShardSettings settings,
       JournalProvider chunks,
       DiskBudget budget) {
     this.guard = guard;
     this.chunks = guard.around(chunks);
     this.budget = budget;
-    readers = executors.pool("store-reader", READERS);
+    this.readers = readers;
     this.store = store;
     this.options = options;
     this.executors = executors;
@@ -357,7 +355,6 @@ final class FileShards {
             (closed, failure) -> {
               updateLosses();
               pools.forEach(ScheduledExecutorService::shutdown);
-              readers.shutdown();
             });
   }
 

@@ -66,6 +66,11 @@ public final class StreamHost extends ReplicaHost implements HealthCheck {
 
   private static final long INSPECTION_MILLIS = 250;
 
+  /** Reads that may wait for the disk at the same time. A small heap has room for fewer. */
+  private static final int MAX_READERS = 8;
+
+  private static final long HEAP_PER_READER = 16 << 20;
+
   private final Supplier<JetStreamOptions> options;
   private final Path directory;
   private final StoreGuard guard = new StoreGuard();
@@ -84,8 +89,12 @@ public final class StreamHost extends ReplicaHost implements HealthCheck {
   private final StorageUsage usage;
   private final ScheduledExecutorService watchdogs;
 
-  /** Apart from the watchdogs, which have to report a disk that hangs. */
-  private final ScheduledExecutorService inspections;
+  /**
+   * Read and inspect the store, apart from the watchdogs, which have to report a disk that hangs.
+   */
+  private final ScheduledExecutorService readers;
+
+  private Future<?> inspections = CompletableFuture.completedFuture(null);
 
   private final Map<String, LocalStreams> accounts = new ConcurrentHashMap<>();
   private final Shard[] memory = new Shard[Shard.MEMORY_SHARDS];
@@ -148,7 +157,8 @@ public final class StreamHost extends ReplicaHost implements HealthCheck {
     this.limits = limits;
     watchdogs = executors.pool("watchdog", 1);
     stepChecks = watchdogs.scheduleWithFixedDelay(clockSteps, 1, 1, TimeUnit.SECONDS);
-    inspections = executors.pool("store-guard", 1);
+    int maxReaders = (int) Math.max(1, Math.min(MAX_READERS, heapSize / HEAP_PER_READER - 1));
+    readers = executors.pool("store-reader", maxReaders);
     left = new LeftState(handover);
     reload = new Reload(left, sessions.pause(), shards, watchdogs);
     clockSteps.exchange(handover);
@@ -231,8 +241,9 @@ public final class StreamHost extends ReplicaHost implements HealthCheck {
       }
     }
     reload.opened();
-    inspections.scheduleWithFixedDelay(
-        guard::inspect, INSPECTION_MILLIS, INSPECTION_MILLIS, TimeUnit.MILLISECONDS);
+    inspections =
+        readers.scheduleWithFixedDelay(
+            guard::inspect, INSPECTION_MILLIS, INSPECTION_MILLIS, TimeUnit.MILLISECONDS);
   }
 
   /** Recovers groups, whose client never connects, only to dissolve them. */
@@ -297,6 +308,7 @@ public final class StreamHost extends ReplicaHost implements HealthCheck {
             guard,
             options.get(),
             executors,
+            readers,
             settings,
             chunkJournals,
             new DiskBudget(() -> limit(Storage.FILE)));
@@ -495,7 +507,7 @@ public final class StreamHost extends ReplicaHost implements HealthCheck {
     isClosed = true;
     stepChecks.cancel(false);
     watchdogs.shutdown();
-    inspections.shutdown();
+    inspections.cancel(false);
     List<CompletableFuture<Void>> closed = new ArrayList<>();
     for (Shard shard : memory) {
       if (shard != null) {
@@ -506,6 +518,10 @@ public final class StreamHost extends ReplicaHost implements HealthCheck {
       closed.add(files.close().toCompletableFuture());
     }
     return CompletableFuture.allOf(closed.toArray(new CompletableFuture<?>[0]))
-        .whenComplete((done, failure) -> archiving.close());
+        .whenComplete(
+            (done, failure) -> {
+              readers.shutdown();
+              archiving.close();
+            });
   }
 }
