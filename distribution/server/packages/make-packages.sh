@@ -67,6 +67,7 @@ archive_jdk_classes() {
 make_file() {
   tar -C "$work" -xzf "$built/$1/target/$2.tar.gz"
   jdk=${NATRIUM_JDK:-${JAVA_HOME:-}}
+  [ -z "${NATRIUM_JMODS:-}" ] || jdk=$NATRIUM_JMODS/..
   "$work/$2/bin/natrium" bundle --format file ${jdk:+--jdk "$jdk"} --output "$work/file"
   case $(sed -n '/^processor=/{p;q}' "$work/file") in
     *x86_64*) mv "$work/file" "$out/$2-linux-amd64" ;;

@@ -51,6 +51,7 @@ EOF
 
 # Takes the JDK that was read last, if it will do and is the newest so far. An untested one is the last resort.
 consider() {
+  [ "${linked_major:-$major}" = "$major" ] || return
   merit=$rank
   [ "${major:-0}" -gt $last_tested ] || merit=$((rank + 1000000000))
   if [ "${major:-0}" -ge 17 ] && [ "$merit" -gt "$best_merit" ]; then
@@ -91,11 +92,21 @@ search() {
 }
 
 # "natrium bundle" loads the plugins to check them, so it runs on the JDK that they are to run on.
+# If that one is for another machine, it runs on a JDK of the same feature release, whose jlink can link it.
+linked_major=''
 if [ "${1-}" = bundle ]; then
   NATRIUM_CACHE=off previous=''
   for argument; do
     [ "$previous" = --jdk ] && argument=--jdk=$argument
-    case $argument in --jdk=?*) [ -x "${argument#*=}/bin/jlink" ] && NATRIUM_JAVA=${argument#*=} ;; esac
+    case $argument in
+      --jdk=?*)
+        if [ -x "${argument#*=}/bin/jlink" ] && "${argument#*=}/bin/java" -fullversion >/dev/null 2>&1; then
+          NATRIUM_JAVA=${argument#*=}
+        elif read_release "${argument#*=}" && [ -e "$jdk/bin/jlink" ]; then
+          linked_major=$major
+        fi
+        ;;
+    esac
     previous=$argument
   done
 fi
@@ -111,10 +122,12 @@ if [ -n "$NATRIUM_JAVA" ]; then
     best_rank=$rank best_major=$major best_build=$build
     [ "$major" -ge 17 ] || fail "NATRIUM_JAVA=$NATRIUM_JAVA is Java $version: 17 or newer is needed"
   fi
-elif [ -x "$home/runtime/bin/java" ]; then
+elif [ -x "$home/runtime/bin/java" ] && [ -z "$linked_major" ]; then
   identify "$home/runtime/bin/java" && consider
 else
   [ -n "$JAVA_HOME" ] && identify "${JAVA_HOME%/}/bin/java" && ! is_cut_down && consider
   [ -n "$best" ] || search
 fi
+[ -n "$best" ] || [ -z "$linked_major" ] ||
+  fail "the JDK of --jdk does not run on this machine, so a JDK $linked_major that does has to link it: install one, or name it with NATRIUM_JAVA"
 [ -n "$best" ] || fail "no JDK 17 or newer found: install one, or name it with JAVA_HOME or NATRIUM_JAVA"

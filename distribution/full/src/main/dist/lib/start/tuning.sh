@@ -70,5 +70,13 @@ else
   prefer -XX:PerfDataSamplingInterval=5000 -XX:GuaranteedSafepointInterval=30000
 fi
 
+# "natrium bundle --small" asks for the savings that are no options of every JDK.
+case $given in
+  *-Dnatrium.small=true*)
+    [ "$best_major" -ge 18 ] && prefer --finalization=disabled
+    export MALLOC_ARENA_MAX="${MALLOC_ARENA_MAX:-1}" # glibc would give each thread an arena
+    ;;
+esac
+
 # shellcheck disable=SC2086 # lists
 prefer $file_defaults $heap $direct

@@ -110,19 +110,23 @@ public final class BundleCommand {
     Path tree = scratch.resolve("tree");
     Layout layout = new Layout(installation, selection, options, tree);
     layout.writeScripts();
-    String runtime = new BundledRuntime(installation.home(), selection, options, tree).write();
-    layout.writeJars(Processor.of(tree.resolve("runtime")));
+    BundledRuntime runtime = new BundledRuntime(installation.home(), selection, options, tree);
+    layout.writeJars(runtime.processor());
+    String java = runtime.write();
     if (options.configuration().isPresent()) {
       test(tree, options.configuration().get(), selection);
     }
-    Files.move(pack(tree, options, selection), options.output());
+    Path packed = pack(tree, options, selection);
+    String disk = DiskNeed.of(tree, packed, options);
+    Files.move(packed, options.output());
     out.printf(
         Locale.ROOT,
-        "%s: %.1f MB%n  plugins  %s%n  runtime  %s%n",
+        "%s: %.1f MB%n  plugins  %s%n  runtime  %s%n  disk     %s%n",
         options.output(),
         FileTree.size(options.output()) / 1e6,
         selection.ids(),
-        runtime);
+        java,
+        disk);
   }
 
   /** Runs {@code -t} on this JVM, since the bundle's runtime may be for another processor. */

@@ -19,20 +19,23 @@ record BundleOptions(
     Optional<Path> jdk,
     List<String> modules,
     Optional<Path> jvmOptions,
-    boolean nativeTls) {
+    boolean nativeTls,
+    boolean small) {
 
   static final String USAGE =
       """
       usage: natrium bundle --output PATH [OPTION...]
           --plugins ID|JAR,...   these plugins and those that they require
           --for FILE             the plugins that a configuration needs; with neither, all
+          --small                the least memory and disk, for a device; brings a runtime
           --format FORMAT        directory (the default), tar, or file: one executable for Linux
-          --jdk DIRECTORY        link a runtime from this JDK; the default is the installation's
+          --jdk DIRECTORY        link a runtime from this JDK, which may be for another processor
           --modules NAME,...     further Java modules that the runtime must have
           --jvm-options FILE     in place of the installation's conf/jvm.options
           --native-tls           keep BoringSSL, for faster handshakes and OCSP stapling
       """;
 
+  private static final Set<String> SWITCHES = Set.of("--native-tls", "--small");
   private static final Set<String> LISTS = Set.of("--plugins", "--modules");
   private static final Set<String> VALUES =
       Set.of("--for", "--output", "--format", "--jdk", "--jvm-options");
@@ -68,14 +71,15 @@ record BundleOptions(
         path(given, "--jdk"),
         PluginManifest.list(given.get("--modules")),
         path(given, "--jvm-options"),
-        given.containsKey("--native-tls"));
+        given.containsKey("--native-tls"),
+        given.containsKey("--small"));
   }
 
   private static Map<String, String> flags(List<String> arguments) {
     Map<String, String> given = new HashMap<>();
     for (Deque<String> rest = new ArrayDeque<>(arguments); !rest.isEmpty(); ) {
       String word = rest.remove();
-      if (word.equals("--native-tls")) {
+      if (SWITCHES.contains(word)) {
         given.put(word, "");
         continue;
       }

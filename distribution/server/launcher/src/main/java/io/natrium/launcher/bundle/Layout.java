@@ -4,7 +4,6 @@ import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.LocalDateTime;
 import java.util.Collections;
@@ -40,12 +39,7 @@ record Layout(Installation installation, Selection selection, BundleOptions opti
         FileTree.copy(part, tree.resolve("lib/start").resolve(part.getFileName()));
       }
     }
-    String name = "conf/jvm.options";
-    Path jvmOptions = options.jvmOptions().orElse(installation.home().resolve(name));
-    if (options.jvmOptions().isPresent() && !Files.isRegularFile(jvmOptions)) {
-      throw new NoSuchFileException(jvmOptions.toString());
-    }
-    copyIfPresent(jvmOptions, tree.resolve(name));
+    JvmOptions.write(installation.home(), options, tree);
   }
 
   /**
@@ -60,7 +54,9 @@ record Layout(Installation installation, Selection selection, BundleOptions opti
     for (PluginJar plugin : selection.plugins()) {
       Path folder = FileTree.createDirectory(tree.resolve(folderOf(plugin)));
       if (plugin.isShipped()) {
-        repack(plugin.path(), folder.resolve(plugin.path().getFileName()), processor);
+        // The server runs a jar of the plugins directory from a copy, which takes as much again.
+        Path place = options.small() && plugin.fitsClassPath() ? tree.resolve("lib") : folder;
+        repack(plugin.path(), place.resolve(plugin.path().getFileName()), processor);
       } else if (plugin.place() == PluginJar.Place.CLASS_PATH) {
         FileTree.copy(plugin.path(), folder.resolve(plugin.path().getFileName()));
       } else {
@@ -93,7 +89,7 @@ record Layout(Installation installation, Selection selection, BundleOptions opti
    * a tar that pays only with Caffeine, which has hundreds of nearly equal ones.
    */
   private boolean isStored(ZipFile jar) {
-    return switch (options.format()) {
+    return switch (options.small() ? BundleOptions.Format.DIRECTORY : options.format()) {
       case DIRECTORY -> false;
       case TAR -> jar.stream().anyMatch(entry -> entry.getName().contains("/caffeine/"));
       case FILE -> true;

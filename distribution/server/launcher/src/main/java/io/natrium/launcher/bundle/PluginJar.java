@@ -62,6 +62,11 @@ record PluginJar(Path path, Place place, Attributes manifest) {
     return entryClass().startsWith("io.natrium.") && owns(path);
   }
 
+  /** Whether it can share the class path with the server and the other such plugins. */
+  boolean fitsClassPath() {
+    return isShipped() && attribute("Natrium-Prepared").equals("true");
+  }
+
   /** The edge build names the libraries of a plugin after it. */
   boolean owns(Path library) {
     return library.getFileName().toString().startsWith(PREFIX + id() + "-");

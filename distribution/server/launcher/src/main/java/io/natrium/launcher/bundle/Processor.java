@@ -9,22 +9,28 @@ import java.util.Optional;
 
 /** The processor that a Java runtime for Linux is built for. */
 enum Processor {
-  AMD64("x86_64"),
-  ARM64("aarch_64"),
+  AMD64("x86_64", "x86-64"),
+  ARM64("aarch_64", "arm64"),
   /** One for which Natrium has no native libraries. */
-  OTHER("another processor");
+  OTHER("another processor", "another processor");
 
   private static final byte[] ELF = {0x7f, 'E', 'L', 'F'};
   private static final int E_MACHINE = 18;
 
   private final String nettyName;
+  private final String usualName;
 
-  Processor(String nettyName) {
+  Processor(String nettyName, String usualName) {
+    this.usualName = usualName;
     this.nettyName = nettyName;
   }
 
   String nettyName() {
     return nettyName;
+  }
+
+  String usualName() {
+    return usualName;
   }
 
   /** Reads the ELF header of a runtime's launcher; empty if there is none. */

@@ -79,12 +79,10 @@ public final class ClassCache {
     try {
       PluginCopies.hold();
       boolean exists = Files.exists(cache);
-      // The child would share the limits of the container, and could have the server killed.
-      if (ControlGroups.ofThisProcess().areSmall()) {
+      Optional<String> lack = TrainingRoom.ofThisMachine().lack(TrainingRoom.freeBytes(cache));
+      if (lack.isPresent()) {
         if (!exists) {
-          LOG.warn(
-              "Starts are slow without a class cache: run \"natrium cache\" when the image is"
-                  + " built, or give the container 1 GiB and one processor");
+          LOG.warn("Starts are slow without a class cache: {}", lack.get());
         }
         return;
       }

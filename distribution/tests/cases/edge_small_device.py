@@ -1,0 +1,91 @@
+"""A small bundle, linked from a JDK that does not run here, is a read-only device that stores 200 MB through two kills. Natrium only."""
+# case: gate=rotation seconds=75 cpu=75 needs=javac,root,setpriv
+
+import os
+import re
+import shutil
+import signal
+import subprocess
+import tempfile
+import time
+from pathlib import Path
+
+from cluster_lib import Worker, port, until
+from door_lib import ALICE, ENV, NATRIUM, WORK, door, login
+from peer import Server, check, done
+
+NOBODY, SIZE, PART = 65534, 20_000, 3500
+LEAF = f"127.0.0.1:{port()}"
+DEVICE = f"""server_name: site1
+listen: "127.0.0.1:@PORT@"
+jetstream {{
+  domain: site1, store_dir: "@DIR@/store", max_file_store: 2GB
+  streams: [{{name: READINGS, subjects: "readings.site1.>", max_bytes: 1GB, consumers: [{{name: local}}]}}]
+}}
+leafnodes {{ remotes: [{{url: "nats://{LEAF}"}}] }}
+required_plugins: [door]
+"""
+HUB = f"""listen: "127.0.0.1:@PORT@"
+leafnodes {{ listen: "{LEAF}" }}
+jetstream {{ domain: hub, store_dir: "@DIR@/store", streams: [{{name: ALL, sources: [{{name: READINGS, external: {{api: "$JS.site1.API"}}}}]}}] }}
+"""
+
+
+def foreign_jdk() -> Path:
+    """This JDK with a launcher that may not run, so that the command has to link it as it would one for arm64."""
+    own, copy = Path(shutil.which("javac")).resolve().parents[1], WORK / "other jdk"
+    shutil.copytree(own / "bin", copy / "bin")
+    (copy / "bin/java").chmod(0o644)
+    for part in own.iterdir():
+        if part.name != "bin":
+            (copy / part.name).symlink_to(part)
+    return copy
+
+
+def boot() -> Server:
+    Path(data, "log").unlink(missing_ok=True)  # it says that the former server is ready
+    return Server(DEVICE, exe=str(starter), folder=data, env={"TMPDIR": data, "HOME": "/nonexistent"})
+
+
+def field(server: Server, file: str, name: str) -> int:
+    return int(re.search(rf"^{name}:\s*(\d+)", Path(f"/proc/{server.process.pid}/{file}").read_text(), re.MULTILINE)[1])
+
+
+def stamps() -> dict[Path, int]:
+    return {file: file.stat().st_mtime_ns for file in Path(data).rglob("*") if file.is_file()}
+
+
+bundle, data, starter = WORK / "my device", tempfile.mkdtemp(), WORK / "as-nobody"
+report = subprocess.run([NATRIUM, "bundle", "--small", "--plugins", f"tcp,jetstream,leafnode,{door()}", "--jdk", foreign_jdk(), "--output", bundle],
+                        check=True, text=True, stdout=subprocess.PIPE).stdout
+used = int(subprocess.check_output(["du", "-sk", bundle]).split()[0]) * 1024 / 1e6
+check("the command prints the disk that the bundle takes", abs(float(re.search(r"disk +([\d.]+) MB", report)[1]) - used) < 1, f"{report}{used}")
+starter.write_text(f'#!/bin/sh\nexec setpriv --reuid {NOBODY} --regid {NOBODY} --clear-groups "{bundle}/bin/nats-server" "$@"\n')
+for path in (starter, WORK, tempfile.tempdir):
+    os.chmod(path, 0o755)
+os.chown(data, NOBODY, NOBODY)
+
+for part in range(3):
+    device = boot()
+    check("the authenticator keeps strangers out", [login(device.port, shown) == "PONG" for shown in ({}, ALICE)] == [False, True])
+    stored = Worker(device, ALICE).fill_stream("readings.site1.heat", PART, SIZE)
+    check("the device stores its readings while the hub is away", stored == PART, stored)
+    if part < 2:
+        device.stop(signal.SIGKILL)
+
+with device, Server(HUB, env=ENV) as hub:
+    reader = Worker(hub, {})
+    until(lambda: reader.state("ALL").get("messages"), 3 * PART, 120)
+    sources = [reader.api("STREAM.MSG.GET.ALL", {"seq": seq}).get("message", {}).get("seq") for seq in (3 * PART, 3 * PART + 1)]
+    check("the hub has each reading once", sources == [3 * PART, None] and reader.state("ALL")["messages"] == 3 * PART, sources)
+    check("the device has at most 25 threads", until(lambda: field(device, "status", "Threads") <= 25, True, 30), field(device, "status", "Threads"))
+
+    def is_quiet() -> bool:
+        before = stamps(), field(device, "io", "write_bytes")
+        time.sleep(12)  # two reviews of the declarations
+        return (stamps(), field(device, "io", "write_bytes")) == before
+
+    check("it comes to rest, and then writes nothing", until(is_quiet, True, 90))
+    check("it has made no class cache", not list(Path(data).rglob("*.aot")) + list(Path(data).rglob("*.jsa")) and "class cache" not in device.log())
+    check("it has not run out of memory", "OutOfMemory" not in device.log() and device.is_running())
+done()
