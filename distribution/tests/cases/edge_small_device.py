@@ -78,14 +78,15 @@ with device, Server(HUB, env=ENV) as hub:
     until(lambda: reader.state("ALL").get("messages"), 3 * PART, 120)
     sources = [reader.api("STREAM.MSG.GET.ALL", {"seq": seq}).get("message", {}).get("seq") for seq in (3 * PART, 3 * PART + 1)]
     check("the hub has each reading once", sources == [3 * PART, None] and reader.state("ALL")["messages"] == 3 * PART, sources)
-    check("the device has at most 25 threads", until(lambda: field(device, "status", "Threads") <= 25, True, 30), field(device, "status", "Threads"))
+    check("the device has at most 25 threads beside that of its own plugin",
+          until(lambda: field(device, "status", "Threads") - 1 <= 25, True, 30), field(device, "status", "Threads"))
 
-    def is_quiet() -> bool:
-        before = stamps(), field(device, "io", "write_bytes")
+    def writes() -> tuple[list[str], int]:
+        before, written = stamps(), field(device, "io", "write_bytes")
         time.sleep(12)  # two reviews of the declarations
-        return (stamps(), field(device, "io", "write_bytes")) == before
+        return [file.name for file, stamp in stamps().items() if before.get(file) != stamp], field(device, "io", "write_bytes") - written
 
-    check("it comes to rest, and then writes nothing", until(is_quiet, True, 90))
+    check("it comes to rest, and then writes nothing", (seen := until(writes, ([], 0), 60)) == ([], 0), seen)
     check("it has made no class cache", not list(Path(data).rglob("*.aot")) + list(Path(data).rglob("*.jsa")) and "class cache" not in device.log())
     check("it has not run out of memory", "OutOfMemory" not in device.log() and device.is_running())
 done()

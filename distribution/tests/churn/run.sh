@@ -49,7 +49,7 @@ case $campaign in
       "-servers 1 -seeds 8 -sample 8 -shards 3 $quick,-bad-block"
       "-servers 1 -ops bad-block -sample 6 -turns 1 -operators 1"
       "-servers 3 -seed 4 -seeds 5 -sample 6 -turns 10 $quick,-old-disk,-${declared//,/,-}" # 8 is the first seed with the archive
-      "-servers 3 -ops $declared -sample 3 -turns 4 -operators 1"
+      "-servers 3 -ops $declared -sample 3 -turns 30 -operators 1"
       "-servers 1 -ops migrate-restore -streams FILE -turns 1 -operators 1"
       "-servers 1 -alone -ops sliced-delete,sliced-plugin,sliced-crash -streams FILE -turns 1 -operators 1"
       "-servers 1 -queues -sample 3 -turns 6"

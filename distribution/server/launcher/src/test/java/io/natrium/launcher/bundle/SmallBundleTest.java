@@ -38,7 +38,8 @@ class SmallBundleTest {
         Files.createDirectory(folder.resolve("conf")).resolve("jvm.options"),
         "-Dnatrium.plugins.signers=/etc/signers.pem\n-Xmx4g");
     List<String> lines = jvmOptions();
-    assertEquals(List.of("-Dnatrium.plugins.signers=/etc/signers.pem", "-Xmx4g"), lines.subList(0, 2));
+    assertEquals(
+        List.of("-Dnatrium.plugins.signers=/etc/signers.pem", "-Xmx4g"), lines.subList(0, 2));
     assertTrue(lines.contains("-Xmx32m"), lines::toString);
   }
 

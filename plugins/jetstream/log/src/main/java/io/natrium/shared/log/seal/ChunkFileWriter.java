@@ -168,6 +168,11 @@ public final class ChunkFileWriter {
     }
     int length = to.add(message, encoding, from);
     hasLargeBuffers |= length > 4 * PAGE;
+    to.added += length;
+    if (to.added >= maxWaiting / 2) {
+      // Cut off by a flush, its chunk could stay so small that it is merged and cut without end.
+      to.goDirect();
+    }
     waiting += to == direct ? 0 : length;
     if (waiting >= maxWaiting || file.size >= maxFileSize) {
       flush();
@@ -308,6 +313,9 @@ public final class ChunkFileWriter {
     private NewChunk chunk;
     private long size;
 
+    /** Bytes of its messages before compression. */
+    private long added;
+
     StreamOutput(long stream) {
       this.stream = stream;
     }
@@ -338,9 +346,8 @@ public final class ChunkFileWriter {
     @Override
     public void write(byte[] bytes, int length) throws IOException {
       size += length;
-      if (direct == null && size >= largeStream) {
-        direct = this;
-        writeWaiting();
+      if (size >= largeStream) {
+        goDirect();
       }
       if (direct == this) {
         ChunkFileWriter.this.write(bytes, 0, length);
@@ -355,6 +362,14 @@ public final class ChunkFileWriter {
         pieces.put(pagesUsed).put(piece);
         pagesUsed += piece;
         done += piece;
+      }
+    }
+
+    /** Is written as it comes from now on, unless another stream is. */
+    void goDirect() throws IOException {
+      if (direct == null) {
+        direct = this;
+        writeWaiting();
       }
     }
 
