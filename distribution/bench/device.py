@@ -135,7 +135,8 @@ def main() -> None:
         (work / "nats-server").chmod(0o755)
         builds = {"nats-server": (work / "nats-server", work / "nats-server")}
         for form in ["directory"] if arguments.flash else ["directory", "file"]:
-            subprocess.run([str(arguments.natrium), "bundle", "--small", "--plugins", "tcp,jetstream,leafnode", "--format", form, "--output", str(work / form)], check=True)
+            options = ["--small", "--plugins", "tcp,jetstream,leafnode", "--format", form, "--output", str(work / form)]
+            subprocess.run([str(arguments.natrium), "bundle", *options], check=True)
             builds["--small, as a " + form] = (work / form / "bin/nats-server" if form == "directory" else work / form, work / form)
         (work / "hub.conf").write_text(f'listen: "127.0.0.1:-1"\nleafnodes {{ listen: "127.0.0.1:{hub_port}" }}\n')
         hub = ServerProcess(str(work / "hub.log"))

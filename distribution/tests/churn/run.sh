@@ -44,7 +44,7 @@ fleet=("-fleet 200 -servers 3 -seeds 10 -turns 5")
 case $campaign in
   ci)
     quick="-ops -migrate-delete,-migrate-restore,-migrate-plugin" # each of these starts three JVMs
-    declared=declared-differs,declared-delete,declared-plugin,declared-restore
+    declared="declared-differs,declared-delete,declared-plugin,declared-restore"
     runs=(
       "-servers 1 -seeds 8 -sample 8 -shards 3 $quick,-bad-block"
       "-servers 1 -ops bad-block -sample 6 -turns 1 -operators 1"

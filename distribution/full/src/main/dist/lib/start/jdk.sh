@@ -129,5 +129,5 @@ else
   [ -n "$best" ] || search
 fi
 [ -n "$best" ] || [ -z "$linked_major" ] ||
-  fail "the JDK of --jdk does not run on this machine, so a JDK $linked_major that does has to link it: install one, or name it with NATRIUM_JAVA"
+  fail "the JDK of --jdk is for another machine. Linking it needs a JDK $linked_major for this one: install one, or name it with NATRIUM_JAVA"
 [ -n "$best" ] || fail "no JDK 17 or newer found: install one, or name it with JAVA_HOME or NATRIUM_JAVA"

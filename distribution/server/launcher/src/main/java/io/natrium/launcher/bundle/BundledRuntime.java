@@ -113,8 +113,8 @@ record BundledRuntime(Path home, Selection selection, BundleOptions options, Pat
     if (!feature.equals(String.valueOf(Runtime.version().feature()))
         || !Files.exists(ownJdk().resolve("bin/jlink"))) {
       throw new IOException(
-          "%s does not run on this machine, so a JDK %s that does has to link it; install one, or name it with NATRIUM_JAVA"
-              .formatted(jdk, feature));
+          "%s is for another machine. Linking it needs a JDK %s for this one, but the command runs on %s; set NATRIUM_JAVA to such a JDK"
+              .formatted(jdk, feature, ownJdk()));
     }
   }
 

@@ -436,6 +436,9 @@ public abstract class LinkConnection implements StreamHandler, FrameParser.Frame
     if (text.equals(RELOAD)) {
       peerReloads = true;
     } else if (text.equals(SENDERS_ON)) {
+      if (verifies && !peerVerifies && roundTrip() > 0) { // there has been a warning
+        LOG.info("{} - {} peer now enforces verified_sender", label(), kind);
+      }
       peerVerifies = true;
     } else if (text.equals(SENDERS_OFF) && peerVerifies) {
       peerVerifies = false;
