@@ -15,12 +15,13 @@ from door_lib import ALICE, ENV, NATRIUM, WORK, door, login
 from peer import Server, check, done
 
 NOBODY, SIZE, PART = 65534, 20_000, 3500
+IN_FLIGHT = 25  # well within the 2 MB that may wait for a slow disk with this heap
 LEAF = f"127.0.0.1:{port()}"
 DEVICE = f"""server_name: site1
 listen: "127.0.0.1:@PORT@"
 jetstream {{
   domain: site1, store_dir: "@DIR@/store", max_file_store: 2GB
-  streams: [{{name: READINGS, subjects: "readings.site1.>", max_bytes: 1GB, consumers: [{{name: local}}]}}]
+  streams: [{{name: READINGS, subjects: "readings.site1.>", max_bytes: 1GB, consumers: [{{name: local}}]}}, {{name: samples}}]
 }}
 leafnodes {{ remotes: [{{url: "nats://{LEAF}"}}] }}
 required_plugins: [door]
@@ -65,10 +66,18 @@ for path in (starter, WORK, tempfile.tempdir):
     os.chmod(path, 0o755)
 os.chown(data, NOBODY, NOBODY)
 
+with boot() as device:
+    sensor = Worker(device, ALICE)
+    sensor.put("samples")
+    written = field(device, "io", "write_bytes")
+    check("the device stores single readings", [sensor.put("samples").get("seq") for _ in range(100)] == list(range(2, 102)))
+    check("each costs the flash a few pages", (each := (field(device, "io", "write_bytes") - written) // 100) <= 4 * os.sysconf("SC_PAGE_SIZE"), each)
+
 for part in range(3):
     device = boot()
     check("the authenticator keeps strangers out", [login(device.port, shown) == "PONG" for shown in ({}, ALICE)] == [False, True])
-    stored = Worker(device, ALICE).fill_stream("readings.site1.heat", PART, SIZE)
+    sensor = Worker(device, ALICE)
+    stored = sum(sensor.fill_stream("readings.site1.heat", IN_FLIGHT, SIZE) for _ in range(PART // IN_FLIGHT))
     check("the device stores its readings while the hub is away", stored == PART, stored)
     if part < 2:
         device.stop(signal.SIGKILL)
@@ -78,8 +87,9 @@ with device, Server(HUB, env=ENV) as hub:
     until(lambda: reader.state("ALL").get("messages"), 3 * PART, 120)
     sources = [reader.api("STREAM.MSG.GET.ALL", {"seq": seq}).get("message", {}).get("seq") for seq in (3 * PART, 3 * PART + 1)]
     check("the hub has each reading once", sources == [3 * PART, None] and reader.state("ALL")["messages"] == 3 * PART, sources)
-    check("the device has at most 25 threads beside that of its own plugin",
-          until(lambda: field(device, "status", "Threads") - 1 <= 25, True, 30), field(device, "status", "Threads"))
+    max_threads = 25 if int(re.search(r"Java (\d+)", report)[1]) >= 25 else 28  # a finalizer, a sweeper and the maker of plugins' threads
+    check(f"the device has at most {max_threads} threads beside that of its own plugin",
+          until(lambda: field(device, "status", "Threads") - 1 <= max_threads, True, 30), field(device, "status", "Threads"))
 
     def writes() -> tuple[list[str], int]:
         before, written = stamps(), field(device, "io", "write_bytes")

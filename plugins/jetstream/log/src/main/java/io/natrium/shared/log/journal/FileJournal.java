@@ -31,13 +31,15 @@ final class FileJournal implements Journal {
   /** Larger batches get no zeros, which would double what is written. */
   private static final int SMALL = 32 << 10;
 
+  private static final int PAGE = 4 << 10;
+
   private final Path directory;
   private final SegmentFiles files;
   private final String extension;
   private final long ahead;
 
   // owner
-  private final ByteBuffer zeros = ByteBuffer.allocateDirect(SLICE);
+  private final ByteBuffer zeros = ByteBuffer.allocateDirect(SMALL);
   private FileChannel current;
   private int number;
   private long end;
@@ -87,12 +89,17 @@ final class FileJournal implements Journal {
     return Journal.position(number, from);
   }
 
+  /**
+   * Linux keeps each written piece as one folio, and each fsync may write all of the folio that a
+   * batch has changed. So the pieces are about as large as the batches.
+   */
   private void fill(int batch) {
+    int piece = Integer.highestOneBit(batch | PAGE);
     long at = Math.max(filled, end);
     long until = at + Math.min(ahead, Math.max(MIN_AHEAD, BATCHES_AHEAD * batch));
     try {
       while (at < until) {
-        zeros.clear().limit((int) Math.min(SLICE, until - at));
+        zeros.clear().limit((int) Math.min(piece - at % piece, until - at));
         at += current.write(zeros, at);
       }
     } catch (IOException full) {
