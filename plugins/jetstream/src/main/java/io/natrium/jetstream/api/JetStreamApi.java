@@ -33,6 +33,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
@@ -97,7 +98,7 @@ public final class JetStreamApi {
   public JetStreamApi(
       ServerIdentity server,
       Sessions sessions,
-      ExecutorService executor,
+      ScheduledExecutorService executor,
       ExecutorService sorter,
       MemoryBudget memory,
       BackupWorkers backups,
@@ -118,7 +119,8 @@ public final class JetStreamApi {
     this.accounts = new ApiAccounts(hosted::served);
     cluster.ifPresent(all -> all.usage().countRequestsWith(accounts::counts));
     this.queue = new ApiQueue(executor, memory);
-    executor.execute(() -> {}); // starts its thread, for which the loop of a request must not wait
+    // A timer keeps its thread, for whose start the loop of a request must not wait.
+    executor.schedule(() -> {}, Long.MAX_VALUE, TimeUnit.DAYS);
     List<Endpoint> all = new ArrayList<>(AccountEndpoints.all());
     StreamInfoJson streams = new StreamInfoJson(server, options.get().domain(), groups);
     StreamEndpoints ofStreams =
