@@ -46,7 +46,6 @@ class ReferenceTablesTest {
       Repository.ROOT.resolve("distribution/docs/reference/configuration.md");
   private static final Path ERRORS =
       Repository.ROOT.resolve("distribution/docs/reference/errors.md");
-  private static final int FIRST_OWN_ERROR = 19_000;
   private static final Pattern TABLE = Pattern.compile("(<!-- table: (.*) -->\n\n)((?:\\|.*\n)++)");
 
   /** What the errors mean whose whole description depends on the case. */
@@ -171,11 +170,9 @@ class ReferenceTablesTest {
   }
 
   @Test
-  void shouldListOwnErrorsAndThoseWithoutAFixedText() throws IOException {
+  void shouldListEveryError() throws IOException {
     String rows =
         Stream.of(ErrorCode.values())
-            .filter(
-                code -> code.number() >= FIRST_OWN_ERROR || code.with().description().equals("{}"))
             .sorted(Comparator.comparingInt(ErrorCode::number))
             .map(ReferenceTablesTest::errorRow)
             .collect(joining());
