@@ -99,7 +99,7 @@
     <!-- The plugins of this build need the current SPI, which is Version.SPI of the kernel. -->
     <plugin.requires>&gt;=1.3.0 &amp; &lt;1.4.0</plugin.requires>
 
-    <netty.version>4.2.18.Final</netty.version>
+    <netty.version>4.2.22.Final</netty.version>
     <pf4j.version>3.16.1</pf4j.version>
     <chronicle-queue.version>2026.4</chronicle-queue.version>
     <caffeine.version>3.3.1</caffeine.version>

@@ -4,7 +4,7 @@ package io.natrium.tcp.netty;
 public final class OtherNettyException extends IllegalStateException {
 
   private static final long serialVersionUID = 1L;
-  private static final String BOM = "io.netty:netty-bom:4.2.18.Final";
+  private static final String BOM = "io.netty:netty-bom:4.2.22.Final";
 
   /** Says what to change about a class or method of Netty that is missing. */
   public OtherNettyException(LinkageError missing) {

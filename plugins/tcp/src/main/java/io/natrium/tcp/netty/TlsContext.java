@@ -9,6 +9,7 @@ import io.netty.buffer.ByteBufAllocator;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.IdentityCipherSuiteFilter;
 import io.netty.handler.ssl.OpenSslCachingX509KeyManagerFactory;
+import io.netty.handler.ssl.OpenSslCertificateCompressionConfig;
 import io.netty.handler.ssl.OpenSslContextOption;
 import io.netty.handler.ssl.OpenSslSessionContext;
 import io.netty.handler.ssl.SslContext;
@@ -107,6 +108,12 @@ public final class TlsContext {
         }
         if (!groups.isEmpty() && engine == TlsEngine.NATIVE) {
           builder.option(OpenSslContextOption.GROUPS, groups.toArray(String[]::new));
+        }
+        if (engine == TlsEngine.NATIVE) {
+          // Netty's default would inflate certificates for peers that have not logged in.
+          builder.option(
+              OpenSslContextOption.CERTIFICATE_COMPRESSION_ALGORITHMS,
+              OpenSslCertificateCompressionConfig.newBuilder().build());
         }
         engines = enginesOf(builder.build(), spec);
       }
