@@ -13,6 +13,22 @@
 
   <build>
     <plugins>
+      <!-- The full build ships this Javadoc. -->
+      <plugin>
+        <artifactId>maven-javadoc-plugin</artifactId>
+        <executions>
+          <execution>
+            <phase>package</phase>
+            <goals>
+              <goal>jar</goal>
+            </goals>
+          </execution>
+        </executions>
+        <configuration>
+          <use>false</use>
+          <notree>true</notree>
+        </configuration>
+      </plugin>
       <!-- Adds what Java source cannot declare for programs of SPI 0.1. -->
       <plugin>
         <artifactId>maven-antrun-plugin</artifactId>

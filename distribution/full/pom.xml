@@ -173,6 +173,26 @@
               <outputDirectory>${project.build.directory}/plugins</outputDirectory>
             </configuration>
           </execution>
+          <execution>
+            <id>javadoc</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>unpack</goal>
+            </goals>
+            <configuration>
+              <artifactItems>
+                <artifactItem>
+                  <groupId>io.natrium</groupId>
+                  <artifactId>natrium-spi</artifactId>
+                  <version>${project.version}</version>
+                  <classifier>javadoc</classifier>
+                  <overWrite>true</overWrite>
+                </artifactItem>
+              </artifactItems>
+              <excludes>META-INF/**</excludes>
+              <outputDirectory>${project.build.directory}/javadoc</outputDirectory>
+            </configuration>
+          </execution>
         </executions>
       </plugin>
       <plugin>

@@ -7,10 +7,10 @@ import java.util.Set;
  * A part of the configuration with one owner: it reads whole top-level keys into one immutable
  * value and says how a running server moves from one such value to another.
  *
- * <p>All methods run on the conductor (or on the main thread for a check of the file), one at a
- * time, and never block on a network. Only {@link #plan} may touch resources outside. A throw from
- * any of them counts as a fault of the owner: the configuration is refused with a message that
- * names the section.
+ * <p>All methods run on the server's lifecycle thread (or on the main thread for a check of the
+ * file), one at a time, and never block on a network. Only {@link #plan} may touch resources
+ * outside. A throw from any of them counts as a fault of the owner: the configuration is refused
+ * with a message that names the section.
  *
  * @param <T> the immutable value, best a record
  */

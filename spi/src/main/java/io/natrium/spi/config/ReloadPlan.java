@@ -41,10 +41,10 @@ public sealed interface ReloadPlan {
   /**
    * The section can take the new values.
    *
-   * @param commit puts them into effect. Runs on the conductor, at most once, only after every
-   *     section accepted. It must not block and should not throw: everything that can fail (files,
-   *     certificates, ports) is tried in {@code plan}. A throw is logged as a fault of the section
-   *     and does not stop the other commits.
+   * @param commit puts them into effect. Runs on the server's lifecycle thread, at most once, only
+   *     after every section accepted. It must not block and should not throw: everything that can
+   *     fail (files, certificates, ports) is tried in {@code plan}. A throw is logged as a fault of
+   *     the section and does not stop the other commits.
    * @param reauthenticate true when connected sessions must be checked against the new rules; the
    *     kernel does this once, after the last commit
    */

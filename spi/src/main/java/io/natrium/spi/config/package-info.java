@@ -7,8 +7,8 @@
  * io.natrium.spi.config.ConfigFields}. A reload goes through the same sections: read, check, plan,
  * and only when every plan accepted, commit.
  *
- * <p>Owner thread: everything here runs on one thread at a time, the kernel's conductor (or the
- * main thread of {@code -t}). Values are immutable and may be kept and shared freely; {@link
+ * <p>Owner thread: everything here runs on one thread at a time, the server's lifecycle thread (or
+ * the main thread of {@code -t}). Values are immutable and may be kept and shared freely; {@link
  * io.natrium.spi.config.Problems} and {@link io.natrium.spi.config.ConfigFields} are confined to
  * the call that received them.
  *

@@ -8,8 +8,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * What the servers of a cluster tell each other in INFO (RTE-16). The plugin {@code cluster} offers
- * it as a service. The caller closes its registrations when it stops. Thread: any; never blocks.
+ * What the servers of a cluster tell each other in INFO. The plugin {@code cluster} offers it as a
+ * service. The caller closes its registrations when it stops. Thread: any; never blocks.
  */
 @Stable
 public interface ClusterGossip {

@@ -21,7 +21,7 @@ public interface InterestListener {
 
   /**
    * The interest of the leaf nodes of one cluster changed. Routes learn it apart from the interest
-   * of clients (RTE-04), and so do gateways that {@linkplain #takesOrigins take origins}.
+   * of clients, and so do gateways that {@linkplain #takesOrigins take origins}.
    *
    * <p>The listener of a route must pass it on, or leaf nodes get nothing from the other server.
    *

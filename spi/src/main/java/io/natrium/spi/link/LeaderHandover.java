@@ -3,8 +3,8 @@ package io.natrium.spi.link;
 import io.natrium.spi.Stable;
 
 /**
- * Moves the leaders of replicated streams away from this server (LEAF-10). The plugin {@code
- * jetstream} offers it as a service. Thread: any; never blocks.
+ * Moves the leaders of replicated streams away from this server. The plugin {@code jetstream}
+ * offers it as a service. Thread: any; never blocks.
  */
 @Stable
 @FunctionalInterface

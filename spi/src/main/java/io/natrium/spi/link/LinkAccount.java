@@ -30,8 +30,8 @@ public interface LinkAccount {
 
   /**
    * The same account for the interest and the messages that a route or a gateway passes on from
-   * leaf nodes. These never return to the cluster that they came from (RTE-04). The caller asks
-   * again for each change of interest.
+   * leaf nodes. These never return to the cluster that they came from. The caller asks again for
+   * each change of interest.
    *
    * @param origin name of the cluster of the leaf nodes, empty if they have none
    */

@@ -25,7 +25,7 @@ public interface LinkPort {
   void introduce(String server, boolean traces);
 
   /**
-   * Offers the link to replies that return over gateways (GW-06).
+   * Offers the link to replies that return over gateways.
    *
    * @param name of a route the id of the other server; of a gateway that this server has opened the
    *     name of the other cluster
@@ -34,8 +34,8 @@ public interface LinkPort {
   void leadsTo(String name, Predicate<String> accounts);
 
   /**
-   * Says of a gateway how many others are nearer. Queue groups prefer the nearest (GW-05). Each
-   * call also drops the cached answers of {@link LinkHeads#allows}.
+   * Says of a gateway how many others are nearer. Queue groups prefer the nearest. Each call also
+   * drops the cached answers of {@link LinkHeads#allows}.
    */
   void rank(int nearer);
 

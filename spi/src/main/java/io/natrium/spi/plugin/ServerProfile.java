@@ -56,7 +56,7 @@ public interface ServerProfile {
 
   /**
    * True if a failed attempt to reach another server belongs in the log, by {@code
-   * connect_error_reports} and {@code reconnect_error_reports} (CONF-28).
+   * connect_error_reports} and {@code reconnect_error_reports}.
    *
    * @param attempt counted from 1
    * @param reconnecting whether the server was reached before

@@ -9,13 +9,15 @@ import java.util.function.Consumer;
 @Preview
 public interface ServerObserver {
 
-  /** All plugins have started, and clients are let in next. Thread: the conductor. */
+  /**
+   * All plugins have started, and clients are let in next. Thread: the server's lifecycle thread.
+   */
   default void opening() {}
 
-  /** Lame duck mode begins. Thread: the conductor. */
+  /** Lame duck mode begins. Thread: the server's lifecycle thread. */
   default void lameDuck() {}
 
-  /** The server stops; its peers are still connected. Thread: the conductor. */
+  /** The server stops; its peers are still connected. Thread: the server's lifecycle thread. */
   default void closing() {}
 
   /** A client has authenticated with its first CONNECT. Thread: its loop. */

@@ -12,7 +12,7 @@ import java.util.function.Function;
  * Carries bytes between peers and stream handlers. Implemented by plugins.
  *
  * <p>A transport owns its loops. A channel stays on one loop for life, and every callback of its
- * handler runs there. Principle 1 of the design: a transport knows nothing of what the bytes mean.
+ * handler runs there. A transport knows nothing of what the bytes mean.
  */
 @Stable
 public interface TransportProvider {
@@ -39,8 +39,8 @@ public interface TransportProvider {
   CompletionStage<StreamChannel> dial(DialSpec spec, StreamHandler handler);
 
   /**
-   * When the certificate ends that connections with these options are shown (TLS-17). Thread: any
-   * but a loop; may read files.
+   * When the certificate expires that the server presents with these options. Thread: any but a
+   * loop; may read files.
    *
    * @return empty if the transport has no TLS, or cannot read the certificate
    */
