@@ -56,6 +56,13 @@ scenario('dead letters, a full stream and a mirror without its origin need atten
   await see(page.locator('header.top'), /\d+ warnings/);
   await attention.getByText('FULL is full').click();
   await page.getByRole('heading', { name: /FULL/ }).waitFor();
+  const others = [page, await open(server, 'accounts'), await open(server, 'streams/APP/RING/picky')];
+  const overview = await open(server);
+  const status = one => one.locator('header.top .pill').textContent();
+  await until(async () => {
+    const all = await Promise.all([overview, ...others].map(status));
+    return /\d+ warnings/.test(all[0]) && new Set(all).size === 1;
+  });
 });
 
 scenario('consumers are judged by their delay, and a loss comes first', async () => {
@@ -176,7 +183,7 @@ scenario('a new consumer gets its max delay, and one of the same name is kept', 
   await page.getByRole('button', { name: /^Create/ }).click();
   const form = page.getByRole('dialog');
   await form.getByLabel('Name').fill('taken');
-  await form.getByLabel('Max delay').fill('1d12h');
+  await form.getByLabel('Late after').fill('1d12h');
   await button(form, 'Create').click();
   await see(form, 'already exists');
   assert.equal((await app.jsm.consumers.info('SALES', 'taken')).config.filter_subject, 'sales.de');

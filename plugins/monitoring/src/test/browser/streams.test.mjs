@@ -1,4 +1,4 @@
-import { button, card, dialog, downloaded, go, logIn, open, openAs, openMessage, refreshed, row, scenario, see, sequences, shows, submit } from './browser.mjs';
+import { button, card, dialog, downloaded, go, logIn, open, openAs, openMessage, picture, refreshed, row, scenario, see, sequences, shows, submit } from './browser.mjs';
 import { fill, numbered, startServer, until } from './servers.mjs';
 import assert from 'node:assert/strict';
 import { headers } from '@nats-io/transport-node';
@@ -75,6 +75,26 @@ scenario('the rate of a stream is charted', async () => {
   const legend = card(await open(server, 'streams/APP/FLOW'), 'Rate').locator('.legend');
   await see(legend, 'stored0/s');
   await until(async () => await app.js.publish('flow.a') && /^stored[1-9][\d.]*\/sremoved0\/s$/.test(await legend.textContent()));
+});
+
+scenario('the rate chart starts with the past, and the messages stand above the settings, with room for payloads', async () => {
+  await fill(app, 'PAST', {}, numbered(40, () => ['past.a', 'x'.repeat(150)]));
+  const { created } = await app.jsm.streams.info('PAST');
+  await until(() => Date.now() - Date.parse(created) > 7000);
+  const page = await openAs(server, 'app', 'streams/APP/PAST');
+  const chart = card(page, 'Rate');
+  await see(chart, 'removals since this page was opened');
+  await until(async () => {
+    await chart.locator('.u-over').scrollIntoViewIfNeeded();
+    const { x, y, width } = await chart.locator('.u-over').boundingBox();
+    await page.mouse.move(x + width / 2, y + 20);
+    await page.mouse.move(x + 2, y + 20);
+    return /^stored[1-9][\d.]*\/sremoved–/.test(await chart.locator('.legend').textContent());
+  });
+  const messages = await card(page, 'Messages').boundingBox();
+  assert.ok(messages.y < (await card(page, 'Configuration').boundingBox()).y);
+  assert.ok((await page.locator('.stored .filling').first().boundingBox()).width > 0.45 * messages.width);
+  await picture(page, 'stream-past');
 });
 
 scenario('Preact takes no JSON for an element', async () => {

@@ -1,6 +1,7 @@
 // The frame around the views: where one is, who one is, how the server is.
 
 import { Accounts } from './accounts.js';
+import { Checks } from './attention.js';
 import { Connections } from './connections.js';
 import { Messages } from './messages.js';
 import { Overview } from './overview.js';
@@ -144,6 +145,7 @@ function App() {
         lost && h('p', { class: 'trouble', role: 'alert' }, lost),
         varz && error && h('p', { class: 'trouble', role: 'alert' }, `The server does not answer. What you see is from ${ago(varz.now)}.`),
         varz && !resuming ? h(View, { path, theme, go, search, typed }) : h('p', { class: 'loading' }, 'Waiting for the server…'))),
+    varz && !resuming && h(Checks, {}),
     h(SignIn, {}),
     help && h(Help, { onClose: () => setHelp(false) }));
 }

@@ -3,8 +3,8 @@
 import { Card, Icon, Pill, Trouble, h, useEffect, useState } from './ui.js';
 import { Scope, beyondThisServer, ownName } from './scope.js';
 import { ago, plural, serverName, whole } from './format.js';
-import { live, useDocument } from './server.js';
-import { pauseFor, usePolled } from './poll.js';
+import { live, useDocument, useLive } from './server.js';
+import { pauseFor, usePolled, useStore } from './poll.js';
 import { MINOR, checkStreams, worstFirst } from './stream-check.js';
 import { lacksMetaLeader, lostServers, warnings } from './health.js';
 import { useSession } from './session.js';
@@ -78,17 +78,21 @@ function scopeOf(streams) {
   return `${ownName()} checks itself, the streams that it leads, and in part those that it follows. ${beyondThisServer('stream problems')}${progress}`;
 }
 
-export function Attention() {
+/** Draws nothing. It is part of every page, so that the header says the same on all. */
+export function Checks() {
   const { clients } = useSession();
-  const [limit, setLimit] = useState(SHOWN);
+  useLive();
   const { data: plugins } = useDocument('pluginz', 10000);
   const { data: closed } = useDocument(live.varz.slow_consumers ? 'connz?state=closed&sort=stop&limit=512' : null, 10000);
   const { data: streams, error } = usePolled(checkStreams, [clients], found => pauseFor(4 * found?.known));
   const notes = [...serverNotes(plugins, streams?.outage), ...[...streams?.notes ?? [], ...connectionNotes(closed)].sort(worstFirst)];
-  useEffect(() => {
-    warnings.set(notes.length);
-    return () => warnings.set(0);
-  }, [notes.length]);
+  useEffect(() => warnings.set({ notes, streams, error }));
+  return null;
+}
+
+export function Attention() {
+  const [limit, setLimit] = useState(SHOWN);
+  const { notes, streams, error } = useStore(warnings).found;
   const scope = streams && scopeOf(streams);
   const isComplete = streams && !scope && !streams.failed.length;
   const side = notes.length ? h(Pill, { tone: notes[0].tone }, notes.length + (streams?.more ? '+' : '')) : isComplete && h(Pill, { tone: 'good' }, 'all well');

@@ -32,7 +32,7 @@ function lagHistory(key, consumer) {
 
 const delayFacts = delay => delay && {
   Delay: delay.seq ? `${ageOf(delay)}, at #${whole(delay.seq)}` : 'none',
-  'Max delay': span(delay.max),
+  'Late after': span(delay.max),
   Trend: delay.seq && trendOf(delay),
   'Limits reached in': delay.removal_in !== undefined && span(delay.removal_in),
   'Missed messages': delay.missed && whole(delay.missed),

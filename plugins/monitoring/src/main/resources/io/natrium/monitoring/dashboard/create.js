@@ -89,5 +89,5 @@ export function CreateConsumer({ client, stream, onClose, again }) {
     h('div', { class: 'columns' },
       h(Select, { label: 'Deliver policy', name: 'from', options: { all: 'All', new: 'New', last: 'Last' } }),
       h(Field, { label: 'Ack wait' }, h('input', { name: 'wait', placeholder: '30s' }))),
-    h(Field, { label: 'Max delay', hint: 'It is reported as late beyond this, such as 2h for an hourly job.' }, h('input', { name: 'delay', placeholder: '30s' })));
+    h(Field, { label: 'Late after', hint: 'The delay beyond which it is reported as late, such as 2h for an hourly job.' }, h('input', { name: 'delay', placeholder: '30s' })));
 }

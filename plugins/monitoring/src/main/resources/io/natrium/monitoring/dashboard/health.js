@@ -14,12 +14,12 @@ export function lostServers() {
   return [...new Map([...silent, ...missing()].map(one => [one.name, one])).values()];
 }
 
-/** How many things the overview lists. Other pages do not check the streams, and speak only of servers. */
+/** What needs attention: the header counts the notes, and the overview lists them. `streams` is missing until they are checked. */
 class Warnings extends Store {
-  count = 0;
+  found = { notes: [] };
 
-  set(count) {
-    this.count = count;
+  set(found) {
+    this.found = found;
     this.tell();
   }
 }
@@ -33,10 +33,9 @@ function state() {
   if (gone.length) return ['bad', `${gone.length === 1 ? serverName(gone[0].name) : plural(gone.length, 'server')} missing`, 'cluster'];
   if (lacksMetaLeader()) return ['bad', 'no meta leader', 'cluster'];
   if (problems) return ['bad', plural(problems, 'problem'), 'server'];
-  if (warnings.count) return ['warn', plural(warnings.count, 'warning'), 'overview'];
-  const unmet = (live.varz.declarations?.missing ?? 0) + (live.varz.declarations?.different ?? 0);
-  if (unmet) return ['warn', plural(unmet, 'warning'), 'overview'];
-  if (!live.health) return ['', 'health unknown', 'server'];
+  const { notes, streams } = warnings.found;
+  if (notes.length) return ['warn', plural(notes.length, 'warning'), 'overview'];
+  if (!live.health || !streams) return ['', 'health unknown', 'server'];
   const servers = Math.max(live.varz.jetstream?.meta?.cluster_size ?? 0, (live.varz.remotes ?? 0) + 1);
   return servers > 1 ? ['good', `${servers} servers online`, 'cluster'] : ['good', 'server healthy', 'server'];
 }

@@ -33,7 +33,7 @@ async function listKeys({ client, stream, name }, search, offset) {
   return { rows: rows.filter(row => row.last), total };
 }
 
-const preview = ({ last }) => (isRemoved(last) ? h(Pill, {}, 'deleted') : h('code', { class: 'clipped' }, textOf(last.payload)?.slice(0, PREVIEW) ?? '(binary)'));
+const preview = ({ last }) => (isRemoved(last) ? h(Pill, {}, 'deleted') : h('code', { class: 'clipped filling' }, textOf(last.payload)?.slice(0, PREVIEW) ?? '(binary)'));
 
 export function Keys({ bucket, entry, open }) {
   const [search, setSearch] = useRemembered('filter', '');

@@ -12,7 +12,7 @@ const PAGE = 25;
 const COLUMNS = [
   { title: 'Sequence', show: one => '#' + whole(one.seq) },
   { title: 'Subject', show: one => h('code', { class: 'clipped' }, one.subject) },
-  { title: 'Payload', show: one => h('code', { class: 'clipped' }, preview(one.payload)) },
+  { title: 'Payload', show: one => h('code', { class: 'clipped filling' }, preview(one.payload)) },
   { title: 'Size', numeric: true, wide: true, show: one => bytes(one.payload.length) },
   { title: 'Time', numeric: true, wide: true, show: one => moment(one.time) },
 ];

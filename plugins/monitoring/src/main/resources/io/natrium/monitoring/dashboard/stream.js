@@ -2,18 +2,17 @@
 
 import { Card, Confirm, Facts, Heading, Meter, Notes, Pending, Trouble, h, useState } from './ui.js';
 import { CONSUMER_PAGE, describeStream, forgetNames, isBucket, pathOf } from './catalog.js';
-import { ago, bytes, duration, moment, plural, rate, whole } from './format.js';
+import { ago, bytes, duration, moment, plural, whole } from './format.js';
 import { originsOf, streamProblems } from './diagnosis.js';
 import { AsUserOf } from './sign-in.js';
 import { Configuration } from './configuration.js';
 import { Consumers } from './consumers.js';
 import { OneStreamScope } from './scope.js';
 import { Peek } from './peek.js';
+import { Rate } from './stream-rate.js';
 import { Replicas } from './replicas.js';
-import { TimeChart } from './charts.js';
 import { live } from './server.js';
 import { members } from './json.js';
-import { record } from './samples.js';
 import { usePages } from './paging.js';
 import { usePolled } from './poll.js';
 import { useSession } from './session.js';
@@ -56,14 +55,6 @@ function Limits({ config, state }) {
     h('li', { key: name }, h('span', {}, name), h(Meter, { value, of: max, tone: '' }), h('small', {}, `${show(value)} of ${show(max)}`))));
 }
 
-function Rate({ stream: { key, created, now, state }, theme }) {
-  const all = record(`${key} ${created}`, [{ time: now / 1000, stored: state.last_seq, removed: state.last_seq - state.messages }]);
-  const shown = all.slice(1);
-  const line = (title, color) => ({ title, color, values: shown.map((one, i) => Math.max(0, (one[title] - all[i][title]) / (one.time - all[i].time))) });
-  return h(Card, { title: 'Rate', side: h('small', {}, 'since this page was opened') },
-    h(TimeChart, { times: shown.map(one => one.time), theme, group: 'rate', format: rate, height: 130, lines: [line('stored', '--in'), line('removed', '--fourth')] }));
-}
-
 export function StreamPage({ account, name, go, theme }) {
   const session = useSession();
   const pages = usePages('');
@@ -89,14 +80,14 @@ export function StreamPage({ account, name, go, theme }) {
       h(Facts, { facts: facts(stream) }),
       state && h(Limits, { config, state })),
     state && h(Consumers, { stream, client, pages, again, go }),
-    state && h(Rate, { stream, theme }),
+    state && h(Rate, { stream, client, theme }),
+    client && h(Peek, { key: client.info.client_id, client, name, config, state, changed: again }),
     h(Configuration, {
       name, config, client, again,
       warning: 'Lower limits remove messages for good.',
       load: async () => members(await client.apiText('STREAM.INFO.' + name)).get('config'),
       save: json => client.api('STREAM.UPDATE.' + name, json),
     }),
-    client && h(Peek, { key: client.info.client_id, client, name, config, state, changed: again }),
     client && dialog === 'purge' && h(Confirm, {
       ...confirm, title: `Purge ${name}?`, action: 'Purge', run: () => client.api('STREAM.PURGE.' + name),
     }, `${messages} will be gone for good. The stream and its consumers stay.`),
