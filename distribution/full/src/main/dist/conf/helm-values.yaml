@@ -20,7 +20,7 @@ config:
       #     subjects: ["orders.>"]
       #     num_replicas: 3
       #     max_age: 168h
-      #     max_bytes: 1GB
+      #     max_bytes: << 1GB >>
       #     consumers: [{name: billing, ack_wait: 30s}]
       # kv_buckets: [{bucket: settings, history: 5, num_replicas: 3}]
 
