@@ -1,5 +1,5 @@
 #!/bin/bash
-# Runs the first commands of README.md in the current directory as they are written: build, start, store and read a message.
+# Runs the first commands of README.md in the current directory as they are written: build, start, store and read a message, and drop in a plugin.
 set -euo pipefail
 
 fail() {
@@ -26,7 +26,7 @@ NATRIUM_CACHE=off bash -c "exec ${commands[1]}" >>"$work/log" 2>&1 &
 server=$!
 stop() {
   if kill $server 2>/dev/null; then wait $server || true; fi
-  rm -rf "$work"
+  rm -rf "$work" distribution/full/target/natrium-*/plugins/door.jar
 }
 trap stop EXIT
 
@@ -43,3 +43,14 @@ for command in "${commands[@]:2}"; do
   bash -c "$command" | tee "$work/output"
 done
 grep -qxF "$payload" "$work/output" || fail "the last command did not show the message \"$payload\""
+
+plugin_block() { sed -n '/^## Drop in a plugin/,/^## Limits/p' README.md | sed -n "/^\`\`\`$1\$/,/^\`\`\`\$/{//!p}"; }
+plugin_block java >"$work/Door.java"
+ln -s "$PWD/distribution" "$work/"
+plugin_block sh | (cd "$work" && bash -ex)
+deadline=$((SECONDS + 60))
+until { nats pub greeting hi 2>&1 || true; } | grep -q 'Authorization Violation'; do
+  [ $SECONDS -lt $deadline ] || fail "the plugin keeps nobody out: $(cat "$work/log")"
+  sleep 0.2
+done
+nats --token sesame pub greeting hi

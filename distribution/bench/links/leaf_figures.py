@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""The leaf node figures of docs/reference/performance.md, for Natrium (N) and nats-server (R). Keep the machine quiet meanwhile.
+"""What many leaf nodes cost a hub, for Natrium (N) and nats-server (R). Keep the machine quiet meanwhile.
 
 speed.py measures the rate through one link. AGAIN is how often the 1,000 leaf nodes connect again (2).
 For `small_heap`, EDGE is bin/nats-server of an edge build that has the jar of JetStream in lib/.

@@ -24,7 +24,7 @@ set "TUNING="
 
 :start
 set "OPTIONS="
-rem A plugin that needs doors of the JDK opened brings a file that says so.
+rem A plugin that needs JVM options, such as --add-opens, lists them in a file.
 pushd "%HOME_DIR%"
 for %%F in (plugins\*.jvmargs) do call :add_options "%HOME_DIR%\%%F"
 popd

@@ -110,7 +110,8 @@ class SnippetsTest {
     List<String> programs = new ArrayList<>();
     String data = folder.resolve("data").toString().replace('\\', '/');
     for (Snippet snippet : Snippet.fenced("java")) {
-      if (examples.indexOf(tokens(snippet.text())) < 0) {
+      boolean isRunByCi = snippet.place().startsWith("README.md"); // in .ci/readme.sh
+      if (!isRunByCi && examples.indexOf(tokens(snippet.text())) < 0) {
         String name = snippet.place().replaceAll("\\W", "_");
         String text =
             snippet

@@ -31,7 +31,9 @@ import java.io.InputStream;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.URI;
+import java.nio.channels.DatagramChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -280,6 +282,23 @@ class GuidePluginsTest {
       local.handshake("{\"verbose\":false}");
       local.publish("news", "one");
       assertEquals("one", client.message().text());
+    }
+  }
+
+  @Test
+  @Alone("Datagrams")
+  void publishesDatagramsAlsoAfterAReload() throws Exception {
+    start("", "Datagrams");
+    try (RawClient client = subscriber("syslog");
+        DatagramChannel sender = DatagramChannel.open()) {
+      for (String text : List.of("disk is full", "ok")) {
+        int port = URI.create(server.ports().of("datagrams").get(0)).getPort();
+        sender.send(UTF_8.encode(text), new InetSocketAddress("127.0.0.1", port));
+        assertEquals(text, client.message().text());
+        var loader = Loaders.of("datagrams");
+        server.reloadPlugin("datagrams", Duration.ZERO).join();
+        Loaders.assertCollected(loader);
+      }
     }
   }
 
