@@ -382,6 +382,11 @@ public final class AuthCoordinator implements AuthenticatorSlots {
             });
   }
 
+  /** Names the plugins that may have held up a login which has timed out after its CONNECT. */
+  public void reportTimeout(String client) {
+    slots.forEach(slot -> slot.reportTimeout(client));
+  }
+
   private boolean isThrottled(AuthRequest request) {
     return failedLoginRateLimit() > 0
         && request.connectionType() != ConnectionType.IN_PROCESS

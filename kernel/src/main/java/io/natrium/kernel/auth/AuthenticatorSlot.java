@@ -153,6 +153,16 @@ final class AuthenticatorSlot implements Authenticator {
     return occupant == null;
   }
 
+  /** Warns if logins wait for an authenticator that is there; one that is away has been logged. */
+  void reportTimeout(String client) {
+    if (!isVacant() && !open.isEmpty()) {
+      LOG.warn(
+          "{} - Authentication Timeout, while logins wait for the verdict of plugin {}",
+          client,
+          owner);
+    }
+  }
+
   Duration vacantFor() {
     return Duration.ofNanos(System.nanoTime() - vacantSince);
   }

@@ -88,7 +88,10 @@ final class Configuration implements ConfigSections {
       SenderSection senders,
       Supplier<PluginHost> plugins) {
     this.registry = new SectionRegistry(id -> plugins.get().faultOf(id));
-    this.requiredSection = new RequiredPlugins(id -> plugins.get().absenceOf(id, section -> true));
+    this.requiredSection =
+        new RequiredPlugins( // before the start, requirePlugins judges them
+            (id, configured) ->
+                coordinator == null ? Optional.empty() : plugins.get().absenceOf(id, configured));
     this.accountsSection = accounts;
     this.senderSection = senders;
     this.origin = origin;

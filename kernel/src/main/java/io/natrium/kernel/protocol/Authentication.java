@@ -73,6 +73,9 @@ final class Authentication {
   private void expire() {
     if ((awaited || deciding) && !session.isClosing()) {
       LOG.debug("{} - Authentication Timeout", session.label()); // as from every port scan
+      if (deciding) {
+        coordinator.reportTimeout(session.label());
+      }
       session.sendLastError("Authentication Timeout");
       session.endBatch(0, 0, false);
       session.close(CloseReason.AUTHENTICATION_TIMEOUT);

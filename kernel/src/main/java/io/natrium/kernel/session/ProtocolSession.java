@@ -134,6 +134,7 @@ final class ProtocolSession implements ClientSession, PeerInput, PublishPipeline
             request.patience().plus(VERDICT_SLACK),
             () -> {
               if (session.account() == null) {
+                environment.auth().reportTimeout(session.label());
                 outcome.complete(AuthOutcome.TIMED_OUT);
                 expire();
               }

@@ -109,18 +109,40 @@ final class TreeBuilder {
   /** Takes an entry of this text or of an included file. */
   void merge(ConfigMap.Entry entry) {
     ConfigMap.Builder map = open.peek().map;
+    if (open.size() == 1 && ConfigMap.fold(entry.key()).equals("plugins")) {
+      map.put(withFormerPlugins(entry, map.build()));
+      return;
+    }
     ConfigMap.Entry former = map.get(entry.key()).orElse(null);
-    // Overriding a value is usual, but whoever repeats a list of blocks means to add to it.
+    // Overriding a value is usual, but whoever repeats one of these lists means to add to it.
     if (former != null
         && !former.usedAsVariable()
         && former.value() instanceof ConfigList lost
-        && lost.values().stream().anyMatch(ConfigMap.class::isInstance)
+        && (lost.values().stream().anyMatch(ConfigMap.class::isInstance)
+            || ConfigMap.fold(entry.key()).equals("required_plugins"))
         && !lost.sameContent(entry.value())) {
       warnings.accept(
           "%s: %s replaces the list at %s; join the two, or remove one"
               .formatted(entry.keyPosition(), Quoted.of(entry.key()), former.keyPosition()));
     }
     map.put(entry);
+  }
+
+  /**
+   * A second {@code plugins} block adds to the first. If it replaced that, as other blocks do, the
+   * options of one plugin could switch off another that guards the server.
+   */
+  private static ConfigMap.Entry withFormerPlugins(ConfigMap.Entry entry, ConfigMap root) {
+    ConfigMap.Entry former = root.find(entry.key()).orElse(null);
+    if (former == null
+        || former.usedAsVariable()
+        || !(former.value() instanceof ConfigMap first)
+        || !(entry.value() instanceof ConfigMap second)) {
+      return entry;
+    }
+    ConfigMap.Builder both = first.toBuilder();
+    second.entries().forEach(both::put);
+    return entry.with(both.build());
   }
 
   /**

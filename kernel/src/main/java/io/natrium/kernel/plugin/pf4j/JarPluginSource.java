@@ -305,7 +305,7 @@ public final class JarPluginSource implements PluginSource {
       try {
         if (!isOfNatrium()) {
           authenticators = Authenticators.in(copy);
-          Unregistered.check(jar, manifest().id(), classes, authenticators);
+          Unregistered.check(jar, descriptor, classes, authenticators);
         }
         return this;
       } catch (IOException e) {

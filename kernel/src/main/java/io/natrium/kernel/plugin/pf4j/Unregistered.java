@@ -25,15 +25,19 @@ final class Unregistered {
    *
    * @param jar where it lies beside the plugins that may depend on it
    */
-  static void check(Path jar, String id, PluginClasses classes, Authenticators found)
+  static void check(Path jar, JarDescriptor descriptor, PluginClasses classes, Authenticators found)
       throws PluginRefused, IOException {
+    String id = descriptor.manifest().id();
     List<AuthenticatorClass> extensions =
         found.classes().stream().filter(one -> classes.candidates().contains(one.name())).toList();
     boolean mayDelegate = found.registers() || !extensions.isEmpty();
     boolean mayGuard =
         found.registers() || !extensions.stream().allMatch(AuthenticatorClass::isOptional);
     for (AuthenticatorClass one : found.classes()) {
-      if (extensions.contains(one) || (mayDelegate && found.used().contains(one.name()))) {
+      boolean registersItself = found.registers() && one.name().equals(descriptor.entryClass());
+      if (extensions.contains(one)
+          || registersItself
+          || (mayDelegate && found.used().contains(one.name()))) {
         continue;
       }
       if (classes.candidates().stream()

@@ -44,7 +44,7 @@ final class ConfigProbe {
         "kernel", new ServerOptionsSection((from, to) -> ReloadPlan.unchanged(), to -> {}));
     registry.add("kernel", new AccountsSection(to -> {}));
     registry.add("kernel", new OptionalPlugins());
-    registry.add("kernel", new RequiredPlugins(id -> Optional.empty()));
+    registry.add("kernel", new RequiredPlugins((id, configured) -> Optional.empty()));
     registry.add("kernel", new PluginRestarts());
     registry.add("kernel", new SenderSection(rules -> {}));
     registry.add("kernel", new AlgorithmsSection());

@@ -47,6 +47,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** An authenticator's life in a server: its place in the chain, its absence and its bad updates. */
@@ -284,6 +285,74 @@ class GuardedServerTest {
         "\"dor\", which is not installed",
         assertThrows(ReloadException.class, server::reload).getMessage());
     assertEquals(Answer.ADMITTED, login(Shown.BOB));
+  }
+
+  /** A plugin class that is its own authenticator, and starts only with {@code plugins.ID}. */
+  private void putConfigured(String id) throws IOException {
+    String source =
+        """
+        import io.natrium.spi.auth.*;
+        import io.natrium.spi.config.*;
+        import io.natrium.spi.plugin.*;
+        import java.util.concurrent.*;
+        public class Gate implements ServerPlugin, Authenticator, ConfigSection<String> {
+          public void declare(Declaration to) { to.authenticates(); to.section(this); }
+          public void start(PluginContext context) { context.auth().register(this); }
+          public boolean required() { return true; }
+          public CompletionStage<AuthDecision> decide(AuthRequest request) {
+            return CompletableFuture.completedStage(new AuthDecision.Abstain());
+          }
+          public String name() { return "ID"; }
+          public java.util.Set<String> keys() { return java.util.Set.of("plugins.ID"); }
+          public String defaults() { return ""; }
+          public String read(ConfigFields fields, Problems problems) { return ""; }
+          public ReloadPlan plan(String from, String to) { return ReloadPlan.unchanged(); }
+        }
+        """;
+    SourceJar.of(id)
+        .manifest("Plugin-Class", "Gate")
+        .manifest("Natrium-Start", "configured")
+        .source("Gate", source.replace("ID", id))
+        .write(plugins, id + ".jar");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"plugins { yard {} }", "Plugins { yard {} }", "include more.conf"})
+  void keepsAnAuthenticatorWhoseBlockIsFollowedByAnother(String second) throws Exception {
+    putConfigured("gate");
+    putConfigured("yard");
+    Files.writeString(folder.resolve("more.conf"), "plugins { yard {} }");
+    start("plugins { gate {} }\n" + second + "\n");
+    log.await("Clients that show no credentials are refused, unless gate or yard admits them");
+    assertFalse(log.lines().toString().contains("no class uses it"));
+  }
+
+  @Test
+  void warnsOfASecondListOfRequiredPlugins() throws Exception {
+    start("required_plugins: [door]\nrequired_plugins: [tcp]\n");
+    log.await("\"required_plugins\" replaces the list at");
+  }
+
+  @Test
+  void rejectsAReloadThatTakesTheKeysOfARequiredAuthenticator() throws Exception {
+    putConfigured("gate");
+    start("required_plugins: [gate], plugins { gate {} }");
+    configure("required_plugins: [gate]");
+    assertContains(
+        "\"gate\", which checks no login",
+        assertThrows(ReloadException.class, server::reload).getMessage());
+    assertEquals(Answer.REFUSED, login(Shown.NOTHING));
+    configure("");
+    server.reload();
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"TCP", "HTTP"})
+  void namesTheAuthenticatorThatALoginHasWaitedFor(Listener listener) throws Exception {
+    put(Doors.of(Doors.source("return new CompletableFuture<>();", "").replace("(15)", "(3)")));
+    start("");
+    assertNotEquals(Answer.ADMITTED, listener.login(server, Shown.BOB));
+    log.await("Authentication Timeout, while logins wait for the verdict of plugin door");
   }
 
   @ParameterizedTest

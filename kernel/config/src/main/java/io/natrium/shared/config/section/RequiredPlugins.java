@@ -3,13 +3,15 @@ package io.natrium.shared.config.section;
 import io.natrium.spi.config.ConfigFields;
 import io.natrium.spi.config.ConfigMap;
 import io.natrium.spi.config.ConfigSection;
+import io.natrium.spi.config.ConfigView;
 import io.natrium.spi.config.Problems;
 import io.natrium.spi.config.ReloadPlan;
 import io.natrium.spi.wire.Quoted;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
  * Reads {@code required_plugins}: the IDs of the plugins without which the server does not start,
@@ -19,14 +21,21 @@ public final class RequiredPlugins implements ConfigSection<List<String>> {
 
   private static final String KEY = "required_plugins";
 
-  private final Function<String, Optional<String>> absence;
+  /** Judges the plugins of a running server. */
+  public interface Absence {
 
-  /**
-   * Makes the section.
-   *
-   * @param absence why a plugin cannot be used, as words that follow "which"; empty if it can be
-   */
-  public RequiredPlugins(Function<String, Optional<String>> absence) {
+    /**
+     * Says why a plugin cannot be used, as words that follow "which"; empty if it can be.
+     *
+     * @param configured whether the configuration has keys of a section
+     */
+    Optional<String> of(String id, Predicate<ConfigSection<?>> configured);
+  }
+
+  private final Absence absence;
+
+  /** Makes the section. */
+  public RequiredPlugins(Absence absence) {
     this.absence = absence;
   }
 
@@ -60,11 +69,27 @@ public final class RequiredPlugins implements ConfigSection<List<String>> {
     return List.copyOf(fields.texts("required_plugins").orElse(List.of()));
   }
 
+  /** A reload must not take its keys from a required authenticator, which would open the server. */
+  @Override
+  public void check(List<String> own, ConfigView all, Problems problems) {
+    Reading keys = new Reading(all.root(), Map.of());
+    for (String id : own) {
+      if (absence.of(id, any -> true).isEmpty()) {
+        absence
+            .of(id, keys::configures)
+            .ifPresent(
+                why ->
+                    problems.error(
+                        ConfigFields.of(all.root(), problems).positionOf(KEY), complaint(id, why)));
+      }
+    }
+  }
+
   /** A mistyped ID must not lock everybody out of a running server. */
   @Override
   public ReloadPlan plan(List<String> from, List<String> to) {
     for (String id : to) {
-      Optional<String> why = from.contains(id) ? Optional.empty() : absence.apply(id);
+      Optional<String> why = from.contains(id) ? Optional.empty() : absence.of(id, any -> true);
       if (why.isPresent()) {
         return ReloadPlan.reject(complaint(id, why.get()));
       }
