@@ -41,11 +41,15 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Properties;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipOutputStream;
+import org.h2.Driver;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -256,6 +260,40 @@ class GuidePluginsTest {
     server.reload();
     assertEquals("PONG", login("admin", "secret"));
     assertEquals("PONG", login("guest", "welcome"));
+  }
+
+  @Test
+  @Alone("Directory")
+  void checksUsersInADatabaseAlsoAfterAReload() throws Exception {
+    Path driver = Path.of(Driver.class.getProtectionDomain().getCodeSource().getLocation().toURI());
+    try (var zip = new ZipOutputStream(Files.newOutputStream(plugins.resolve("directory.zip")))) {
+      zip.putNextEntry(new ZipEntry("plugin.properties"));
+      zip.write(
+          "plugin.id=directory\nplugin.version=1.0.0\nplugin.class=guide.Directory"
+              .getBytes(UTF_8));
+      zip.putNextEntry(new ZipEntry("lib/directory.jar"));
+      zip.write(jar("Directory").bytes());
+      zip.putNextEntry(new ZipEntry("lib/h2.jar"));
+      Files.copy(driver, zip);
+    }
+    String url = "jdbc:h2:" + home.resolve("users");
+    builder.plugin("auth-basic", new BasicAuthPlugin());
+    start("authorization { timeout: 30 }, plugins { directory { url: '" + url + "' } }");
+    try (RawClient early = open(server.ports().nats())) {
+      early.frame();
+      early.sendLines("CONNECT {\"verbose\":false,\"user\":\"ann\"}", "PING");
+      assertEquals(List.of(), early.untilEnd(), "without the table, no login can be checked");
+    }
+    try (var database = new Driver().connect(url, new Properties());
+        var statement = database.createStatement()) {
+      statement.execute("create table users (name varchar primary key, secret binary(32))");
+      statement.execute("insert into users values ('ann', hash('SHA-256', 'Zq8vT1xK'))");
+    }
+    assertEquals("PONG", login("ann", "Zq8vT1xK"));
+    assertHas("Authorization Violation", login("ann", "other"));
+    assertHas("Authorization Violation", login("bob", "Zq8vT1xK"));
+    server.reloadPlugin("directory", Duration.ZERO).join();
+    assertEquals("PONG", login("ann", "Zq8vT1xK"));
   }
 
   @Test
