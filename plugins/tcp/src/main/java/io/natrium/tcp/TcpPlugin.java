@@ -10,7 +10,6 @@ import io.natrium.spi.plugin.PluginContext;
 import io.natrium.spi.plugin.ServerControl;
 import io.natrium.spi.plugin.ServerPlugin;
 import io.natrium.spi.plugin.ServerProfile;
-import io.natrium.tcp.netty.AllocatorEvents;
 import io.natrium.tcp.netty.LoopOptions;
 import io.natrium.tcp.netty.OtherNettyException;
 import io.natrium.tcp.netty.TlsContexts;
@@ -44,10 +43,6 @@ public final class TcpPlugin implements ServerPlugin {
 
   /** In a reload, a peer that does not read must not keep the ports closed. */
   private static final Duration LAST_FLUSH = Duration.ofMillis(150);
-
-  static {
-    AllocatorEvents.turnOffInPlugin();
-  }
 
   private final LoopOptions options;
   private ConfigHandle<StaplingOptions> stapling;
