@@ -278,10 +278,6 @@
             </goals>
             <configuration>
               <reuseForks>false</reuseForks>
-              <systemPropertyVariables>
-                <!-- As in the start script. Netty's listener at the flight recorder would hold the plugin tcp. -->
-                <io.netty.jfr.enabled>false</io.netty.jfr.enabled>
-              </systemPropertyVariables>
               <excludes combine.children="append">
                 <exclude>%regex[(.*/(contract|plugins)/.*)?+.+]</exclude>
               </excludes>
