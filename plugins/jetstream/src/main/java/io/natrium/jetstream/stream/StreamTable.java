@@ -498,7 +498,6 @@ public final class StreamTable implements RecordLog.Applier {
 
   @Override
   public void lost() {
-    LOG.warn("Damage in the store has taken records");
     for (Stream stream : all()) {
       stream.ids().suspect();
       stream.messages().losses().behindDamage(true);

@@ -15,7 +15,7 @@ public final class RecordScanner {
     /** Takes a record; its bytes are borrowed. */
     void record(long offset, byte[] bytes, int at, int length) throws IOException;
 
-    /** Says that records before the next one are lost. */
+    /** Says that records before the next one are lost, once for each damaged place. */
     void lost();
   }
 
@@ -32,6 +32,8 @@ public final class RecordScanner {
    * beginnings of long records that it would never end.
    */
   private long patience;
+
+  private boolean isInDamage;
 
   public RecordScanner(
       Journal journal, Journal.Segment segment, long from, long secret, Receiver receiver) {
@@ -63,12 +65,12 @@ public final class RecordScanner {
       end = batches.end();
     }
     if (end > input.size()) {
-      receiver.lost(); // a cut between two records leaves none that is damaged
+      lost(); // a cut between two records leaves none that is damaged
     } else if (last > number && number >= 0) {
       if (input.size() - end > MOST_BETWEEN) {
         salvage(end, input.size(), last - number);
       } else {
-        receiver.lost(); // the segment ends before the first record of the missing batches
+        lost(); // the segment ends before the first record of the missing batches
       }
     }
   }
@@ -78,10 +80,10 @@ public final class RecordScanner {
     while (offset < end) {
       int length = intactLength(offset, end);
       if (length < 0) {
-        receiver.lost();
+        lost();
         offset = afterDamage(offset, end);
       } else {
-        receiver.record(offset, input.bytes(), input.at(offset, length), length);
+        record(offset, length);
         offset += RecordFormat.padded(length);
       }
     }
@@ -95,20 +97,32 @@ public final class RecordScanner {
     long gaps = 0;
     long offset = from;
     if (offset == to) {
-      receiver.lost();
+      lost();
     }
     while (offset < to) {
       long next = nextIntact(offset, to);
       if (next - offset >= RecordFormat.HEADER && ++gaps > missingBatches
           || next - offset > MOST_BETWEEN) {
-        receiver.lost();
+        lost();
       }
       if (next == to) {
         return;
       }
       int length = RecordFormat.getInt(input.bytes(), input.at(next, 4));
-      receiver.record(next, input.bytes(), input.at(next, length), length);
+      record(next, length);
       offset = next + RecordFormat.padded(length);
+    }
+  }
+
+  private void record(long offset, int length) throws IOException {
+    isInDamage = false;
+    receiver.record(offset, input.bytes(), input.at(offset, length), length);
+  }
+
+  private void lost() {
+    if (!isInDamage) {
+      isInDamage = true;
+      receiver.lost();
     }
   }
 

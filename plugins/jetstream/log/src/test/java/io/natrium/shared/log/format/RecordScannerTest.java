@@ -1,8 +1,6 @@
 package io.natrium.shared.log.format;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.natrium.shared.log.Applied;
 import io.natrium.shared.log.Record;
@@ -30,11 +28,11 @@ class RecordScannerTest {
   private static final int SIZE = 128;
 
   private final CRC32C crc = new CRC32C();
-  private final byte[] segment = segment();
+  private final byte[] segment = batch(1);
 
   private static final class Found implements RecordScanner.Receiver {
     final List<Long> sequences = new ArrayList<>();
-    boolean hasLoss;
+    int places;
 
     @Override
     public void record(long offset, byte[] bytes, int at, int length) {
@@ -43,7 +41,7 @@ class RecordScannerTest {
 
     @Override
     public void lost() {
-      hasLoss = true;
+      places++;
     }
   }
 
@@ -61,7 +59,7 @@ class RecordScannerTest {
 
       List<Long> expected = first(COUNT);
       Long touched = (long) Math.floorDiv(bit / 8 - BatchHeader.LENGTH, SIZE);
-      if (found.hasLoss && !found.sequences.contains(touched)) {
+      if (found.places > 0 && !found.sequences.contains(touched)) {
         expected.remove(touched);
       }
       assertEquals(expected, found.sequences, "bit " + bit);
@@ -74,7 +72,7 @@ class RecordScannerTest {
       Found found = scan(Arrays.copyOf(segment, size));
 
       assertEquals(first((size + 1 - BatchHeader.LENGTH) / SIZE), found.sequences, "size " + size);
-      assertTrue(found.hasLoss, "size " + size);
+      assertEquals(1, found.places, "size " + size);
     }
   }
 
@@ -84,9 +82,23 @@ class RecordScannerTest {
     for (int at = offset(2) + RecordFormat.HEADER; at < offset(3); at++) {
       Found found = scan(segment);
       assertEquals(first(COUNT), found.sequences);
-      assertFalse(found.hasLoss);
+      assertEquals(0, found.places);
       segment[at] = 0;
     }
+  }
+
+  @Test
+  void countsOnePlaceForEachRunOfDamagedBytes() throws IOException {
+    byte[] twoBatches = Arrays.copyOf(segment, 2 * segment.length);
+    System.arraycopy(batch(2), 0, twoBatches, segment.length, segment.length);
+    Arrays.fill(twoBatches, offset(6) + 9, segment.length + offset(1) + 9, (byte) 0x55);
+
+    Found found = scan(twoBatches, 2);
+    assertEquals(List.of(0L, 1L, 2L, 3L, 4L, 5L, 2L, 3L, 4L, 5L, 6L, 7L), found.sequences);
+    assertEquals(1, found.places);
+
+    twoBatches[offset(3) + RecordFormat.HEADER] ^= 1;
+    assertEquals(2, scan(twoBatches, 2).places);
   }
 
   /** A message may hold a backup of its own store. */
@@ -97,11 +109,12 @@ class RecordScannerTest {
     assertEquals(List.of(0L, 1L, 3L, 4L, 5L, 6L, 7L), scan(segment).sequences);
   }
 
-  private byte[] segment() {
+  private byte[] batch(long number) {
     byte[] bytes = new byte[offset(COUNT)];
     BatchHeader header = new BatchHeader();
     header.secret = SECRET;
-    header.number = 1;
+    header.number = number;
+    header.previous = number - 1;
     header.length = COUNT * SIZE;
     header.count = COUNT;
     header.write(bytes, 0, crc);
@@ -127,10 +140,14 @@ class RecordScannerTest {
   }
 
   private static Found scan(byte[] bytes) throws IOException {
+    return scan(bytes, 1);
+  }
+
+  private static Found scan(byte[] bytes, long lastBatch) throws IOException {
     Found found = new Found();
     try (Journal journal = new SimulatedDisk().open(Path.of("journal"), 0)) {
       journal.append(ByteBuffer.wrap(bytes));
-      new RecordScanner(journal, journal.segments().get(0), 0, SECRET, found).run(0, 0, 1);
+      new RecordScanner(journal, journal.segments().get(0), 0, SECRET, found).run(0, 0, lastBatch);
     }
     return found;
   }
