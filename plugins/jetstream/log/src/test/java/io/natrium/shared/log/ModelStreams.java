@@ -112,10 +112,11 @@ public final class ModelStreams implements RecordLog.Applier {
       streams.put(record.stream(), stream);
     } else {
       Stream stream = streams.get(record.stream());
-      if (stream != null) {
-        if (!stream.positions.isEmpty() && stream.positions.lastKey() >= record.sequence()) {
-          throw new AssertionError("Out of order: " + record.sequence());
-        }
+      if (stream == null) {
+        log.release(position); // as the server does when damage has taken the stream's state
+      } else if (!stream.positions.isEmpty() && stream.positions.lastKey() >= record.sequence()) {
+        throw new AssertionError("Out of order: " + record.sequence());
+      } else {
         stream.positions.put(record.sequence(), position);
       }
     }
