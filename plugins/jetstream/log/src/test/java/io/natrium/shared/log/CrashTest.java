@@ -12,10 +12,12 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Ends a store at random moments. What it holds afterwards must be what it held after one of the
@@ -38,8 +40,11 @@ class CrashTest {
   }
 
   private ModelStreams open(long syncMillis) throws IOException {
+    return open(syncMillis, Executors.newScheduledThreadPool(2));
+  }
+
+  private ModelStreams open(long syncMillis, ScheduledExecutorService workers) throws IOException {
     owner = new OwnerThread();
-    ScheduledExecutorService workers = Executors.newScheduledThreadPool(2);
     pools.add(workers);
     ModelStreams streams = new ModelStreams();
     JournalLog log =
@@ -104,14 +109,8 @@ class CrashTest {
       } else {
         disk.kill();
       }
-      ModelStreams ended = streams;
-      moves += ended.moves;
-      // the system takes the lock of a process that ends; here it has to be given back
-      try {
-        ended.log.close();
-      } catch (IOException expected) {
-        // since nothing can be written
-      }
+      moves += streams.moves;
+      unlock(streams.log);
       streams = open(syncMillis);
       String state = streams.state();
       int found = possible.lastIndexOf(state);
@@ -140,6 +139,51 @@ class CrashTest {
     streams.log.close();
   }
 
+  /** The system takes the lock of a process that ends; here it has to be given back. */
+  private static void unlock(RecordLog ended) {
+    try {
+      ended.close();
+    } catch (IOException expected) {
+      // since nothing can be written
+    }
+  }
+
+  /** A checkpoint that is torn may still be whole, and then stays in the log for later starts. */
+  @ParameterizedTest
+  @ValueSource(ints = {2, 100})
+  void takesNoCheckpointThatAPowerCutHasTornForDamage(int streamCount) throws Exception {
+    Random random = new Random(streamCount);
+    ModelStreams streams = open(0, new DirectWorkers());
+    for (int stream = 1; stream <= streamCount; stream++) {
+      streams.create(stream, 30);
+    }
+    streams.log.commit();
+    owner.run();
+    for (int round = 0; round < 200; round++) {
+      ModelStreams running = streams;
+      AtomicInteger changesLeft = new AtomicInteger(1 + random.nextInt(8));
+      disk.beforeChange =
+          () -> {
+            if (running.checkpoints > 0 && changesLeft.decrementAndGet() == 0) {
+              disk.cutPower(random);
+            }
+          };
+      while (changesLeft.get() > 0) {
+        running.publish(1L + random.nextInt(2));
+        running.log.commit();
+        owner.run();
+      }
+      disk.beforeChange = () -> {};
+      unlock(running.log);
+
+      streams = open(0, new DirectWorkers());
+      assertEquals(0, streams.losses, "round " + round);
+      assertTrue(streams.streams.get(1L).last >= running.streams.get(1L).last, "round " + round);
+      streams.verify();
+    }
+    streams.log.close();
+  }
+
   /** What is committed together takes several batches if it is long. */
   @ParameterizedTest
   @CsvSource({"0, 3", "1, 0", "100, 0", "10000000, 0", "20000000, 0"})
@@ -158,11 +202,7 @@ class CrashTest {
       log.commit();
       disk.cutEnd(cut);
     }
-    try {
-      log.close();
-    } catch (IOException ended) {
-      // the lock is given back
-    }
+    unlock(log);
     Applied found = new Applied();
     try (JournalLog again = new JournalLog(directory, disk, durable, owner, workers)) {
       again.recover(found);

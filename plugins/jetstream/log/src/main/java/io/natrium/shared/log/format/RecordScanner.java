@@ -48,7 +48,8 @@ public final class RecordScanner {
    * Goes through the segment.
    *
    * @param from where to begin, between two batches
-   * @param before number of the batch before, -1 if it is not known
+   * @param before number of the batch before, -1 if it is not known; a checkpoint up to that batch
+   *     is passed over
    * @param last number of the last batch, -1 if it is not known
    * @throws IOException if a read fails, which says nothing about the records
    */
@@ -57,6 +58,10 @@ public final class RecordScanner {
     long number = before;
     while (batches.next()) {
       BatchHeader header = batches.header();
+      if (header.number <= before && (header.flags & BatchHeader.CHECKPOINT) != 0) {
+        end = Math.min(batches.end(), input.size());
+        continue;
+      }
       if (number >= 0 && header.previous > number) {
         salvage(end, batches.offset(), header.previous - number);
       }

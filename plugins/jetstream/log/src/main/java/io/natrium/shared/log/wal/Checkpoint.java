@@ -97,7 +97,7 @@ public final class Checkpoint {
     /** Number of its last batch. */
     long last;
 
-    /** Where it ends in its segment. */
+    /** Where it ends in its segment, or where the segment ends if that is cut. */
     long end;
 
     /** Where its records end; later than {@link #end} if the second copy has lost its header. */
@@ -110,6 +110,11 @@ public final class Checkpoint {
     /** Intact records of both copies. */
     private long intact;
 
+    /** Intact ends, of which each copy and the spacer have one. */
+    private int ends;
+
+    private boolean isCut;
+
     /** The last batch of the second copy, as the spacer implies; 0 without a spacer. */
     private long plannedLast;
 
@@ -121,8 +126,9 @@ public final class Checkpoint {
       return records.size() == count;
     }
 
-    boolean hasSpacedCopies() {
-      return plannedLast != 0 && intact == 2 * count;
+    /** Whether it has both copies and the spacer, without damage. */
+    boolean isIntact() {
+      return plannedLast != 0 && intact == 2 * count && ends == 3 && !isCut;
     }
 
     /**
@@ -196,6 +202,7 @@ public final class Checkpoint {
     private void add(byte[] bytes, int at, int length) {
       if (bytes[at + 8] == CheckpointTypes.END) {
         count = RecordFormat.getLong(bytes, at + 16);
+        ends++;
         return;
       }
       intact++;
@@ -258,6 +265,8 @@ public final class Checkpoint {
               }
             })
         .run(0, 0, Long.MAX_VALUE);
+    found.isCut = found.end > segment.size();
+    found.end = Math.min(found.end, segment.size());
     return found;
   }
 

@@ -137,7 +137,7 @@ public final class Recovery {
    */
   public boolean needsCheckpoint() {
     return !survey.isClean()
-        || checkpoint != null && !checkpoint.hasSpacedCopies()
+        || checkpoint != null && !checkpoint.isIntact()
         || counted.stream().anyMatch(batch -> !batch.hasSpacedCopies);
   }
 
@@ -467,7 +467,10 @@ public final class Recovery {
     for (Journal.Segment one : recent) {
       Checkpoint.Found first = one == recent.get(0) ? checkpoint : null;
       long from = first == null ? 0 : first.end;
-      Segment segment = segments.create(false, one.number(), number);
+      long before = number;
+      Segment segment =
+          segments.create(
+              false, one.number(), first == null || isLeftOut(first) ? before : first.before);
       long end = from;
       for (; next < counted.size() && counted.get(next).segment == one.number(); next++) {
         end = counted.get(next).end;
@@ -483,7 +486,7 @@ public final class Recovery {
         files.journal().delete(one.number());
       } else {
         segments.order().add(segment);
-        if (apply(segment, from, first == null ? 0 : first.recordsEnd) > end) {
+        if (apply(segment, from, before, first == null ? 0 : first.recordsEnd) > end) {
           // A batch has counted without its header. If the log went on from the one before it,
           // the next recovery would take its records for those of a failed write.
           last = Math.max(last, expected);
@@ -495,6 +498,15 @@ public final class Recovery {
       lost();
       survey.widen(Extent.UNKNOWN, durable);
     }
+  }
+
+  /**
+   * Whether a segment counts only from behind its checkpoint, so that later scans pass over that. A
+   * power cut can tear a checkpoint and leave it whole, and a start replaces one that is not
+   * intact. A tool that only reads still has to show damage to one that was fsynced.
+   */
+  private boolean isLeftOut(Checkpoint.Found one) {
+    return !one.isIntact() && !(files.isReadOnly() && one.last <= durable);
   }
 
   private void surveyMissingBatches() {
@@ -529,7 +541,8 @@ public final class Recovery {
   }
 
   /** Returns where the last record ends that was applied, or 0. */
-  private long apply(Segment segment, long from, long checkpointEnd) throws IOException {
+  private long apply(Segment segment, long from, long before, long checkpointEnd)
+      throws IOException {
     long[] reached = {0};
     survey.begin(from);
     new RecordScanner(
@@ -560,7 +573,7 @@ public final class Recovery {
                 Recovery.this.lost();
               }
             })
-        .run(from, segment.before, segment.last());
+        .run(from, before, segment.last());
     endDamage(segment, segment.size());
     return reached[0];
   }
