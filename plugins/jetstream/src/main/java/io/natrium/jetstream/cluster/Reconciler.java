@@ -28,6 +28,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -135,7 +136,10 @@ final class Reconciler {
                         stream ->
                             node.group(id)
                                 .filter(group -> group.name().equals(stream.founding().group()))
-                                .ifPresent(group -> group.expectOnly(stream.peers()))));
+                                .ifPresent(
+                                    group ->
+                                        group.expectOnly(
+                                            stream.peers(), givenUp(stream.peers().stream())))));
   }
 
   /** Looks at a stream whose assignment or group has changed. */
@@ -438,10 +442,11 @@ final class Reconciler {
 
   /** The members of a group whose servers are not in the cluster. */
   private Set<String> givenUp(GroupStatus status) {
-    return status.members().stream()
-        .map(GroupStatus.Member::peer)
-        .filter(peer -> !node.isMember(peer))
-        .collect(Collectors.toSet());
+    return givenUp(status.members().stream().map(GroupStatus.Member::peer));
+  }
+
+  private Set<String> givenUp(Stream<String> peers) {
+    return peers.filter(peer -> !node.isMember(peer)).collect(Collectors.toSet());
   }
 
   /**

@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
@@ -39,6 +40,7 @@ final class Census {
   private @Nullable Probe furthest;
 
   private List<String> holders = List.of();
+  private Set<String> removed = Set.of();
   private long holdersUntil;
 
   /** Peers that are asked although they may not be voters. */
@@ -102,8 +104,9 @@ final class Census {
   }
 
   /** See {@link ConsensusGroup#expectOnly}. */
-  void expectOnly(List<String> peers) {
+  void expectOnly(List<String> peers, Set<String> removedPeers) {
     holders = peers;
+    removed = removedPeers;
     holdersUntil = host.now() + HOLDERS_VALID;
   }
 
@@ -113,7 +116,33 @@ final class Census {
 
   /** The peers that get probes. */
   List<String> asked() {
-    return Stream.concat(members().voters().stream(), witnesses.stream()).distinct().toList();
+    return Stream.of(members().voters(), witnesses, outsiders())
+        .flatMap(List::stream)
+        .distinct()
+        .toList();
+  }
+
+  /**
+   * The peers besides the voters to which an empty voter says that the group is assigned. The group
+   * may have moved there and be on its way back, and that voter be empty because it had left.
+   */
+  private List<String> outsiders() {
+    List<String> voters = members().voters();
+    boolean knowsHolders = host.now() < holdersUntil;
+    return others.values().stream()
+        .map(Report::probe)
+        .filter(probe -> !probe.hasWholeLog() && !probe.last().reaches(DIVERGED))
+        .flatMap(probe -> probe.members().voters().stream())
+        .filter(peer -> !voters.contains(peer))
+        .filter(peer -> !knowsHolders || holders.contains(peer) && !removed.contains(peer))
+        .distinct()
+        .sorted()
+        .toList();
+  }
+
+  /** Whether the group may have gone on with other voters than those that report. */
+  boolean mayHaveMoved() {
+    return outsiders().stream().anyMatch(this::mayDoBetter);
   }
 
   private Optional<Probe> testimony(String peer) {

@@ -139,6 +139,8 @@ public interface ConsensusGroup {
   /**
    * Tells a member without a leader which peers have the group now. An old store may name other
    * voters, whose reports would never come. An unclean election within 15 s takes these instead.
+   *
+   * @param removed those of the peers that an operator has given up
    */
-  void expectOnly(List<String> peers);
+  void expectOnly(List<String> peers, Set<String> removed);
 }

@@ -96,6 +96,11 @@ final class Election {
     census.clear();
   }
 
+  /** Whether a leader has been heard so recently that its lease may rest on this member. */
+  boolean isLoyalTo(String leader) {
+    return lastLeader.equals(leader) && host.now() < loyalUntil;
+  }
+
   /**
    * Whether the member has lost its log a moment ago. It may have helped to replace a leader whose
    * lease still runs, and must not give that leader a majority again.

@@ -56,9 +56,13 @@ final class Following {
     if (group.election().distrustsLeaders()) {
       return;
     }
-    group.heard(leader, append.everywhere());
     String former = group.engine().leader();
-    if (append.term() == log.term() && !former.isEmpty() && !former.equals(leader)) {
+    boolean isRival = append.term() == log.term() && !former.isEmpty() && !former.equals(leader);
+    if (isRival && group.election().isLoyalTo(former)) {
+      return; // two replicas have each gone on alone, and a catch-up needs one of them to the end
+    }
+    group.heard(leader, append.everywhere());
+    if (isRival) {
       // Voters have forgotten this term, and the library takes no second leader for it.
       group.restart();
       return;

@@ -195,8 +195,8 @@ final class GroupHandle implements ConsensusGroup {
   }
 
   @Override
-  public void expectOnly(List<String> peers) {
-    host.owner().execute(() -> group.recovery().expectOnly(peers));
+  public void expectOnly(List<String> peers, Set<String> removed) {
+    host.owner().execute(() -> group.recovery().expectOnly(peers, removed));
   }
 
   private <T> CompletionStage<T> asLeader(Function<Leadership, CompletionStage<T>> call) {

@@ -212,7 +212,7 @@ final class Recovery {
       if (!log.canLead()) {
         group.rest();
       }
-    } else if (!census.isStuck()) {
+    } else if (!census.isStuck() || census.mayHaveMoved()) {
       group.rest();
     } else if (mayGoOn()) {
       goOn();
@@ -244,8 +244,8 @@ final class Recovery {
   }
 
   /** See {@link ConsensusGroup#expectOnly}. */
-  void expectOnly(List<String> peers) {
-    census.expectOnly(peers);
+  void expectOnly(List<String> peers, Set<String> removed) {
+    census.expectOnly(peers, removed);
   }
 
   /** A rescue may have changed the voters without an entry, so only a snapshot brings them. */

@@ -103,6 +103,71 @@ class RecoveryTest {
     assertEquals(List.of(), members.divergences);
   }
 
+  /** The group moves to c while a is away. On its way back, b is empty and c is down. */
+  private void moveAwayAndBack() {
+    members.found("a", "b");
+    commit("1");
+    Store ofA = copy("a");
+    members.restartOn("c", Store.empty(world));
+    world.await(members.leader().group.addMember("c"));
+    members.awaitEverywhere("1");
+    world.await(members.leader().group.transferLeadership("c"));
+    world.await("c to lead", () -> members.get("c").group.status().isLeader());
+    for (String name : List.of("a", "b")) {
+      world.await(members.leader().group.removeMember(name));
+      members.get(name).crash();
+    }
+    commit("2");
+    members.get("c").crash();
+    members.restartOn("a", ofA);
+    members.start("b", Store.empty(world), false).open(THREE, false);
+    assertStaysWithoutLeader();
+  }
+
+  @Test
+  void waitsForThePeerToWhichTheGroupHasMoved() {
+    moveAwayAndBack();
+    members.restart("c");
+    for (String name : List.of("a", "b")) {
+      world.await(members.leader().group.addMember(name));
+    }
+    members.awaitEverywhere("12");
+    assertEquals(List.of(), members.elections);
+    assertEquals(List.of(), members.divergences);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"'a,b',''", "'a,b,c',c"})
+  void goesOnWithoutThatPeerOnceItIsGivenUp(String holders, String removed) {
+    moveAwayAndBack();
+    members.get("a").group.expectOnly(List.of(holders.split(",")), Set.of(removed));
+    assertEquals("13", members.propose("3"));
+    assertEquals(1, members.elections.size());
+  }
+
+  @Test
+  void catchesUpWithOneOfTwoLeadersThatHaveGoneOnAlone() {
+    members.found("a", "b");
+    commit("1");
+    world.cuts.addAll(List.of("ab", "ba"));
+    world.pass(5 * SECOND);
+    for (String name : List.of("a", "b")) {
+      world.await(members.get(name).group.forceMembers(List.of(name)));
+      awaitState(name, MemberState.LEADER);
+    }
+    world.pass(5 * SECOND);
+    assertEquals(members.get("a").group.status().term(), members.get("b").group.status().term());
+    members.start("c", Store.empty(world), false).open(THREE, false);
+    List.of("a", "b").forEach(name -> members.get(name).group.addMember("c"));
+    awaitState("c", MemberState.FOLLOWER);
+    String leader = members.get("c").group.status().leader();
+    for (int i = 0; i < 5000; i++) {
+      world.pass(SECOND / 1000);
+      assertEquals(leader, members.get("c").group.status().leader());
+    }
+    assertEquals("1", members.get("c").text);
+  }
+
   @Test
   void goesOnWithoutAVoterThatOnlyRestoredStoresName() {
     members.found("a", "b", "c");
@@ -116,7 +181,7 @@ class RecoveryTest {
     restartWith(Doubt.RESTORED, "b", ofB);
     assertStaysWithoutLeader();
     List<String> holders = List.of("a", "b");
-    holders.forEach(name -> members.get(name).group.expectOnly(holders));
+    holders.forEach(name -> members.get(name).group.expectOnly(holders, Set.of()));
     commit("2");
     assertEquals("12", members.leader().text);
     assertEquals(1, members.elections.size());
