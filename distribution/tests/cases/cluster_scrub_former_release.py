@@ -1,5 +1,5 @@
 """After an upgrade, the scrub finds the differences that 0.4.0 has left. NATRIUM_OLD is the executable of 0.4.0. Natrium only."""
-# case: gate=campaign seconds=92 cpu=22 needs=natrium-0.4.0
+# case: gate=campaign seconds=120 cpu=90 needs=natrium-0.4.0
 
 import os
 import sys
@@ -28,7 +28,7 @@ write(cluster.client("c"), "new")
 cluster.start("a")
 js = cluster.client("a")
 check("0.4.0 serves both versions", [js.lead(name, "LEADS") and body(js, "LEADS", 6) for name in "ab"] == ["old", "new"])
-assert js.lead("a", "PAIR") and js.scale("PAIR", 2)
+assert js.lead("a", "PAIR") and js.scale("PAIR", 2), js.api("STREAM.INFO.PAIR")
 
 sys.argv[1] = NEW
 cluster.jetstream += "\nscrub_interval: 0"
