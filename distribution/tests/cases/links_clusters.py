@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
 """Tries clusters of Natrium (N) and nats-server (R): traffic, options, reloads and faults."""
 # case: gate=rotation seconds=60 cpu=40 needs=openssl,reference part=faults args="NATS_REFERENCE killed paused partitioned --kinds NNN"
+# case: gate=rotation seconds=20 cpu=10 needs=reference part=password args="NATS_REFERENCE new_password --kinds NRN,RRN"
 # case: gate=campaign seconds=400 cpu=200 needs=openssl,reference part=NNN args="NATS_REFERENCE --kinds NNN"
 # case: gate=campaign seconds=400 cpu=200 needs=openssl,reference part=NRN args="NATS_REFERENCE --kinds NRN"
 # case: gate=campaign seconds=400 cpu=200 needs=openssl,reference part=RNR args="NATS_REFERENCE --kinds RNR"
@@ -153,8 +154,10 @@ def new_password(lab, kinds):
     connected(servers)
     for server in servers:
         assert server.reload(server.config.replace('former', 'current'))
-    time.sleep(3)
+        time.sleep(2)  # so that the last one meets retries with the former password
     checks.once_and_in_order(servers)
+    with socket.create_connection(('127.0.0.1', servers[-1].route), 10) as silent:
+        same(silent.makefile('rb').readline()[:5], b'INFO ', 'the greeting of a peer that sends nothing')
 
 
 def draining(lab, kinds):

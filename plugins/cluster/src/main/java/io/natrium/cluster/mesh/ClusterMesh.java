@@ -122,7 +122,7 @@ public final class ClusterMesh implements Mesh {
    */
   public void changed(ClusterOptions from, ClusterOptions to) {
     clusterName.configure(to.name());
-    dialer.configured(to.routes());
+    dialer.configured(from.routes().stream().filter(to.routes()::contains).toList());
     for (RouteConnection route : table.all()) {
       route.requirePinned(to.tls());
       if (route
@@ -156,6 +156,8 @@ public final class ClusterMesh implements Mesh {
       table.oneOfEach().forEach(route -> addresses.put(told(route, to)));
       tellAll();
     }
+    // Last, because a server ignores the gossip about a new route while it still has the old ones.
+    dialer.configured(to.routes());
   }
 
   /**

@@ -21,6 +21,7 @@ import io.natrium.spi.session.Message;
 import io.natrium.spi.transport.StreamChannel;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -33,6 +34,9 @@ import org.slf4j.LoggerFactory;
 public final class RouteConnection extends LinkConnection implements LinkHeads {
 
   private static final Logger LOG = LoggerFactory.getLogger(RouteConnection.class);
+
+  /** How long a peer that sends no CONNECT, such as a client at the wrong port, waits for INFO. */
+  private static final long INFO_DELAY_MILLIS = 250;
 
   private enum State {
     /** The other server has to show credentials if it has connected, or else its INFO. */
@@ -47,6 +51,13 @@ public final class RouteConnection extends LinkConnection implements LinkHeads {
   private final RouteTarget target;
   private boolean negotiated;
   private Registration interest = () -> {};
+  private Registration infoTimer = () -> {};
+
+  /**
+   * What the first INFO of an accepted connection is made of, null unless that is yet to be sent.
+   */
+  private ClusterOptions unsentInfo;
+
   private State state = State.GREETING;
   private SubjectFilter accepted;
   private volatile String account = "";
@@ -145,7 +156,17 @@ public final class RouteConnection extends LinkConnection implements LinkHeads {
 
   private void greet(ClusterOptions options) {
     if (target == null) {
-      send(mesh.ownInfo().with("compression", options.compression().mode().text()).frame());
+      unsentInfo = options;
+      if (options.access().user().isEmpty()) {
+        sendFirstInfo();
+      } else {
+        // From INFO on, nats-server takes the route for open and ignores gossip about this server.
+        // While its retries of a former password wait in the throttle, it would try no other.
+        infoTimer =
+            channel()
+                .loop()
+                .schedule(this::sendFirstInfo, INFO_DELAY_MILLIS, TimeUnit.MILLISECONDS);
+      }
       return;
     }
     ClusterName name = mesh.clusterName();
@@ -158,6 +179,13 @@ public final class RouteConnection extends LinkConnection implements LinkHeads {
                 name.isDynamic(),
                 "")
             .frame(options.tls().isPresent()));
+  }
+
+  private void sendFirstInfo() {
+    if (unsentInfo != null) {
+      send(mesh.ownInfo().with("compression", unsentInfo.compression().mode().text()).frame());
+      unsentInfo = null;
+    }
   }
 
   // ---- input
@@ -190,7 +218,9 @@ public final class RouteConnection extends LinkConnection implements LinkHeads {
 
   private void connect(RouteConnect shown) {
     require(target == null && state == State.GREETING, Verb.CONNECT);
+    infoTimer.close();
     if (!shown.wrongPort().isEmpty()) {
+      sendFirstInfo();
       refuse(shown.wrongPort(), "Incorrect Port");
       return;
     }
@@ -200,7 +230,7 @@ public final class RouteConnection extends LinkConnection implements LinkHeads {
   }
 
   private void judged(RouteConnect shown, Result login) {
-
+    sendFirstInfo();
     if (login != Result.RIGHT) {
       refuseLogin(login);
       return;
@@ -345,6 +375,7 @@ public final class RouteConnection extends LinkConnection implements LinkHeads {
   @Override
   protected void closed(String why) {
     state = State.ENDED;
+    infoTimer.close();
     interest.close();
     LOG.info("{} - rid:{} - Router connection closed: {}", label(), id(), why);
     mesh.left(this);
