@@ -93,6 +93,10 @@ final class Census {
     return log.history().isDiverged() ? DIVERGED : log.last();
   }
 
+  private static boolean isEmpty(LogPosition last) {
+    return !last.reaches(DIVERGED);
+  }
+
   private Condition condition() {
     if (log.canLead()) {
       return Condition.INTACT;
@@ -131,7 +135,7 @@ final class Census {
     boolean knowsHolders = host.now() < holdersUntil;
     return others.values().stream()
         .map(Report::probe)
-        .filter(probe -> !probe.hasWholeLog() && !probe.last().reaches(DIVERGED))
+        .filter(probe -> !probe.hasWholeLog() && isEmpty(probe.last()))
         .flatMap(probe -> probe.members().voters().stream())
         .filter(peer -> !voters.contains(peer))
         .filter(peer -> !knowsHolders || holders.contains(peer) && !removed.contains(peer))
@@ -175,7 +179,10 @@ final class Census {
   /** The members whose reports are needed. */
   Members members() {
     Members logged = loggedMembers();
-    return host.now() < holdersUntil && !holders.containsAll(logged.voters())
+    List<String> voters = logged.voters();
+    // A sole voter that leaves its learner without a leader may be empty, and waits for that one.
+    boolean isLearnerOfOne = voters.size() == 1 && !voters.contains(host.self());
+    return host.now() < holdersUntil && (isLearnerOfOne || !holders.containsAll(voters))
         ? Members.of(holders)
         : logged;
   }
@@ -184,6 +191,12 @@ final class Census {
   private Members loggedMembers() {
     if (log.canLead() || furthest == null) {
       return group.members();
+    }
+    List<String> self = List.of(host.self());
+    if (isEmpty(ownLast())
+        && furthest.members().voters().equals(self)
+        && group.members().voters().containsAll(self)) {
+      return group.members(); // alone it would begin anew, although the sender has something
     }
     // Damage may have taken a change of the members from the middle of the log.
     LogPosition known = group.members().equals(log.members()) ? log.applied() : log.last();
@@ -253,7 +266,7 @@ final class Census {
       return intact > 0 && all.stream().allMatch(each -> each.term() == 0);
     }
     // All servers have restarted, or so few that each majority has kept a member.
-    return all.stream().allMatch(each -> !each.last().reaches(DIVERGED))
+    return all.stream().allMatch(each -> isEmpty(each.last()))
         || intact > all.size() - members().majority() && members().hasSameVoters(loggedMembers());
   }
 

@@ -146,6 +146,25 @@ class RecoveryTest {
   }
 
   @Test
+  void goesOnWithTheLearnerOfASoleVoterThatReturnsEmpty() {
+    List<String> both = List.of("a", "b");
+    members.found("a");
+    commit("1");
+    members.start("b", Store.empty(world), false).open(both, false);
+    members.leader().group.addMember("b");
+    for (int step = 0; members.get("b").state() != MemberState.FOLLOWER; step++) {
+      assertTrue(step < 100_000, "b gets no snapshot");
+      world.pass(SECOND / 10_000); // in steps too short for its promotion
+    }
+    members.start("a", Store.empty(world), false).open(both, false);
+    assertStaysWithoutLeader();
+    both.forEach(name -> members.get(name).group.expectOnly(both, Set.of()));
+    assertEquals("12", members.propose("2"));
+    members.awaitEverywhere("12");
+    assertEquals(1, members.elections.size());
+  }
+
+  @Test
   void catchesUpWithOneOfTwoLeadersThatHaveGoneOnAlone() {
     members.found("a", "b");
     commit("1");
