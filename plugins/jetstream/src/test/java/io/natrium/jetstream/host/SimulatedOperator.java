@@ -128,6 +128,8 @@ final class SimulatedOperator {
     Optional<MetaState> state = metaLeader().map(leader -> leader.host.cluster.meta().state());
     return state.isPresent()
         && assignment().flatMap(Assignment::change).isEmpty()
+        && (assignment().isEmpty()
+            || cluster.running().stream().anyMatch(each -> each.host.leads()))
         && cluster.servers().stream().allMatch(server -> isSettled(server, state.get()));
   }
 
