@@ -60,6 +60,15 @@ final class StreamReplica implements ReplicatedState, Replica {
     FINISHED
   }
 
+  /** How the last leadership has ended, which tells who answers the publishes that still arrive. */
+  private enum Exit {
+    NONE,
+    /** By a transfer without a relay, so no other server has got them. */
+    HANDED_OVER,
+    /** Without a transfer, so the next leader may have got them too. */
+    DEPOSED
+  }
+
   private final Shard shard;
   private final Group group;
   private final Replicas.Listener listener;
@@ -83,7 +92,7 @@ final class StreamReplica implements ReplicatedState, Replica {
   private RelaySender sender;
   private RelayReceiver receiver;
   private Role role = Role.FOLLOWER;
-  private boolean hasHandedOver;
+  private Exit exit = Exit.NONE;
   private long ticketsGiven;
 
   StreamReplica(Shard shard, Group group, Replicas.Listener listener, GroupHost.Limits limits) {
@@ -156,7 +165,7 @@ final class StreamReplica implements ReplicatedState, Replica {
     if (role != Role.LEADER && sender.take(Junction.Kind.PUBLISH, message)) {
       return true;
     }
-    if (stream.lifecycle().isEnding()) {
+    if (stream.lifecycle().isEnding() && exit != Exit.DEPOSED) {
       boolean isTaken = stream.publish(message, now, answers);
       answers.send();
       return isTaken;
@@ -179,7 +188,7 @@ final class StreamReplica implements ReplicatedState, Replica {
    * leader the new leader may have got the same publish, so the publisher hears nothing from here.
    */
   private void turnAway(Message request) {
-    if (hasHandedOver) {
+    if (exit == Exit.HANDED_OVER) {
       noResponders(request);
     }
   }
@@ -310,6 +319,7 @@ final class StreamReplica implements ReplicatedState, Replica {
 
   @Override
   public void deleting() {
+    group.checkLease(); // a successor may have answered what waits here
     answers.fail(new Answer().rejected(ErrorCode.STREAM_NOT_FOUND.with()));
     failTickets(ErrorCode.STREAM_NOT_FOUND);
     consumers.deleting();
@@ -335,7 +345,7 @@ final class StreamReplica implements ReplicatedState, Replica {
       return;
     }
     stream.rejected();
-    hasHandedOver = false;
+    exit = Exit.NONE;
     role = Role.LEADER;
     receiver.lead(
         () -> {
@@ -359,7 +369,7 @@ final class StreamReplica implements ReplicatedState, Replica {
       consumers.relay(ack -> sender.take(Junction.Kind.ACK, ack));
     }
     consumers.finish();
-    hasHandedOver = !sender.isSubscribed();
+    exit = sender.isSubscribed() ? Exit.NONE : Exit.HANDED_OVER;
     become(Role.FINISHED);
   }
 
@@ -399,6 +409,7 @@ final class StreamReplica implements ReplicatedState, Replica {
     receiver.breakOff("the leader has changed again");
     consumers.follow();
     if (isDeposed) {
+      exit = Exit.DEPOSED;
       consumers.deposed();
     }
     stream.follow();

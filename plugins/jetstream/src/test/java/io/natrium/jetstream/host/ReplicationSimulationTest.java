@@ -90,9 +90,16 @@ class ReplicationSimulationTest {
     runAll(1, 2000);
   }
 
-  /** An ack reaches a paused leader and its successor; a purge overtakes a get by time. */
   @ParameterizedTest
-  @ValueSource(longs = {1397, 1623})
+  @ValueSource(
+      longs = {
+        196, // a stream returns to a server that has missed its move
+        679, // a paused leader wakes with an ack after its stream has moved
+        723, // a paused leader wakes with a publish after its stream is deleted
+        1397, // an ack reaches a paused leader and its successor
+        1546, // a sole voter is empty, and its learner has diverged
+        1623 // a purge overtakes a get by time
+      })
   void passesRareRaces(long seed) {
     runAll(seed, 1);
   }

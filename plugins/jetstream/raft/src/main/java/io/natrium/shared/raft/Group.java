@@ -118,6 +118,11 @@ public final class Group {
     return isServing() && host.now() < leadership.deadline();
   }
 
+  /** Steps down now if the lease has ended unnoticed, as it does in a pause of the process. */
+  public void checkLease() {
+    followRole();
+  }
+
   /** False once the member is being deleted, has failed, or its server stops. */
   public boolean takesPart() {
     return memberState.takesPart();
