@@ -35,7 +35,8 @@ def join_cluster(program, file):
     files, configs = [file.with_suffix(f'.{n}.conf') for n in range(3)], [file.read_text()]
     for n in (1, 2):
         moved = re.sub(r'127\.0\.0\.1:\d+', lambda _: f'127.0.0.1:{free_port()}', configs[0])
-        configs.append(re.sub(r'(server_name: \S+|store_dir: "[^"]*)', rf'\1-{n}', moved))
+        renamed = re.sub(r'server_name: \S+', f'server_name: other-{n}', moved)  # filters match any part of a name
+        configs.append(re.sub(r'(store_dir: "[^"]*)', rf'\1-{n}', renamed))
     for own, config, route in zip(files, [f'include "{file.name}"', *configs[1:]], routes):
         own.write_text(f'{config}\n' + cluster_block('C', route, routes))
     log, writer = os.pipe()
