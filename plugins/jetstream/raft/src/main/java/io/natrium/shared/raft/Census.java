@@ -196,7 +196,7 @@ final class Census {
     if (isEmpty(ownLast())
         && furthest.members().voters().equals(self)
         && group.members().voters().containsAll(self)) {
-      return group.members(); // alone it would begin anew, although the sender has something
+      return group.members(); // alone it would start empty, although the sender has data
     }
     // Damage may have taken a change of the members from the middle of the log.
     LogPosition known = group.members().equals(log.members()) ? log.applied() : log.last();
