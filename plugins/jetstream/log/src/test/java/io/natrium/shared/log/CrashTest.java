@@ -181,6 +181,11 @@ class CrashTest {
       assertTrue(streams.streams.get(1L).last >= running.streams.get(1L).last, "round " + round);
       streams.verify();
     }
+    owner.run();
+    streams.log.close();
+    streams = open(0, new DirectWorkers());
+    owner.run();
+    assertEquals(0, streams.checkpoints, "an intact checkpoint is replaced");
     streams.log.close();
   }
 
