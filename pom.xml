@@ -482,20 +482,11 @@
             </excludes>
             <trimStackTrace>false</trimStackTrace>
             <redirectTestOutputToFile>true</redirectTestOutputToFile>
-            <systemPropertyVariables>
-              <!-- As in the start script. Netty's listener at the flight recorder would hold an unloaded tcp. -->
-              <io.netty.jfr.enabled>false</io.netty.jfr.enabled>
-            </systemPropertyVariables>
           </configuration>
         </plugin>
         <plugin>
           <artifactId>maven-failsafe-plugin</artifactId>
           <version>3.5.4</version>
-          <configuration>
-            <systemPropertyVariables>
-              <io.netty.jfr.enabled>false</io.netty.jfr.enabled>
-            </systemPropertyVariables>
-          </configuration>
         </plugin>
         <plugin>
           <artifactId>maven-jar-plugin</artifactId>

@@ -14,7 +14,8 @@
     <argLine>${tests.jit} --add-opens=java.base/sun.security.ssl=ALL-UNNAMED</argLine>
     <plugin.excludedGroups/>
     <plugin.excludes>
-      META-INF/maven/**, META-INF/versions/**, META-INF/native-image/**, META-INF/services/reactor.*
+      META-INF/maven/**, META-INF/versions/**, META-INF/native-image/**, META-INF/services/reactor.*,
+      io/netty/buffer/JfrEventRegistration.class
     </plugin.excludes>
   </properties>
   <dependencies>
@@ -86,6 +87,16 @@
             </manifestEntries>
           </archive>
         </configuration>
+        <executions>
+          <execution>
+            <id>default-jar</id>
+            <configuration>
+              <excludes>
+                <exclude>io/netty/**</exclude>
+              </excludes>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
       <plugin>
         <artifactId>maven-failsafe-plugin</artifactId>

@@ -57,6 +57,8 @@
           </execution>
         </executions>
         <configuration>
+          <!-- Unloading a deployment also unloads the native code of the Netty on the class path. -->
+          <reuseForks>false</reuseForks>
           <!-- What an application has that manages Netty to 4.1. -->
           <classpathDependencyExcludes>
             <classpathDependencyExclude>io.natrium:natrium-plugin-tcp</classpathDependencyExclude>
@@ -148,6 +150,14 @@
                 <relocation>
                   <pattern>META-INF/native/libnetty_</pattern>
                   <shadedPattern>META-INF/native/libio_natrium_embedded_netty_</shadedPattern>
+                </relocation>
+                <!-- Hides the flight recorder from Netty, whose listener there would keep a former deployment in memory. -->
+                <relocation>
+                  <pattern>jdk.jfr.FlightRecorder</pattern>
+                  <shadedPattern>io.natrium.embedded.absent.FlightRecorder</shadedPattern>
+                  <excludes>
+                    <exclude>jdk.jfr.FlightRecorderListener</exclude>
+                  </excludes>
                 </relocation>
                 <!-- An application may have other versions of these, and a web framework would serve the webjars. -->
                 <relocation>

@@ -5,6 +5,13 @@
     <format>jar</format>
   </formats>
   <includeBaseDirectory>false</includeBaseDirectory>
+  <files>
+    <!-- Netty's own class of this name would keep the unloaded plugin in memory. -->
+    <file>
+      <source>../../plugins/tcp/target/classes/io/netty/buffer/JfrEventRegistration.class</source>
+      <outputDirectory>io/netty/buffer</outputDirectory>
+    </file>
+  </files>
   <dependencySets>
     <dependencySet>
       <useProjectArtifact>false</useProjectArtifact>
@@ -26,6 +33,7 @@
           <exclude>META-INF/services/reactor*/**</exclude>
           <exclude>META-INF/services/reactor.*</exclude>
           <exclude>module-info.class</exclude>
+          <exclude>io/netty/buffer/JfrEventRegistration.class</exclude>
         </excludes>
       </unpackOptions>
     </dependencySet>

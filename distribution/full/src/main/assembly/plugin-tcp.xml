@@ -5,6 +5,13 @@
     <format>jar</format>
   </formats>
   <includeBaseDirectory>false</includeBaseDirectory>
+  <files>
+    <!-- Netty's own class of this name would keep the unloaded plugin in memory. -->
+    <file>
+      <source>../../plugins/tcp/target/classes/io/netty/buffer/JfrEventRegistration.class</source>
+      <outputDirectory>io/netty/buffer</outputDirectory>
+    </file>
+  </files>
   <dependencySets>
     <dependencySet>
       <useProjectArtifact>false</useProjectArtifact>
@@ -20,6 +27,7 @@
           <exclude>META-INF/*.DSA</exclude>
           <exclude>META-INF/*.RSA</exclude>
           <exclude>**/module-info.class</exclude>
+          <exclude>io/netty/buffer/JfrEventRegistration.class</exclude>
         </excludes>
       </unpackOptions>
       <includes>

@@ -19,7 +19,7 @@ prefer -XX:+IgnoreUnrecognizedVMOptions -XX:+ExitOnOutOfMemoryError -XX:Metaspac
 [ -n "$logs_early" ] || tuning="$tuning -Xlog:disable -Xlog:all=error:stderr"
 
 # Reflection is rare, and its faster way takes long to prepare. Netty's events for the flight recorder
-# would load all of the recorder during the first TLS handshake, and keep an unloaded tcp in memory.
+# would load all of the recorder during the first TLS handshake.
 prefer -Djdk.reflect.useNativeAccessorOnly=true -Dio.netty.jfr.enabled=false
 
 [ "$best_major" -ge 22 ] && tuning="$tuning --enable-native-access=ALL-UNNAMED"
