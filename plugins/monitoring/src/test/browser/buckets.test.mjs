@@ -120,6 +120,24 @@ scenario('an upload that does not fit leaves nothing, and a damaged object is no
   await see(page, 'does not match its size or digest');
 });
 
+for (const [code, description] of [[10008, 'JetStream system temporarily unavailable'], [10077, 'the store has stopped; the message may have been stored']]) {
+  scenario(`an object keeps its chunks if its description is stored in spite of error ${code}`, async () => {
+    const store = await new Objm(app.js).create(`doubt${code}`);
+    const page = await open(server, `buckets/APP/OBJ_doubt${code}`);
+    const error = JSON.stringify({ error: { code: 503, err_code: code, description } });
+    const pubAckOfDescription = /\d+\r\n\{"stream":"OBJ_doubt\d+", ?"seq":2\}/;
+    await page.routeWebSocket(/./, socket => socket.connectToServer().onMessage(frame =>
+      socket.send(Buffer.from(String(frame).replace(pubAckOfDescription, `${error.length}\r\n${error}`)))));
+    await page.reload();
+    await logIn(page, 'app');
+    await upload(page, 'notes.txt', Buffer.from('kept'));
+    await button(dialog(page, 'Upload an object'), 'Upload').click();
+    await see(page, description);
+    assert.equal((await app.jsm.streams.info(`OBJ_doubt${code}`)).state.messages, 2);
+    assert.equal(String(Buffer.from(await store.getBlob('notes.txt'))), 'kept');
+  });
+}
+
 scenario('versions of an object are listed, downloaded, restored and removed', async () => {
   const store = await new Objm(app.js).create('docs', { metadata: { 'natrium.versions': '3' } });
   await store.putBlob({ name: 'notes.txt' }, Buffer.from('first'));

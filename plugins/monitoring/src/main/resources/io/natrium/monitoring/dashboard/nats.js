@@ -30,6 +30,11 @@ export class ApiError extends Error {
     super(description);
     this.code = code;
   }
+
+  /** Whether the request is known to have had no effect. Neither a cluster without a leader nor a store that has stopped can tell. */
+  get isDefinite() {
+    return this.code !== 10008 && !this.message.includes('may have been stored');
+  }
 }
 
 export class Client {

@@ -113,8 +113,8 @@ export async function putObject(bucket, token, content, former) {
     described = true;
     await describe(bucket, token, info);
   } catch (error) {
-    // A description without an answer may have been stored, and then needs its chunks.
-    if (chunks && (!described || error.code)) await purgeChunks(bucket, nuid).catch(failure => (error.message += ` Its chunks stay: ${failure.message}`));
+    // A description without a definite answer may have been stored, and then needs its chunks.
+    if (chunks && (!described || error.isDefinite)) await purgeChunks(bucket, nuid).catch(failure => (error.message += ` Its chunks stay: ${failure.message}`));
     throw error;
   }
   if (former && !former.deleted) await purgeChunks(bucket, former.nuid);
