@@ -165,7 +165,7 @@ public final class MetaMembership {
       heard = online.size();
       patience = environment.deadline(PATIENCE);
       LOG.info(
-          "JetStream hears {} of the {} servers that its meta group needs",
+          "JetStream has found {} server(s), and needs at least {} for its meta group",
           heard,
           foundingQuorum());
     }
