@@ -33,6 +33,7 @@ const (
 	codeUnavailable    = 10008
 	codeNoMessage      = 10037
 	codeStreamNotFound = 10059
+	codeStoreFailed    = 10077
 )
 
 var errNoAnswer = errors.New("no answer")
@@ -44,7 +45,8 @@ func hasCode(err error, code int) bool {
 
 // isIndefinite says whether a request that has failed may have taken effect, or may still do so.
 func isIndefinite(err error) bool {
-	return errors.Is(err, errNoAnswer) || hasCode(err, codeUnavailable)
+	return errors.Is(err, errNoAnswer) || hasCode(err, codeUnavailable) ||
+		hasCode(err, codeStoreFailed) && strings.Contains(err.Error(), "may have been stored")
 }
 
 // A client is a connection that checks that each request gets exactly one answer.

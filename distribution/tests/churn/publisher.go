@@ -134,6 +134,8 @@ func (s *stream) checkAnswers() error {
 		switch {
 		case p.outcome == duplicate && (p.twin == nil || !p.twin.mayBeStored()):
 			return fmt.Errorf("%v is the duplicate of nothing that was stored: %v", p, p.twin)
+		case isUndisturbed && hasCode(p.problem, codeStoreFailed) && isIndefinite(p.problem):
+			return fmt.Errorf("%v met a store that has stopped without a reason", p)
 		case s.feedsMQTT(): // the session's subscription suppresses "no responders"
 		case isUndisturbed && p.reply == wantsPubAck && p.answered == never && p.problem == nil:
 			return fmt.Errorf("%v got no answer", p)

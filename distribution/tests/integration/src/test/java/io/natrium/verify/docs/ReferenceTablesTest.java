@@ -61,7 +61,7 @@ class ReferenceTablesTest {
           entry(10052, "The stream's configuration is invalid"),
           entry(10057, "The message cannot be deleted"),
           entry(10069, "The stream cannot be updated"),
-          entry(10077, "The message was not stored, for example because the stream is full"),
+          entry(10077, "Storing the message has failed, for example because the stream is full"),
           entry(10094, "A policy of the consumer is invalid"),
           entry(10110, "The stream cannot be purged"),
           entry(10111, "The rollup is invalid or not permitted"));
