@@ -33,10 +33,11 @@ class Pod(peer.Server):
         return http_get(self.http, path, 30)
 
 
-def unshare(*kinds: str) -> None:
+def unshare(*kinds: str, own_users: bool = True) -> None:
     """Runs the case again in namespaces of its own. With "net", it can reach nothing but its own servers."""
     if "CASE_IS_UNSHARED" not in os.environ:
-        command = ["unshare", "--map-root-user", *("--" + kind for kind in kinds), sys.executable, "-B", *sys.argv]
+        users = ["--map-root-user"] if own_users else []  # this needs no root, but cannot mount a block device
+        command = ["unshare", *users, *("--" + kind for kind in kinds), sys.executable, "-B", *sys.argv]
         sys.exit(subprocess.call(command, env={**os.environ, "CASE_IS_UNSHARED": "1"}))
     if "net" in kinds:
         subprocess.run(["ip", "link", "set", "lo", "up"], check=True)

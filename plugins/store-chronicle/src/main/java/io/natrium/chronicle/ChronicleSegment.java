@@ -35,7 +35,7 @@ final class ChronicleSegment {
   /** What is mapped at a time. A document may have a quarter of it. */
   private static final long BLOCK = 16 << 20;
 
-  /** What the library may write by itself, in all files of a queue. */
+  /** What the library may add to a document. */
   private static final int OWN = 1 << 20;
 
   /** Bytes of the file that cover the library's header and indexes. */
@@ -100,7 +100,7 @@ final class ChronicleSegment {
       Files.createDirectory(directory.getParent()); // but never the journal's own directory
     }
     Files.createDirectory(directory);
-    probe(directory.resolve("room"));
+    Library.reserveMetadata(directory);
     long block = BLOCK;
     while (block / 4 - OWN < largest) {
       block *= 2;
@@ -160,18 +160,6 @@ final class ChronicleSegment {
   /** Whether the disk can spare the space of a queue that is built early or closed late. */
   boolean hasAmpleSpace() {
     return usableSpace() >= 8 * ZerosAhead.LOW_SPACE;
-  }
-
-  /** Fails on a full disk, before anything is mapped. */
-  private static void probe(Path room) throws IOException {
-    if (room.getParent().toFile().getUsableSpace() >= 32 * ZerosAhead.LOW_SPACE) {
-      return;
-    }
-    try {
-      Files.write(room, new byte[OWN]);
-    } finally {
-      Files.deleteIfExists(room);
-    }
   }
 
   /** True if a batch fits into what is mapped, and into the index that the file begins with. */

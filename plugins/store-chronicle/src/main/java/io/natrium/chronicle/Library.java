@@ -1,7 +1,9 @@
 package io.natrium.chronicle;
 
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import net.openhft.chronicle.bytes.Bytes;
@@ -10,6 +12,7 @@ import net.openhft.chronicle.bytes.SyncMode;
 import net.openhft.chronicle.core.Jvm;
 import net.openhft.chronicle.core.OS;
 import net.openhft.chronicle.queue.ExcerptAppender;
+import net.openhft.chronicle.queue.impl.single.SingleChronicleQueue;
 import net.openhft.chronicle.queue.impl.single.SingleChronicleQueueBuilder;
 import net.openhft.chronicle.wire.DocumentContext;
 import org.jspecify.annotations.NullMarked;
@@ -19,6 +22,9 @@ import org.jspecify.annotations.NullMarked;
 final class Library {
   /** No system has smaller pages. */
   private static final byte[] EMPTY_PAGE = new byte[4 << 10];
+
+  /** What the library maps of a queue's metadata file: a chunk and its overlap. */
+  private static final int METADATA_BYTES = 128 << 10;
 
   static {
     // The library would start threads, ask for the disk's space, and greet on standard output.
@@ -38,6 +44,29 @@ final class Library {
   /** Begins a queue whose files the caller fsyncs. Call it before any other use of the library. */
   static SingleChronicleQueueBuilder queue(Path directory) {
     return SingleChronicleQueueBuilder.binary(directory.toFile()).syncMode(SyncMode.NONE);
+  }
+
+  /**
+   * Gives a queue a metadata file of zeros, unless it has one. The library would create it sparse
+   * and write it through a mapping, which crashes the JVM on a full disk.
+   */
+  static void reserveMetadata(Path directory) throws IOException {
+    Path metadata = directory.resolve(SingleChronicleQueue.QUEUE_METADATA_FILE);
+    if (Files.exists(metadata)) {
+      return;
+    }
+    // Under another name, because a tailer may write to the file as soon as it sees it.
+    Path draft = directory.resolve("metadata.tmp");
+    try {
+      try (OutputStream file = Files.newOutputStream(draft)) {
+        for (int written = 0; written < METADATA_BYTES; written += EMPTY_PAGE.length) {
+          file.write(EMPTY_PAGE); // in pages, for the reason that ZerosAhead gives
+        }
+      }
+      Files.move(draft, metadata);
+    } finally {
+      Files.deleteIfExists(draft);
+    }
   }
 
   /**

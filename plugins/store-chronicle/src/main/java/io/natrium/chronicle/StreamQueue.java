@@ -174,6 +174,7 @@ final class StreamQueue implements Closeable {
     if (Files.exists(directory.metadata()) && QueueDirectory.headerEnd(directory.metadata()) == 0) {
       Files.delete(directory.metadata());
     }
+    Library.reserveMetadata(options.directory());
     SingleChronicleQueue opened = builder.clone().build();
     queue = opened;
     if (opened.rollCycle() != RollCycles.FAST_DAILY || opened.metaStore().readOnly()) {
