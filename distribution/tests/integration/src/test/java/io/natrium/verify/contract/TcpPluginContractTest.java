@@ -6,10 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.natrium.junit.ReservedPorts;
 import io.natrium.junit.contract.PluginContractTest;
-import io.natrium.junit.contract.PluginJar;
 import io.natrium.kernel.NatsServer;
-import io.natrium.shared.http.WebClient;
-import io.natrium.tcp.TcpPlugin;
+import io.natrium.verify.plugins.TcpJar;
 import io.netty.channel.epoll.Epoll;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -42,10 +40,7 @@ class TcpPluginContractTest extends PluginContractTest {
 
   @Override
   protected Path jar() throws IOException {
-    return PluginJar.of("tcp", TcpPlugin.class)
-        .libraryOf(WebClient.class)
-        .libraries("netty-")
-        .write(folder(), "tcp.jar");
+    return TcpJar.write(folder());
   }
 
   @Override

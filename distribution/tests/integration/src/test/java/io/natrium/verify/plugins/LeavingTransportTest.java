@@ -7,11 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertNotSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.natrium.junit.ReservedPorts;
-import io.natrium.junit.contract.PluginJar;
 import io.natrium.kernel.NatsServer;
 import io.natrium.kernel.plugin.PluginResult;
-import io.natrium.shared.http.WebClient;
-import io.natrium.tcp.TcpPlugin;
 import io.natrium.testkit.RawClient;
 import java.io.IOException;
 import java.io.InputStream;
@@ -56,10 +53,7 @@ class LeavingTransportTest {
 
   @BeforeEach
   void writeJar() throws IOException {
-    PluginJar.of("tcp", TcpPlugin.class)
-        .libraryOf(WebClient.class)
-        .libraries("netty-")
-        .write(directory, "tcp.jar");
+    TcpJar.write(directory);
   }
 
   private NatsServer start(String more) {
