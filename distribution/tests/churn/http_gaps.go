@@ -60,11 +60,18 @@ func (l *lossyStream) startReaders() (stop func()) {
 		}
 		tasks = append(tasks, func(ctx context.Context) {
 			for sleep(ctx, 300*time.Millisecond) {
-				era, lastHeard := w.era.Load(), now()
+				era, lastHeard, isNew := w.era.Load(), now(), reader.ID == ""
 				err := reader.Read(ctx, c, func(e web.Event) bool {
 					lastHeard = now()
 					w.count("events-"+e.Kind, 1)
-					w.record(func() { remember(told, e) })
+					w.record(func() {
+						if isNew {
+							// A reader without an ID asks for the first message. What had left before is no loss of that reader.
+							remember(told, web.Event{Kind: "gap", First: 1, Last: max(e.First, reader.Sequence())})
+						}
+						remember(told, e)
+					})
+					isNew = false
 					return rand.IntN(30) > 0
 				})
 				w.judgeError(err, era, lastHeard)
@@ -83,10 +90,6 @@ func remember(told map[int]string, e web.Event) {
 			told[int(sequence)] = inGap
 		}
 	case "message":
-		// What had left before a reader's first message is no loss of that reader.
-		if len(told) == 0 {
-			remember(told, web.Event{Kind: "gap", First: 1, Last: e.Seq})
-		}
 		told[int(e.Seq)] = e.Data
 	}
 }
