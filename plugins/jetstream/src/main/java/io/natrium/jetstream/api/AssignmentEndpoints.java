@@ -94,15 +94,33 @@ final class AssignmentEndpoints {
   }
 
   private CompletionStage<Consumer<JsonOut>> create(ApiCall call) {
-    return assign(
-            call, Decision.CREATE, StreamEndpoints.Wanted.forCreation(call), "CREATED", "create")
+    return assign(call, Decision.CREATE, StreamEndpoints.Wanted.forCreation(call))
+        .thenCompose(
+            isNew -> {
+              if (isNew) {
+                StreamEndpoints.tell(call.advisories(), "CREATED", "create", call.stream());
+              }
+              return describe(call.streamId(), cluster.environment().requestDeadline());
+            })
         .thenApply(fields -> fields.andThen(out -> out.name("did_create").value(true)));
   }
 
   private CompletionStage<Consumer<JsonOut>> update(ApiCall call) {
     StreamEndpoints.Wanted wanted = call.read(StreamEndpoints.Wanted::read);
     return checkConsumerLimits(call.streamId(), wanted.config().consumerLimits())
-        .thenCompose(passed -> assign(call, Decision.UPDATE, wanted, "UPDATED", "modify"));
+        .thenCompose(passed -> assign(call, Decision.UPDATE, wanted))
+        .thenCompose(isChanged -> describeUpdated(call, isChanged));
+  }
+
+  /** The advisory waits for the stream's leader, because its subscribers ask for the new info. */
+  private CompletionStage<Consumer<JsonOut>> describeUpdated(ApiCall call, boolean isChanged) {
+    return describe(call.streamId(), cluster.environment().requestDeadline())
+        .whenComplete(
+            (fields, failure) -> {
+              if (isChanged) {
+                StreamEndpoints.tell(call.advisories(), "UPDATED", "modify", call.stream());
+              }
+            });
   }
 
   /** Asks the leader of the stream, which alone knows all consumers. */
@@ -147,8 +165,9 @@ final class AssignmentEndpoints {
         .thenApply(passed -> Map.of());
   }
 
-  private CompletionStage<Consumer<JsonOut>> assign(
-      ApiCall call, Decision decision, StreamEndpoints.Wanted wanted, String event, String action) {
+  /** Completes with whether the assignment has changed. */
+  private CompletionStage<Boolean> assign(
+      ApiCall call, Decision decision, StreamEndpoints.Wanted wanted) {
     wanted.checkArchive(call, archiving);
     StreamId id = call.streamId();
     Map<String, Object> arguments = id.fields();
@@ -156,15 +175,7 @@ final class AssignmentEndpoints {
     arguments.put("pedantic", wanted.pedantic());
     arguments.put("cluster", cluster.peers().own().cluster());
     arguments.put("leader", cluster.leaders().guess(id));
-    return cluster
-        .ask(decision, arguments, cluster.environment().requestDeadline())
-        .thenCompose(
-            changed -> {
-              if (changed) {
-                StreamEndpoints.tell(call.advisories(), event, action, id.name());
-              }
-              return describe(id, cluster.environment().requestDeadline());
-            });
+    return cluster.ask(decision, arguments, cluster.environment().requestDeadline());
   }
 
   private CompletionStage<Consumer<JsonOut>> delete(ApiCall call) {

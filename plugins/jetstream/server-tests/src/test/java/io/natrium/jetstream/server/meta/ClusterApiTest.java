@@ -19,7 +19,10 @@ import io.natrium.testkit.Task;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -82,6 +85,34 @@ class ClusterApiTest {
             return seen.get() >= 20;
           });
       assertEquals(asked.get(), answers.get());
+    }
+  }
+
+  @Test
+  void shouldShowAnUpdateToWhoeverHasGotItsAdvisory() throws Exception {
+    for (int server = 0; server < 3; server++) {
+      String name = "TOLD" + server;
+      ok(api.create(server, name, "'num_replicas':3"));
+      try (InternalClient client = api.cluster().server(server).server().client()) {
+        BlockingQueue<Long> shown = new LinkedBlockingQueue<>();
+        client.subscribe(
+            "info." + name,
+            null,
+            info ->
+                shown.add(
+                    JsonObject.read(new String(info.payload(), UTF_8))
+                        .object("config")
+                        .number("max_msgs")));
+        Message request =
+            Message.of("$JS.API.STREAM.INFO." + name, "info." + name, null, new byte[0]);
+        client.subscribe(
+            "$JS.EVENT.ADVISORY.STREAM.UPDATED." + name, null, advisory -> client.publish(request));
+        for (long max = 1; max <= 30; max++) {
+          ok(api.update(server, name, "'num_replicas':3,'max_msgs':" + max));
+          assertEquals(max, shown.poll(30, TimeUnit.SECONDS));
+        }
+      }
+      ok(api.ask(server, "STREAM.DELETE." + name, ""));
     }
   }
 
