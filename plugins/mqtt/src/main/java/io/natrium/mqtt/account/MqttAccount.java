@@ -14,6 +14,7 @@ import io.natrium.mqtt.stream.LoopPublisher;
 import io.natrium.mqtt.stream.MqttStreams;
 import io.natrium.mqtt.stream.Requests;
 import io.natrium.mqtt.stream.StreamApi;
+import io.natrium.mqtt.time.Monotonic;
 import io.natrium.mqtt.will.WillHeap;
 import io.natrium.mqtt.will.Wills;
 import io.natrium.spi.memory.HeapMeter;
@@ -372,7 +373,7 @@ public final class MqttAccount {
     watch.onTime();
     orphans.endDue();
     if (identifiers.size() > 0) {
-      applicationStreams.retry();
+      applicationStreams.onTime(Monotonic.nanos());
     }
   }
 

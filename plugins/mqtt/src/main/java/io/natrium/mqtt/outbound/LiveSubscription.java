@@ -164,8 +164,9 @@ final class LiveSubscription implements MessageSink {
     if (known.version() != streams.version()) {
       known = new Overlap(streams.version(), streams.select(subscription::overlaps));
       overlap = known;
-      if (hasConsumer() && !known.subjects().isEmpty()) {
-        client.connection().later(() -> sourceStreams(false));
+      List<ApplicationStreams.StreamSubject> stored = known.subjects();
+      if (hasConsumer() && !stored.isEmpty()) {
+        client.connection().later(() -> streams.source(stored, subscription.since(), false));
       }
     }
     return known.subjects();

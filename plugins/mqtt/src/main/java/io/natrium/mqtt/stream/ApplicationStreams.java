@@ -7,6 +7,7 @@ import io.natrium.shared.jetstream.ApiError;
 import io.natrium.spi.json.JsonObject;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -28,6 +29,7 @@ import org.slf4j.LoggerFactory;
 public final class ApplicationStreams {
   private static final Logger LOG = LoggerFactory.getLogger(ApplicationStreams.class);
   private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(2);
+  private static final long CHECK_NANOS = TimeUnit.SECONDS.toNanos(10);
   private static final List<Map<String, String>> TRANSFORM =
       List.of(Map.of("src", ">", "dest", "$MQTT.msgs.>"));
 
@@ -37,12 +39,19 @@ public final class ApplicationStreams {
   /** The streams that sessions of this server need, and from where on. */
   private final Map<String, SourceStart> needed = new ConcurrentHashMap<>();
 
+  /** The newest open request for each stream. The answer to an older one may arrive after it. */
+  private final Map<String, Object> newestRequests = new ConcurrentHashMap<>();
+
+  /** For each running {@link #load}, the streams that its answers may be outdated about. */
+  private final Map<Object, Set<String>> changedDuringLoads = new ConcurrentHashMap<>();
+
   private final Set<String> gone = ConcurrentHashMap.newKeySet();
   private final LatestRun updating = new LatestRun(this::updateSources);
   private final AtomicInteger version = new AtomicInteger();
   private volatile Set<String> sources = Set.of();
   private volatile boolean failed;
   private volatile long failedAt;
+  private volatile long checkedAt = Monotonic.nanos();
 
   /** One subject of a stream. */
   public record StreamSubject(String stream, byte[] subject) {}
@@ -54,19 +63,28 @@ public final class ApplicationStreams {
 
   /** Reads the configurations of all streams. */
   public CompletionStage<Void> load() {
-    return load(0);
+    Object load = new Object();
+    Set<String> unconfirmed = new HashSet<>(subjects.keySet());
+    changedDuringLoads.put(load, ConcurrentHashMap.newKeySet());
+    return load(0, unconfirmed)
+        .whenComplete((done, failure) -> unconfirmed.addAll(changedDuringLoads.remove(load)))
+        .thenRun(() -> unconfirmed.forEach(this::onChanged));
   }
 
-  private CompletionStage<Void> load(int offset) {
+  private CompletionStage<Void> load(int offset, Set<String> unconfirmed) {
     return api.request("STREAM.LIST", out -> out.name("offset").value(offset))
         .thenCompose(
             page -> {
               List<JsonObject> streams = page.objects("streams");
-              streams.forEach(info -> learn(info.object("config")));
+              for (JsonObject info : streams) {
+                unconfirmed.remove(info.object("config").text("name"));
+                learn(info.object("config"));
+              }
+              page.texts("missing").forEach(unconfirmed::remove); // they exist, but do not answer
               int next = offset + streams.size();
               return streams.isEmpty() || next >= page.number("total")
                   ? CompletableFuture.completedStage(null)
-                  : load(next);
+                  : load(next, unconfirmed);
             });
   }
 
@@ -75,18 +93,52 @@ public final class ApplicationStreams {
     if (MqttStreams.isOwn(stream) && !stream.equals(MqttStreams.MESSAGES)) {
       return;
     }
+    Object request = new Object();
+    newestRequests.put(stream, request);
+    changedDuringLoads.values().forEach(changed -> changed.add(stream));
     StreamApi.unless(ApiError.STREAM_NOT_FOUND, api.request("STREAM.INFO." + stream))
-        .thenAccept(
-            info -> info.ifPresentOrElse(it -> learn(it.object("config")), () -> forget(stream)))
+        .whenComplete(
+            (info, failure) -> {
+              if (newestRequests.remove(stream, request) && failure == null) {
+                info.ifPresentOrElse(it -> learn(it.object("config")), () -> forget(stream));
+              }
+            })
         .whenComplete(this::noteFailure);
   }
 
-  /** Repeats what has failed, some seconds after the failure. */
-  public void retry() {
-    if (failed && Monotonic.nanos() - failedAt > RETRY_NANOS) {
+  /**
+   * Repeats what has failed, and checks the sources from time to time.
+   *
+   * @param now by {@link Monotonic#nanos}
+   */
+  public void onTime(long now) {
+    if (failed && now - failedAt > RETRY_NANOS) {
       failed = false;
       load().whenComplete(this::noteFailure);
+    } else if (!needed.isEmpty() && now - checkedAt > CHECK_NANOS) {
+      checkedAt = now;
+      checkSources();
     }
+  }
+
+  /** Advisories can get lost, such as that of a removed source or of a deleted stream. */
+  private void checkSources() {
+    api.request("STREAM.INFO." + MqttStreams.MESSAGES)
+        .whenComplete(
+            (info, failure) -> {
+              if (failure != null) {
+                LOG.debug("Unable to check the sources of {}", MqttStreams.MESSAGES, failure);
+                return;
+              }
+              if (!sourcesOf(info.object("config")).keySet().containsAll(needed.keySet())) {
+                updating.ask();
+              }
+              for (JsonObject source : info.objects("sources")) {
+                if (source.object("error").number("err_code") == ApiError.STREAM_NOT_FOUND) {
+                  onChanged(source.text("name"));
+                }
+              }
+            });
   }
 
   private void noteFailure(Object result, Throwable failure) {
@@ -124,9 +176,17 @@ public final class ApplicationStreams {
         && !config.flag("sealed");
   }
 
+  /**
+   * The stream may be back already, and hold messages that subscriptions have left to their
+   * consumers. So it first loses its subjects, and stays a source until a later request misses it
+   * too.
+   */
   private void forget(String stream) {
-    if (subjects.remove(stream) != null) {
+    List<byte[]> former = subjects.replace(stream, List.of());
+    if (former != null && !former.isEmpty()) {
       version.incrementAndGet();
+      onChanged(stream);
+    } else if (subjects.remove(stream) != null) {
       if (needed.remove(stream) != null || sources.contains(stream)) {
         gone.add(stream);
         updating.ask();

@@ -141,6 +141,28 @@ class ClusteredSessionsTest {
     }
   }
 
+  @Tag("long")
+  @Test
+  @Timeout(300)
+  void shouldDeliverTheOnlyMessageOfAStreamThatWasCreatedAgain() throws Exception {
+    String config = "{'name':'AGAIN','subjects':['again'],'storage':'memory'}";
+    ask("$JS.API.STREAM.CREATE.AGAIN", config);
+    try (MqttPeer device = at(1).keep(1000).open("commanded")) {
+      device.subscribe("again", 1);
+      for (int round = 0; round < 30; round++) {
+        assertTrue(ask("$JS.API.STREAM.DELETE.AGAIN", "").flag("success"));
+        ask("$JS.API.STREAM.CREATE.AGAIN", config);
+        assertEquals(1, ask("again", "command" + round).number("seq"));
+        // A message that comes before the server knows its stream has QoS 0, and may come again.
+        String received;
+        do {
+          received = device.receive().text();
+        } while (!received.startsWith("again command" + round + ' '));
+      }
+    }
+    ask("$JS.API.STREAM.DELETE.AGAIN", "");
+  }
+
   @Test
   void shouldShareAcrossServers() throws Exception {
     try (MqttPeer first = at(0).open("");
