@@ -98,3 +98,22 @@ scenario('a wrong password is refused, and the right one can send a request', as
   await button(page, 'Request').click();
   await see(page, 'you said hello');
 });
+
+scenario('a page is told why it may not connect', async () => {
+  const page = await open(await startServer({ jetStream: false, more: 'listen: "127.0.0.2:-1"' }), 'messages');
+  page.removeAllListeners('console'); // the browser logs each refusal
+  await button(page.getByRole('main'), 'Connect').click();
+  await page.getByLabel('User', { exact: true }).fill('app');
+  await page.keyboard.press('Enter');
+  assert.match(await page.getByRole('dialog').getByRole('alert').textContent(), /takes no clients at this address/);
+});
+
+scenario('a server that does not answer is not asked why it has refused', async () => {
+  const page = await open(server, 'messages');
+  await page.routeWebSocket(/./, () => {});
+  await page.reload();
+  await button(page.getByRole('main'), 'Connect').click();
+  await page.getByLabel('User', { exact: true }).fill('app');
+  await page.keyboard.press('Enter');
+  await see(page, 'The server does not answer.');
+});

@@ -121,7 +121,9 @@ record ClientAccess(Supplier<MonitoringOptions> options, Supplier<Optional<Serve
 
   private static Optional<String> ofOrigin(MonitoringOptions now, Request request) {
     String host = request.header("Host");
-    if (!isSameOrigin(request.header("Origin"), host)) {
+    // A page asks for the reason of a refusal with a plain GET, to which a browser adds no Origin.
+    boolean needsOrigin = request.asksForWebsocket() || request.headers().contains("Origin");
+    if (!isSameOrigin(request.header(needsOrigin ? "Origin" : "Referer"), host)) {
       return Optional.of("the page comes from another site");
     }
     return now.encrypted() || now.login().isAsked() || isUnambiguous(host)

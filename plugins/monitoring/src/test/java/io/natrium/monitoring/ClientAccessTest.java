@@ -72,6 +72,16 @@ class ClientAccessTest {
   }
 
   @Test
+  void takesTheRefererOnlyForAPlainRequestWithoutAnOrigin() {
+    headers.set("Origin", "http://other").add("Referer", "http://my_host:8222/nats/");
+    assertFalse(admits(LOOPBACK, LOOPBACK, LOOPBACK));
+    headers.remove("Origin");
+    assertTrue(admits(LOOPBACK, LOOPBACK, LOOPBACK));
+    headers.add("Upgrade", "websocket");
+    assertFalse(admits(LOOPBACK, LOOPBACK, LOOPBACK));
+  }
+
+  @Test
   void followsAnExplicitSetting() {
     clients = Clients.ALL;
     assertTrue(admits(LOOPBACK, THERE, HERE));

@@ -83,7 +83,8 @@ export class Client {
     this.#socket.onmessage = event => this.#take(new Uint8Array(event.data));
     return new Promise((resolve, reject) => {
       const timer = setTimeout(() => {
-        reject(new Error('The server does not answer.'));
+        this.#failure = 'The server does not answer.';
+        reject(new Error(this.#failure));
         this.close();
       }, PATIENCE);
       this.#settle = error => {
