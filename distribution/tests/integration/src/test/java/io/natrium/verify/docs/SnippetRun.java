@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.platform.commons.support.ReflectionSupport.invokeMethod;
 
+import io.natrium.junit.ClusterUnderTest;
 import io.natrium.junit.NatsServerTest;
 import io.natrium.junit.ServerUnderTest;
 import io.natrium.kernel.NatsServer;
@@ -69,6 +70,10 @@ final class SnippetRun {
             .filter(method -> method.isAnnotationPresent(Test.class))
             .toList();
     assertFalse(tests.isEmpty(), "the class has no test");
+    if (wanted.cluster() > 1) {
+      runInCluster(wanted, tests, instance);
+      return;
+    }
     ServerUnderTest plain = ServerUnderTest.with(wanted.config());
     try (ServerUnderTest server = (wanted.jetstream() ? plain.withJetStream() : plain).start();
         InternalClient client = server.server().client()) {
@@ -84,6 +89,16 @@ final class SnippetRun {
         invokeMethod(
             test, instance, Stream.of(test.getParameterTypes()).map(arguments::get).toArray());
       }
+    }
+  }
+
+  private static void runInCluster(NatsServerTest wanted, List<Method> tests, Object instance) {
+    try (ClusterUnderTest cluster = ClusterUnderTest.of(wanted.cluster(), wanted.config())) {
+      for (int i = 0; wanted.jetstream() && i < wanted.cluster(); i++) {
+        cluster.server(i).withJetStream();
+      }
+      cluster.start();
+      tests.forEach(test -> invokeMethod(test, instance, cluster));
     }
   }
 
