@@ -39,6 +39,21 @@ def done():
     sys.exit(1 if BAD else 0)
 
 
+class Clock:
+    """The system clock of the servers that start with its variables. Needs cc."""
+
+    def __init__(self):
+        folder = tempfile.mkdtemp(prefix="case-")
+        shim = os.path.join(os.path.dirname(__file__), "../rig/clock/step.c")
+        subprocess.run(["cc", "-shared", "-fPIC", "-o", f"{folder}/step.so", shim, "-ldl"], check=True)
+        self.variables = {"LD_PRELOAD": f"{folder}/step.so", "CLOCK_STEP_FILE": f"{folder}/clock"}
+        self.file = os.open(f"{folder}/clock", os.O_RDWR | os.O_CREAT)
+        self.set_ahead(0)
+
+    def set_ahead(self, seconds):
+        os.pwrite(self.file, seconds.to_bytes(8, sys.byteorder, signed=True), 0)
+
+
 class Server(ServerProcess):
     """A server of the executable in argv[1]. In the configuration @PORT@, @WS@ and @DIR@ are replaced."""
 

@@ -48,7 +48,7 @@ public final class ApplicationStreams {
   private final Set<String> gone = ConcurrentHashMap.newKeySet();
   private final LatestRun updating = new LatestRun(this::updateSources);
   private final AtomicInteger version = new AtomicInteger();
-  private volatile Set<String> sources = Set.of();
+  private volatile Map<String, JsonObject> sources = Map.of();
   private volatile boolean failed;
   private volatile long failedAt;
   private volatile long checkedAt = Monotonic.nanos();
@@ -130,7 +130,7 @@ public final class ApplicationStreams {
                 LOG.debug("Unable to check the sources of {}", MqttStreams.MESSAGES, failure);
                 return;
               }
-              if (!sourcesOf(info.object("config")).keySet().containsAll(needed.keySet())) {
+              if (mayNeedUpdate(sourcesOf(info.object("config")))) {
                 updating.ask();
               }
               for (JsonObject source : info.objects("sources")) {
@@ -139,6 +139,11 @@ public final class ApplicationStreams {
                 }
               }
             });
+  }
+
+  private boolean mayNeedUpdate(Map<String, JsonObject> current) {
+    return !current.keySet().containsAll(needed.keySet())
+        || current.values().stream().anyMatch(SourceStart::canBeOutdated);
   }
 
   private void noteFailure(Object result, Throwable failure) {
@@ -154,8 +159,8 @@ public final class ApplicationStreams {
   private void learn(JsonObject config) {
     String name = config.text("name");
     if (name.equals(MqttStreams.MESSAGES)) {
-      sources = sourcesOf(config).keySet();
-      if (!sources.containsAll(needed.keySet()) || !gone.isEmpty()) {
+      sources = sourcesOf(config);
+      if (mayNeedUpdate(sources) || !gone.isEmpty()) {
         updating.ask(); // the update of another server may have replaced ours
       }
     } else if (canBeSource(config)) {
@@ -163,6 +168,10 @@ public final class ApplicationStreams {
       subjects.put(
           name, config.texts("subjects").stream().map(each -> each.getBytes(UTF_8)).toList());
       version.incrementAndGet();
+      JsonObject source = sources.get(name);
+      if (source != null && SourceStart.canBeOutdated(source)) {
+        updating.ask();
+      }
     } else {
       forget(name);
     }
@@ -187,7 +196,7 @@ public final class ApplicationStreams {
       version.incrementAndGet();
       onChanged(stream);
     } else if (subjects.remove(stream) != null) {
-      if (needed.remove(stream) != null || sources.contains(stream)) {
+      if (needed.remove(stream) != null || sources.containsKey(stream)) {
         gone.add(stream);
         updating.ask();
       }
@@ -221,7 +230,7 @@ public final class ApplicationStreams {
     Instant date = Instant.ofEpochMilli(since);
     List<CompletableFuture<?>> missing = new ArrayList<>();
     for (String stream : wanted.stream().map(StreamSubject::stream).distinct().toList()) {
-      if (sources.contains(stream)) {
+      if (sources.containsKey(stream)) {
         need(stream, new SourceStart(date, 0));
       } else {
         missing.add(
@@ -247,30 +256,43 @@ public final class ApplicationStreams {
     return api.request("STREAM.INFO." + MqttStreams.MESSAGES)
         .thenCompose(
             info -> {
-              JsonObject config = info.object("config");
-              Map<String, Object> all = sourcesOf(config);
+              Map<String, JsonObject> all = sourcesOf(info.object("config"));
               all.keySet().removeAll(removed);
               needed.forEach((name, start) -> all.putIfAbsent(name, describe(name, start)));
-              return all.equals(sourcesOf(config))
-                  ? CompletableFuture.completedStage(info)
-                  : api.update(config, "sources", List.copyOf(all.values()));
+              return renew(all).thenCompose(done -> replaceSources(info, all));
             })
         .thenAccept(
             info -> {
-              sources = sourcesOf(info.object("config")).keySet();
+              sources = sourcesOf(info.object("config"));
               gone.removeAll(removed);
             })
         .whenComplete(this::noteFailure);
   }
 
-  private static Map<String, Object> describe(String source, SourceStart start) {
-    return Map.ofEntries(
-        Map.entry("name", source), start.field(), Map.entry("subject_transforms", TRANSFORM));
+  private CompletionStage<?> renew(Map<String, JsonObject> all) {
+    CompletionStage<?> done = CompletableFuture.completedStage(null);
+    for (JsonObject source : List.copyOf(all.values())) {
+      done =
+          done.thenCombine(
+              SourceStart.renew(api, source), (former, it) -> all.put(it.text("name"), it));
+    }
+    return done;
   }
 
-  private static Map<String, Object> sourcesOf(JsonObject config) {
-    Map<String, Object> byName = new TreeMap<>();
-    config.objects("sources").forEach(each -> byName.put(each.text("name"), each.members()));
+  private CompletionStage<JsonObject> replaceSources(JsonObject info, Map<String, JsonObject> all) {
+    JsonObject config = info.object("config");
+    return all.equals(sourcesOf(config))
+        ? CompletableFuture.completedStage(info)
+        : api.update(config, "sources", all.values().stream().map(JsonObject::members).toList());
+  }
+
+  private static JsonObject describe(String source, SourceStart start) {
+    return start.applyTo(Map.of("name", source, "subject_transforms", TRANSFORM));
+  }
+
+  private static Map<String, JsonObject> sourcesOf(JsonObject config) {
+    Map<String, JsonObject> byName = new TreeMap<>();
+    config.objects("sources").forEach(each -> byName.put(each.text("name"), each));
     return byName;
   }
 }
