@@ -13,12 +13,14 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
+import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
 /** The connection to one side, which is made again when it is lost. Thread: any. */
 public final class Client implements AutoCloseable {
   private static final int MAX_ADVERTISED = 16;
   private static final Duration FIRST_ATTEMPTS = Duration.ofSeconds(5);
+  private static final int MAX_COLD_ATTEMPTS = 3;
 
   private final long start = System.nanoTime();
   private final String side;
@@ -28,6 +30,7 @@ public final class Client implements AutoCloseable {
   private final String inboxPrefix;
   private List<ServerUrl> advertised = List.of();
   private @Nullable Connection connection;
+  private int attempts;
 
   /** Reads the credentials. The side is "origin" or "target". */
   public Client(String side, Settings settings) {
@@ -83,20 +86,34 @@ public final class Client implements AutoCloseable {
     }
     List<String> reasons = new ArrayList<>();
     boolean mayPass = connection != null;
+    attempts++;
     for (ServerUrl server :
         Stream.concat(servers.stream(), advertised.stream()).distinct().toList()) {
       try {
         connection = connect(server);
         return connection;
       } catch (IOException | JsonException e) {
-        mayPass |=
-            (e instanceof SocketException || e instanceof EOFException)
-                && System.nanoTime() - start < FIRST_ATTEMPTS.toNanos();
+        mayPass |= isCut(e) && System.nanoTime() - start < FIRST_ATTEMPTS.toNanos();
+        mayPass |= mayBeTooSlow(e) && attempts < MAX_COLD_ATTEMPTS;
         reasons.add(server + ": " + reason(e));
       }
     }
     String reason = "cannot connect to the " + side + ": " + String.join("; ", reasons);
     throw mayPass ? new UnavailableException(reason) : new MigrationException(reason);
+  }
+
+  private static boolean isCut(Exception failure) {
+    return failure instanceof SocketException || failure instanceof EOFException;
+  }
+
+  /**
+   * A new JVM loads its classes for JSON, TLS and signatures while the server's timeouts for the
+   * handshake and the login run. On a busy machine, only a later attempt is quick enough.
+   */
+  private static boolean mayBeTooSlow(Exception failure) {
+    return isCut(failure)
+        || failure instanceof SSLException
+        || "Authentication Timeout".equals(failure.getMessage());
   }
 
   private String reason(Exception failure) {
