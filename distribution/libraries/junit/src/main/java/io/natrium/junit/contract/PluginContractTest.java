@@ -36,6 +36,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.jar.JarFile;
 import java.util.stream.Stream;
@@ -138,7 +139,8 @@ public abstract class PluginContractTest {
     List<String> said = new ArrayList<>();
     try (Entry entry = new Entry(jar())) {
       for (int round = 0; round < ROUNDS; round++) {
-        said.add(enclosure.call(() -> Declared.by(entry.make()).toString()));
+        Callable<ServerPlugin> constructor = entry.load(); // its threads are not the plugin's
+        said.add(enclosure.call(() -> Declared.by(constructor.call()).toString()));
       }
       assertEquals(List.of(), enclosure.alive(), "a declaration starts no threads");
     }
@@ -386,14 +388,19 @@ public abstract class PluginContractTest {
     }
 
     ServerPlugin make() throws Exception {
+      return load().call();
+    }
+
+    /** Runs no code of the plugin, and gives what makes its entry object. */
+    Callable<ServerPlugin> load() throws Exception {
       if (loader.getResource(type.replace('.', '/') + ".class") != null
           && ServerPlugin.class.isAssignableFrom(loader.loadClass(type))) {
-        return (ServerPlugin) loader.loadClass(type).getConstructor().newInstance();
+        return () -> (ServerPlugin) loader.loadClass(type).getConstructor().newInstance();
       }
       PluginUnit unit = source.inspect(jar); // the server makes the entry object of a PF4J plugin
       units.add(unit);
       unit.open(dependency -> Optional.of(PluginContractTest.class.getClassLoader()));
-      return unit.create();
+      return unit::create;
     }
 
     @Override

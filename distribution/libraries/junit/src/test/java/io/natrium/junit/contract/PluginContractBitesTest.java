@@ -1,5 +1,6 @@
 package io.natrium.junit.contract;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -12,6 +13,7 @@ import io.natrium.spi.plugin.Declaration;
 import io.natrium.spi.plugin.PluginContext;
 import io.natrium.spi.plugin.ServerPlugin;
 import java.lang.management.ManagementFactory;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.Provider;
 import java.security.Security;
@@ -34,7 +36,7 @@ class PluginContractBitesTest {
 
   @TempDir Path folder;
 
-  private PluginContractTest contractOf(Class<? extends ServerPlugin> plugin) {
+  private PluginContractTest contractOf(Class<?> plugin) {
     PluginContractTest contract =
         new PluginContractTest() {
           @Override
@@ -75,6 +77,24 @@ class PluginContractBitesTest {
     contract.declaresTheSameEachTimeAndDoesNothingElse();
     contract.livesSeveralTimesFromTheClassPath();
     contract.leavesNothingBehindWhenItsJarIsUnloaded();
+  }
+
+  /** Is loaded from a copy of its jar. */
+  public static final class Plain extends org.pf4j.Plugin {}
+
+  @Test
+  void theSweepOfFormerCopiesIsNoThreadOfThePlugin(@TempDir Path crowded) throws Exception {
+    for (int i = 0; i < 5000; i++) {
+      Files.createFile(crowded.resolve("natrium-plugins-" + i));
+    }
+    String former = System.setProperty("java.io.tmpdir", crowded.toString());
+    try {
+      for (int i = 0; i < 5; i++) {
+        assertDoesNotThrow(contractOf(Plain.class)::declaresTheSameEachTimeAndDoesNothingElse);
+      }
+    } finally {
+      System.setProperty("java.io.tmpdir", former);
+    }
   }
 
   /** Has a thread before it is started. */
