@@ -4,8 +4,12 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
 	"maps"
+	"net/http"
+	"regexp"
 	"slices"
+	"strings"
 	"time"
 )
 
@@ -71,6 +75,31 @@ func (s *side) insist(subject string, body object, result any, accepted ...int) 
 		}
 		return err
 	}))
+}
+
+// createConsumer waits for all replicas, because a nats-server replica drops the messages of an interest stream until it has the consumer.
+func (s *side) createConsumer(stream, name string, config object) {
+	s.insist("CONSUMER.CREATE."+stream+"."+name, object{"stream_name": stream, "config": config}, nil)
+	if s.info(stream).Config["retention"] != "interest" {
+		return
+	}
+	for _, n := range s.nodes {
+		must(s.run.eventually(name+" at "+n.name, func() error { return n.findConsumer(strings.ToUpper(s.user), stream, name) }))
+	}
+}
+
+// findConsumer asks /jsz, because /healthz excuses a new consumer that is missing.
+func (n *node) findConsumer(account, stream, name string) error {
+	answer, err := (&http.Client{Timeout: requestTimeout}).Get("http://" + n.monitor + "/jsz?consumers=true&acc=" + account)
+	if err != nil {
+		return err
+	}
+	defer answer.Body.Close()
+	body, err := io.ReadAll(answer.Body)
+	if err == nil && !regexp.MustCompile(fmt.Sprintf(`"stream_name":\s*%q,\s*"name":\s*%q`, stream, name)).Match(body) {
+		return errors.New("the consumer is missing")
+	}
+	return err
 }
 
 type streamInfo struct {

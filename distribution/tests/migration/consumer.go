@@ -66,7 +66,7 @@ func (c *consumer) awaits(p *publish) bool {
 func (c *consumer) create() {
 	origin := c.stream.origin
 	config := object{"durable_name": c.name, "ack_policy": "explicit", "ack_wait": 2 * time.Second, "filter_subjects": c.filters}
-	origin.insist("CONSUMER.CREATE."+c.String(), object{"stream_name": c.stream.name, "config": with(config, c.settings)}, nil)
+	origin.createConsumer(c.stream.name, c.name, with(config, c.settings))
 	if c.wantsOnlyNew() {
 		c.start = origin.info(c.stream.name).State.Last
 	}

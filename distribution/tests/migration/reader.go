@@ -104,7 +104,7 @@ func (c *reader) create() {
 		}
 	})
 	s.note("%v: %v", c, config)
-	s.home.before.insist("CONSUMER.CREATE."+c.path(), object{"stream_name": s.name, "config": config}, nil)
+	s.home.before.createConsumer(s.name, c.name, config)
 }
 
 func (c *reader) inbox() string { return "worker." + c.path() }
