@@ -49,6 +49,11 @@ public record ConsumerInfo(JsonObject json) {
     return json.number("num_ack_pending");
   }
 
+  /** The messages that it has yet to deliver, and those in flight. */
+  public long backlog() {
+    return json.number("num_pending") + ackPending();
+  }
+
   /** Includes the messages that were given up, unless {@code max_deliver} is 1. */
   public long redelivered() {
     return json.number("num_redelivered");

@@ -31,6 +31,10 @@ public record StreamInfo(JsonObject json, long askedAt) {
     return config().object("metadata").text(STANDBY);
   }
 
+  public String leader() {
+    return json.object("cluster").text("leader");
+  }
+
   public boolean hasRetention(String retention) {
     return config().text("retention").equals(retention);
   }

@@ -73,7 +73,7 @@ public record ConsumerCopies(Migration migration) {
     }
   }
 
-  /** Replaces the consumers of the copy, and says what they will repeat. */
+  /** Replaces the consumers of the copy, and says what they will repeat or miss. */
   void store(StreamCopy copy, List<ConsumerInfo> consumers) {
     JetStream target = migration.target();
     List<Handover> handovers = Survey.of(migration, copy.origin(), consumers);
@@ -109,6 +109,55 @@ public record ConsumerCopies(Migration migration) {
                             + migration.report().name(each.name())
                             + ": "
                             + withoutRemedy(each).text()));
+    reportMissing(copy, handovers);
+  }
+
+  /**
+   * The replicas of a nats-server stream can differ. A copy has the messages of the stream's
+   * leader, but a consumer delivers those of its own. This is only a warning, because the counts
+   * may also differ for a replica that is late with a removal.
+   */
+  private void reportMissing(StreamCopy copy, List<Handover> handovers) {
+    String leader = copy.origin().leader();
+    List<ConsumerInfo> elsewhere =
+        handovers.stream()
+            .map(Handover::consumer)
+            .filter(each -> each.backlog() > 0 && !each.leader().equals(leader))
+            .filter(each -> !each.startsAt("last_per_subject")) // each side counts in its own way
+            .toList();
+    if (Workers.map(elsewhere, each -> missing(copy, each)).stream().allMatch(n -> n <= 0)) {
+      return;
+    }
+    copy.append(); // the consumers may have counted newer messages
+    Workers.each(
+        elsewhere,
+        each -> {
+          long count = missing(copy, each);
+          if (count > 0) {
+            Finding finding =
+                Finding.Kind.AT_RISK
+                    .of(
+                        copy.name(),
+                        "server "
+                            + each.leader()
+                            + " counts more for it than the stream's leader "
+                            + leader
+                            + " has",
+                        "make "
+                            + each.leader()
+                            + " the stream's leader at the origin, and read them there")
+                    .consumer(each.name())
+                    .count(count);
+            Report report = migration.report();
+            report.say("Warning: " + report.name(finding.name()) + ": " + finding.text());
+          }
+        });
+  }
+
+  private long missing(StreamCopy copy, ConsumerInfo atOrigin) {
+    String subject = "CONSUMER.INFO." + copy.name() + '.' + atOrigin.name();
+    return atOrigin.backlog()
+        - new ConsumerInfo(migration.target().request(subject, Map.of())).backlog();
   }
 
   private void send(StreamCopy copy, List<Map<String, Object>> entries) {
