@@ -1,6 +1,5 @@
 package io.natrium.jetstream.shard;
 
-import io.natrium.jetstream.config.ApiError;
 import io.natrium.jetstream.config.ApiException;
 import io.natrium.jetstream.config.ErrorCode;
 import io.natrium.jetstream.heap.CountedHeap;
@@ -111,9 +110,6 @@ public final class Shard implements Executor {
 
   /** For so many ns a closing shard waits for the commits that waiting publishes need. */
   private static final long CLOSE_DELAY = 1_000_000_000;
-
-  private static final ApiError UNKNOWN_OUTCOME =
-      ErrorCode.STREAM_STORE_FAILED.with("the store has stopped; the message may have been stored");
 
   private final Setting setting;
   private final boolean takesGuests;
@@ -509,7 +505,7 @@ public final class Shard implements Executor {
   /** Answers everybody who still waits, and leaves the accounts. */
   private void dismiss(ApiException cause) {
     try {
-      answers.fail(new Answer().rejected(UNKNOWN_OUTCOME));
+      answers.fail(new Answer().rejected(StreamTable.UNKNOWN_OUTCOME));
       queues.failAll(cause.error());
       answers.send();
       consumers.dismiss();

@@ -1,5 +1,6 @@
 package io.natrium.jetstream.stream;
 
+import io.natrium.jetstream.config.ApiError;
 import io.natrium.jetstream.config.ApiException;
 import io.natrium.jetstream.config.ChunkCompression;
 import io.natrium.jetstream.config.ErrorCode;
@@ -40,6 +41,10 @@ import org.slf4j.LoggerFactory;
 
 /** The streams of a shard by number, to which the log gives its records. Owner: the shard. */
 public final class StreamTable implements RecordLog.Applier {
+
+  /** The answer to a publish that was in flight when the store stopped. */
+  public static final ApiError UNKNOWN_OUTCOME =
+      ErrorCode.STREAM_STORE_FAILED.with("the store has stopped; the message may have been stored");
 
   private static final Logger LOG = LoggerFactory.getLogger(StreamTable.class);
 
@@ -455,10 +460,15 @@ public final class StreamTable implements RecordLog.Applier {
     }
     consumers.rejected(cause);
     listener.rejected();
-    answers.fail(new Answer().rejected(ErrorCode.INSUFFICIENT_RESOURCES.with()));
+    answers.fail(
+        new Answer().rejected(lost ? UNKNOWN_OUTCOME : ErrorCode.INSUFFICIENT_RESOURCES.with()));
     List<CompletableFuture<Long>> failed = List.copyOf(tickets.values());
     tickets.clear();
-    ApiException error = ErrorCode.INSUFFICIENT_RESOURCES.exception();
+    ApiException error =
+        lost
+            ? ErrorCode.STREAM_STORE_FAILED.exception(
+                "the store has stopped; the change may have been stored")
+            : ErrorCode.INSUFFICIENT_RESOURCES.exception();
     failed.forEach(each -> each.completeExceptionally(error));
   }
 

@@ -62,10 +62,11 @@ public interface RecordLog extends AutoCloseable {
     void applied();
 
     /**
-     * Says that nothing of what was added and not applied is stored.
+     * Says that the records that were added and not applied will not be applied in this run.
      *
-     * @param lost true if the log cannot be used any more; false if a later batch may succeed, as
-     *     after a full disk
+     * @param lost true if the log cannot be used any more, as after a failed fsync; the next start
+     *     may then find those records. False if none of them is stored and a later batch may
+     *     succeed, as after a full disk
      */
     void rejected(IOException cause, boolean lost);
 

@@ -42,7 +42,7 @@ public final class SimulatedDisk implements JournalProvider {
 
   long reserved;
 
-  boolean isForceFailing;
+  public boolean isForceFailing;
   public boolean isReadFailing;
 
   /** Runs before each change, so that a test can end the process between any two. */
