@@ -20,6 +20,13 @@ func (s *stream) checkSubjects(c contents) error {
 			lastGap = e.sequence - 1
 		}
 		before := previous[e.subject]
+		// A copy gets messages after its last pruning, and keeps what they replace until the next run.
+		if p := s.find(e); c.isMigrated && p != nil && p.confirmed > c.begin {
+			counts[e.subject] = 0
+			if e.has(nats.MsgRollup) {
+				before = entry{}
+			}
+		}
 		// A removed message between the two may have had the subject too.
 		if err := s.checkSuccessor(before, e, before.sequence >= lastGap); err != nil {
 			return err

@@ -27,8 +27,9 @@ func (e entry) has(header string) bool { return e.header.Get(header) != "" }
 // contents has the messages that a stream had when the period began, except some that were removed during it.
 type contents struct {
 	period
-	state   streamState
-	entries []entry
+	state      streamState
+	entries    []entry
+	isMigrated bool // the period includes a run of natrium migrate copy
 }
 
 const readBatch = 1000
