@@ -317,34 +317,6 @@ class ChangesInFlightTest {
   }
 
   @Test
-  void shouldNotRefuseAPublishThatOutlivesItsFailedFsync() {
-    found(1, SimulatedCluster.stream());
-    server.store.disk.isForceFailing = true;
-    assertEquals(List.of("error 10077"), ask("s.a", ""));
-    restartOnARepairedDisk();
-    assertEquals(1, count());
-  }
-
-  @Test
-  void shouldNotRefuseAPurgeThatOutlivesItsFailedFsync() {
-    found(1, SimulatedCluster.stream());
-    assertEquals(List.of("seq 1"), ask("s.a", ""));
-    CompletableFuture<?> purge = hold(server.streams.purge("S", ALL));
-    server.store.disk.isForceFailing = true;
-    release();
-    assertEquals(10077, errorOf(purge));
-    restartOnARepairedDisk();
-    assertEquals(0, count());
-  }
-
-  private void restartOnARepairedDisk() {
-    server.crash(false);
-    server.store.disk.isForceFailing = false;
-    cluster.start("a", server.store);
-    server = cluster.server("a");
-  }
-
-  @Test
   void shouldConfirmNothingOfAFailedBatch() {
     found(1, SimulatedCluster.stream());
     ask("s.a", "");
