@@ -7,12 +7,15 @@ import io.natrium.spi.session.InternalClient;
 import io.natrium.spi.session.Subscription;
 import io.natrium.spi.subject.Subjects;
 import java.util.ArrayDeque;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.WeakHashMap;
 import java.util.function.BiConsumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -71,6 +74,9 @@ public final class LastingSubscriptions {
   private final Set<Claim> claims = new HashSet<>();
   private final Map<Key, ArrayDeque<Entry>> vacant = new HashMap<>();
 
+  /** Those of ended subscriptions, for as long as a message that has matched can reach them. */
+  private final Set<Slot> endedSlots = Collections.newSetFromMap(new WeakHashMap<>());
+
   LastingSubscriptions(HeldMessages held) {
     this.held = held;
   }
@@ -109,6 +115,7 @@ public final class LastingSubscriptions {
       vacant.computeIfAbsent(claim.entry.key(), any -> new ArrayDeque<>(1)).add(claim.entry);
     } else {
       remove(claim.entry, how);
+      endedSlots.add(claim.entry.slot());
     }
   }
 
@@ -122,7 +129,8 @@ public final class LastingSubscriptions {
   }
 
   synchronized List<Slot> slots() {
-    return claims.stream().map(claim -> claim.entry.slot()).toList();
+    return Stream.concat(claims.stream().map(claim -> claim.entry.slot()), endedSlots.stream())
+        .toList();
   }
 
   /** Gives up the subscriptions that the plugin has not made again. */
@@ -134,5 +142,7 @@ public final class LastingSubscriptions {
       }
     }
     vacant.clear();
+    endedSlots.forEach(slot -> slot.sink(null)); // a sink of the former start would answer nothing
+    endedSlots.clear();
   }
 }

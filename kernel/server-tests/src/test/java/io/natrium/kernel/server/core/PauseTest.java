@@ -20,6 +20,7 @@ import io.natrium.spi.session.Message;
 import io.natrium.spi.session.MessageSink;
 import io.natrium.spi.session.Pause;
 import io.natrium.spi.session.PublishResult;
+import io.natrium.spi.session.Subscription;
 import io.natrium.testkit.Await;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -179,6 +180,32 @@ class PauseTest {
             !client.hasInterest("subscribed")
                 && !client.hasInterest("offered")
                 && !context.links().advertised().jetStream());
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void shouldAnswerARequestWhoseSubscriptionDrainsJustBeforeAReload(boolean arrivesInThePause) {
+    InternalClient service = context.sessions().internal("A", "service");
+    Subscription drained =
+        service.subscribe("late", "q", new LastingSink(message -> taken.add("late")));
+    // This sink runs after the match, and before the member of the queue group.
+    client.subscribe(
+        "late",
+        null,
+        request -> {
+          service.drain(drained);
+          if (arrivesInThePause) {
+            context.sessions().pause().begin();
+          } else {
+            reload();
+          }
+        });
+
+    ask("late", "1");
+    assertEquals(PluginResult.Outcome.DONE, reload());
+
+    assertEquals(List.of(), taken);
+    assertEquals(List.of(nobody("late")), answers);
   }
 
   @Test
