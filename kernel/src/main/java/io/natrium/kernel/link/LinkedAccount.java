@@ -184,10 +184,9 @@ final class LinkedAccount implements LinkAccount, Publisher {
     if (account != null) {
       replace(former, entry);
     }
-    if (former != null && entry == null && queue != null) {
-      former.end(); // another member takes what has matched
-    } else if (former != null) {
-      // A match keeps one interest of a link, and the peer may want its messages through another.
+    if (former != null) {
+      // What has matched is still sent. The peer may want it through another interest, or pass it
+      // on to another member of the queue group.
       former.disown(new FormerOwner(new WeakReference<>(link)));
     }
   }

@@ -1,6 +1,7 @@
 package io.natrium.cluster.server;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -129,6 +130,31 @@ class RouteTranscriptTest {
       route.send("RMSG $G orders.new inbox 0\r\n\r\n");
       assertEquals(
           isRefused, route.untilPong().stream().anyMatch(line -> line.contains("NATS/1.0 503")));
+      route.socket().close();
+    }
+  }
+
+  @Test
+  void shouldSendToAServerWhoseLastQueueMemberLeavesAfterTheMatch() throws IOException {
+    try (EmbeddedServer server = start("")) {
+      Peer route = connect(server, "cluster");
+      route.send(CONNECT + INFO + "RS+ $G jobs q 1\r\n");
+      route.untilPong();
+      InternalClient client = server.server().client("$G");
+      // This sink runs after the match, and before the member is picked.
+      client.subscribe(
+          "jobs",
+          null,
+          message ->
+              assertDoesNotThrow(
+                  () -> {
+                    route.send("RS- $G jobs q\r\n");
+                    route.untilPong();
+                  }));
+      client.publish("jobs", "1".getBytes(UTF_8));
+      assertEquals(
+          List.of("RMSG $G jobs | q 1 | 1"),
+          route.untilPong().stream().filter(line -> line.startsWith("RMSG")).toList());
       route.socket().close();
     }
   }
