@@ -20,8 +20,9 @@ func (s *stream) checkSubjects(c contents) error {
 			lastGap = e.sequence - 1
 		}
 		before := previous[e.subject]
-		// A copy gets messages after its last pruning, and keeps what they replace until the next run.
-		if p := s.find(e); c.isMigrated && p != nil && p.confirmed > c.begin {
+		// Only a migrated copy has messages from within the period, markers among them. It gets some after
+		// its last pruning, and keeps what they replace until the next run.
+		if e.sequence > c.state.Last {
 			counts[e.subject] = 0
 			if e.has(nats.MsgRollup) {
 				before = entry{}

@@ -27,9 +27,8 @@ func (e entry) has(header string) bool { return e.header.Get(header) != "" }
 // contents has the messages that a stream had when the period began, except some that were removed during it.
 type contents struct {
 	period
-	state      streamState
-	entries    []entry
-	isMigrated bool // the period includes a run of natrium migrate copy
+	state   streamState
+	entries []entry
 }
 
 const readBatch = 1000

@@ -78,8 +78,13 @@ func (t turn) migrate(step string, options ...string) error {
 
 // expectMigrated takes a copy for a read of the stream, and audits it against the stream's history.
 func (t turn) expectMigrated(target *client) {
-	t.expect(t.name+" can be migrated", func() (err error) {
-		c := contents{period: fromNow(), isMigrated: true}
+	t.expect(t.name+" can be migrated", func() error {
+		c := contents{period: fromNow()}
+		before, err := t.info()
+		if err != nil {
+			return err
+		}
+		c.state = before.State.streamState
 		// A restored stream may be older than its copy.
 		if err = t.migrate("copy", "--accept-loss", t.name); err != nil {
 			return err
