@@ -97,7 +97,7 @@ func (t turn) balance() error {
 func (t turn) freeze() error {
 	s := pick(t.choices, t.servers...)
 	if isCluster() { // a single server only answers late
-		defer t.beginOutage(allAccounts)()
+		defer t.beginServerOutage()()
 	}
 	t.note("  %s freezes", s.tag)
 	t.require("freeze "+s.tag, s.process.Signal(syscall.SIGSTOP))
@@ -122,7 +122,7 @@ func (t turn) replaceServer() error {
 	s := pick(t.choices, t.servers...)
 	defer t.holdStreams(func(kind) bool { return true })()
 	t.awaitHealth()
-	defer t.beginOutage(allAccounts)()
+	defer t.beginServerOutage()()
 	former := s.name
 	s.name = fmt.Sprint(s.tag, "-", time.Now().Unix())
 	if !t.require("stop "+former, s.stop()) || !t.require("start "+s.name, s.start()) {

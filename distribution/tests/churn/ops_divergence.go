@@ -20,33 +20,6 @@ const (
 
 var divergenceReport = regexp.MustCompile(`(?mi)^.*\bdiverged\b.*$`)
 
-// An excuse allows some lines in a part of a server's log.
-type excuse struct {
-	from, to int
-	lines    []*regexp.Regexp
-}
-
-func (s *server) withoutExcusedLines(log string) string {
-	for _, e := range slices.Backward(s.excuses) {
-		part := log[e.from:e.to]
-		for _, line := range e.lines {
-			part = line.ReplaceAllString(part, "")
-		}
-		log = log[:e.from] + part + log[e.to:]
-	}
-	return log
-}
-
-func (t turn) excuseLines(s *server, lines ...*regexp.Regexp) (end func()) {
-	before, err := s.log()
-	t.require("read the log", err)
-	return func() {
-		if after, err := s.log(); t.require("read the log", err) {
-			s.excuses = append(s.excuses, excuse{len(before), len(after), lines})
-		}
-	}
-}
-
 // awaitComparisons gives the scrub the time to compare the streams as the operations have left them.
 func (r *round) awaitComparisons() {
 	if *replicas == 1 {
@@ -94,11 +67,8 @@ func (t turn) returnOldDisk() error {
 	})
 	t.publishForked(c, "first")
 	t.awaitHealth()
-	defer t.beginOutage(allAccounts)()
-	// MQTT cannot take sessions until the cluster has a majority again.
-	defer t.excuseLines(forgetful, mqttRefusal)()
-	defer t.excuseLines(absent, mqttRefusal)()
-	defer t.excuseLines(witness, mqttRefusal, divergenceReport)()
+	defer t.beginServerOutage()()
+	defer t.excuseLines(witness, divergenceReport)()
 	t.note("  %s forgets what %s remembers", forgetful.tag, witness.tag)
 	inParallel(t.servers, func(s *server) { t.require("stop "+s.tag, s.stop()) })
 	t.writeLostHistory(witness, forgetful)

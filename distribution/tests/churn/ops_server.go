@@ -86,7 +86,7 @@ func (r *round) awaitLeakReports() {
 func (t turn) crash() error {
 	s := pick(t.choices, t.servers...)
 	defer t.riskMemoryStreams(*replicas == 1)()
-	defer t.beginOutage(allAccounts)()
+	defer t.beginServerOutage()()
 	defer inBackground(t.ctx, t.surge)()
 	sleep(t.ctx, 5*time.Millisecond)
 	if t.require("kill "+s.tag, s.kill()) && t.require("start "+s.tag, s.start()) {

@@ -17,7 +17,7 @@ func (t turn) unmountStore() error {
 	s := pick(t.choices, t.servers...)
 	store := s.deployment.path(s.name + ".store")
 	defer t.riskMemoryStreams(*replicas == 1)()
-	defer t.beginOutage(allAccounts)()
+	defer t.beginServerOutage()()
 	defer inBackground(t.ctx, t.surge)()
 	t.note("%s loses its store", s.tag)
 	before, err := s.log()
@@ -37,7 +37,7 @@ func (t turn) spoilBlock() error {
 	s := t.servers[0]
 	shard := filepath.Join(s.store(), "jetstream", "natrium")
 	defer t.riskMemoryStreams(true)()
-	defer t.beginOutage(allAccounts)()
+	defer t.beginServerOutage()()
 	defer inBackground(t.ctx, t.surge)()
 	if !t.require("stop "+s.tag, s.stop()) {
 		return nil

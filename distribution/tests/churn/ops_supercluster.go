@@ -44,7 +44,7 @@ func (s *stream) awaitCluster(name string, replicas int) {
 
 // cutGateway parts the clusters briefly, or until each takes the other's servers for offline.
 func (t turn) cutGateway() error {
-	defer t.beginOutage(allAccounts)()
+	defer t.beginServerOutage()()
 	defer inBackground(t.ctx, t.surge)()
 	t.pause()
 	t.wan.Cut()
@@ -72,7 +72,7 @@ func (t turn) returnRemovedServer() error {
 	t.expect(staleStream+" can be created", func() error { return c.api("STREAM.CREATE."+staleStream, config, nil) })
 	t.expect(staleStream+" accepts a publish", func() error { return c.ask(nats.NewMsg(staleStream), toLeader, nil) })
 
-	defer t.beginOutage(allAccounts)()
+	defer t.beginServerOutage()()
 	t.require("kill "+s.name, s.kill())
 	t.expect(staleStream+" can be deleted", func() error { return unlessNotFound(c.api("STREAM.DELETE."+staleStream, nil, nil)) })
 	t.removeServer(system, s.name)
