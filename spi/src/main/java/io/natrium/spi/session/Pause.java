@@ -31,7 +31,10 @@ public interface Pause {
    */
   void begin();
 
-  /** Ends the pause, if there is one. Blocks until the messages are passed on. */
+  /**
+   * Ends the pause, if there is one. Blocks until the messages are passed on. While {@code start}
+   * runs, it returns at once, and the pause ends only if that start succeeds.
+   */
   void end();
 
   /** Whether messages wait, or are being passed on. */

@@ -361,7 +361,7 @@ final class HostedPlugin {
     PluginThreads threads =
         new PluginThreads(id, loader, meter, environment.spawner(), kernel.memory());
     PluginPause pause = environment.pauses().of(id, kernel.sessions(), kernel.memory().total());
-    Runnable resume = pause.afterStart();
+    pause.beforeStart();
     scope = StartScope.of(id, threads, meter, environment.loops(), pause);
     scope.fault().thenRun(() -> environment.faulted().accept(id));
     departures = kernel.departures();
@@ -391,7 +391,7 @@ final class HostedPlugin {
       takeApart();
       return false;
     }
-    resume.run();
+    pause.afterStart();
     startedAt = Instant.now();
     state = PluginState.ACTIVE;
     LOG.debug("Plugin {} started in {} us", id, (System.nanoTime() - began) / 1000);

@@ -32,7 +32,7 @@ public final class Pauses implements AutoCloseable {
     byPlugin.forEach(
         (plugin, pause) -> {
           if (pause.isOn() && isDown.test(plugin)) {
-            pause.end();
+            pause.release();
           }
         });
   }

@@ -29,6 +29,13 @@ public final class PluginPause implements Pause {
   private static final long MAX_CALL_NANOS = TimeUnit.SECONDS.toNanos(1);
   private static final long POLL_NANOS = TimeUnit.MICROSECONDS.toNanos(100);
 
+  /** How far the plugin's latest start is. One that fails never returns. */
+  private enum Start {
+    RUNNING,
+    RUNNING_AND_KEEPS_PAUSE,
+    RETURNED
+  }
+
   private final String plugin;
   private final Duration maxTime;
   private final ScheduledExecutorService timer;
@@ -43,9 +50,7 @@ public final class PluginPause implements Pause {
   private volatile CompletableFuture<Void> over = CompletableFuture.completedFuture(null);
   private Future<?> expiry = CompletableFuture.completedFuture(null);
   private long began;
-
-  /** How often the plugin has asked for a pause. */
-  private long requests;
+  private Start start = Start.RUNNING;
 
   PluginPause(
       String plugin,
@@ -104,7 +109,9 @@ public final class PluginPause implements Pause {
 
   @Override
   public synchronized void begin() {
-    requests++;
+    if (start == Start.RUNNING) {
+      start = Start.RUNNING_AND_KEEPS_PAUSE;
+    }
     if (held.isOn()) {
       return;
     }
@@ -121,19 +128,20 @@ public final class PluginPause implements Pause {
     }
   }
 
-  /**
-   * Called before a start. Returns what ends the pause after it, unless the start has asked to keep
-   * it.
-   */
-  public synchronized Runnable afterStart() {
-    long before = requests;
-    return () -> {
-      synchronized (this) {
-        if (requests == before) {
-          end();
-        }
-      }
-    };
+  public synchronized void beforeStart() {
+    start = Start.RUNNING;
+  }
+
+  /** Ends the pause after a successful start, unless that has asked to keep it. */
+  public synchronized void afterStart() {
+    if (start == Start.RETURNED) {
+      throw new IllegalStateException("No start of plugin " + plugin + " is running");
+    }
+    boolean isKept = start == Start.RUNNING_AND_KEEPS_PAUSE;
+    start = Start.RETURNED;
+    if (!isKept) {
+      release();
+    }
   }
 
   private synchronized void expire() {
@@ -142,12 +150,21 @@ public final class PluginPause implements Pause {
           "Plugin {} is not back after {} s; messages no longer wait for it",
           plugin,
           maxTime.toSeconds());
-      end();
+      release();
     }
   }
 
   @Override
   public synchronized void end() {
+    if (start == Start.RETURNED) {
+      release();
+    } else {
+      start = Start.RUNNING; // a start that may still fail must not get the messages
+    }
+  }
+
+  /** Ends the pause, however far the plugin is. Blocks. */
+  synchronized void release() {
     if (!held.isOn()) {
       return;
     }

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertIterableEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.natrium.kernel.NatsServer;
 import io.natrium.kernel.plugin.PluginResult;
@@ -155,6 +156,26 @@ class PauseTest {
     context.sessions().pause().end();
 
     assertEquals(List.of("1", "2"), atTheEnd.toCompletableFuture().getNow(null));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void shouldEndThePauseFromARunningStartOnlyIfThatSucceeds(boolean succeeds) {
+    afterwards =
+        () -> {
+          Pause pause = context.sessions().pause();
+          pause.begin();
+          askBoth();
+          CompletableFuture.runAsync(pause::end).join();
+          afterwards = () -> assertTrue(succeeds, "the bad build again");
+          assertTrue(succeeds, "a bad build");
+        };
+
+    reload();
+
+    Await.until("both are settled", () -> taken.size() + answers.size() >= 2);
+    assertEquals(succeeds ? List.of("1", "2") : List.of(), taken);
+    assertEquals(succeeds ? List.of() : List.of(nobody("subscribed"), nobody("offered")), answers);
   }
 
   @ParameterizedTest
