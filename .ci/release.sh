@@ -48,7 +48,7 @@ campaign_steps() { # campaign
     new-seeds) printf '%s\n' {churn,differential}:new ;;
     packages) printf '%s\n' trial:{single-file,start-ratio} archetype site ;;
     containers) printf '%s\n' kubernetes-tools kubernetes trial:{service,statefulset,testcontainers,quarkus,micronaut} ;;
-    speed) printf '%s\n' ratios migration:speed ;;
+    speed) printf '%s\n' ratios:{0.1.0,"$(tail -1 distribution/tests/compatibility/releases.txt | cut -d' ' -f1)"} migration:speed ;;
     planted) basename -s .patch distribution/tests/planted/*.patch | sed 's/^/planted:/' ;;
     long-simulations) long_tests | awk '$2 == "plugins/jetstream" { print "long:" $1 }' ;;
     long-integration) long_tests | awk '$2 == "distribution/tests/integration" { print "long:" $1 }' ;;

@@ -26,10 +26,10 @@ public final class Bench {
                                        and responders connect to those servers
       bench compare --reference COMMAND --natrium COMMAND [--modes REGEX] [--rounds N]
                     [--warm S] [--time S] [--share] [--fresh] [--out FILE.jsonl]
-                    [--svg FILE] [--markdown FILE] [--record FILE] [--against FILE]
-                    [--tolerance SHARE]
-                                       both servers, interleaved; status 1 after a bad run or
-                                       when ratios fell behind the record
+                    [--svg FILE] [--markdown FILE] [--tolerance SHARE]
+                                       both servers, interleaved; status 1 after a bad run. With
+                                       --tolerance, also if Natrium is worse than the reference,
+                                       such as a former release, by more than that share
       bench startup --reference COMMAND --natrium COMMAND --edge COMMAND [--runs N] [--busy N]
                     [--settle S] [--out FILE.jsonl]
                                        time from exec to "Server is ready", idle memory, of those

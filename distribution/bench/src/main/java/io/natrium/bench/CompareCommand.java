@@ -7,7 +7,6 @@ import io.natrium.bench.load.Modes;
 import io.natrium.bench.report.Figures;
 import io.natrium.bench.report.Json;
 import io.natrium.bench.report.ModeRatio;
-import io.natrium.bench.report.RatioRecord;
 import io.natrium.bench.report.Summary;
 import io.natrium.bench.report.SvgPlot;
 import io.natrium.bench.report.Table;
@@ -38,8 +37,6 @@ final class CompareCommand {
           "out",
           "svg",
           "markdown",
-          "record",
-          "against",
           "tolerance");
 
   private final Arguments given;
@@ -64,8 +61,7 @@ final class CompareCommand {
     if (modes.isEmpty()) {
       throw new IllegalArgumentException("no mode matches " + pattern);
     }
-    RatioRecord record =
-        given.has("against") ? RatioRecord.read(Path.of(given.required("against"))) : null;
+    double tolerance = given.number("tolerance", Double.POSITIVE_INFINITY);
     Comparison comparison =
         new Comparison(
             List.of(
@@ -83,7 +79,7 @@ final class CompareCommand {
       Thread.currentThread().interrupt();
       throw new IOException("interrupted", interrupted);
     }
-    return conclude(record);
+    return conclude(tolerance);
   }
 
   private void result(Map<String, Object> result) {
@@ -122,7 +118,7 @@ final class CompareCommand {
     out.println(Table.line(mode, reference, natrium));
   }
 
-  private int conclude(RatioRecord record) throws IOException {
+  private int conclude(double tolerance) throws IOException {
     Summary summary = new Summary(ratios, Modes.kernelBound());
     summary.lines().forEach(out::println);
     out.println("bad runs: " + bad);
@@ -132,11 +128,7 @@ final class CompareCommand {
     if (given.has("markdown")) {
       Files.writeString(Path.of(given.required("markdown")), Table.markdown(ratios));
     }
-    if (given.has("record")) {
-      RatioRecord.of(ratios).write(Path.of(given.required("record")));
-    }
-    List<String> behind =
-        record == null ? List.of() : record.fallenBehind(ratios, given.number("tolerance", 0.3));
+    List<String> behind = summary.fallenBehind(tolerance);
     behind.forEach(line -> out.println("FELL BEHIND " + line));
     return bad > 0 || !behind.isEmpty() ? 1 : 0;
   }

@@ -53,16 +53,7 @@ class BenchTest {
       throws IOException {
     Path lines = directory.resolve("out.jsonl");
     Path plot = directory.resolve("plot.svg");
-    Path record = directory.resolve("ratios.json");
-    int status =
-        compare(
-            false,
-            "--out",
-            lines.toString(),
-            "--svg",
-            plot.toString(),
-            "--record",
-            record.toString());
+    int status = compare(false, "--out", lines.toString(), "--svg", plot.toString());
     assertEquals(0, status, said());
     List<String> written = Files.readAllLines(lines);
     assertEquals(2, written.size());
@@ -70,7 +61,7 @@ class BenchTest {
     assertEquals("reference", first.get("label"));
     assertTrue(Json.number(first, "delivered") > 0, first.toString());
     assertTrue(Files.readString(plot).contains("1to1-16"));
-    assertTrue(Files.readString(record).contains("\"1to1-16\": {\"throughput\":"));
+    assertTrue(said().contains("in geometric mean of 1 modes, worst 1to1-16"), said());
     assertEquals(0, run("plot", "--in", lines.toString(), "--svg", plot.toString()));
   }
 
@@ -82,10 +73,9 @@ class BenchTest {
   }
 
   @Test
-  void aRatioBehindTheRecordFailsTheComparison(@TempDir Path directory) throws IOException {
-    Path record = directory.resolve("ratios.json");
-    Files.writeString(record, "{\"modes\": {\"1to1-16\": {\"throughput\": 1000}}}");
-    assertEquals(1, compare(false, "--against", record.toString()), said());
+  void aRatioBeyondTheToleranceFailsTheComparison() {
+    // This tolerance demands a thousand times the reference's rate, so timing cannot decide.
+    assertEquals(1, compare(false, "--tolerance", "-999"), said());
     assertTrue(said().contains("FELL BEHIND 1to1-16: throughput"), said());
   }
 

@@ -43,6 +43,30 @@ public record Summary(List<ModeRatio> ratios, Set<String> kernelBound) {
     return lines;
   }
 
+  /**
+   * A line for each figure that is worse than the reference's by more than a share. The p99 may be
+   * worse by twice that share, because it scatters more.
+   */
+  public List<String> fallenBehind(double tolerance) {
+    List<String> behind = new ArrayList<>();
+    for (ModeRatio ratio : ratios) {
+      if (ratio.throughput() < 1 - tolerance) {
+        behind.add(figure(ratio, "throughput", ratio.throughput()));
+      }
+      if (ratio.cpu() > 1 + tolerance) {
+        behind.add(figure(ratio, "CPU per message", ratio.cpu()));
+      }
+      if (ratio.p99() > 1 + 2 * tolerance) {
+        behind.add(figure(ratio, "p99", ratio.p99()));
+      }
+    }
+    return behind;
+  }
+
+  private static String figure(ModeRatio ratio, String what, double value) {
+    return String.format(Locale.ROOT, "%s: %s x%.2f", ratio.mode(), what, value);
+  }
+
   private void add(
       List<String> lines, String what, ToDoubleFunction<ModeRatio> ratio, boolean lessIsBetter) {
     if (Double.isNaN(geometricMean(ratio))) {

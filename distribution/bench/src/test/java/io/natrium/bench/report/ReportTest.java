@@ -5,15 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.ByteArrayInputStream;
-import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import javax.xml.parsers.DocumentBuilderFactory;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.w3c.dom.Document;
@@ -71,18 +68,21 @@ class ReportTest {
   }
 
   @Test
-  void theRecordNoticesWhatFellBehind(@TempDir Path directory) throws IOException {
-    Path file = directory.resolve("ratios.json");
-    RatioRecord.of(List.of(ratio("a", 4, .2), ratio("b", 4, .2))).write(file);
-    RatioRecord.of(List.of(ratio("b", 5, .2), ratio("c", 1, 1))).write(file);
-    RatioRecord record = RatioRecord.read(file);
-    assertEquals(Set.of("a", "b", "c"), record.modes().keySet());
-    assertEquals(List.of(), record.fallenBehind(List.of(ratio("a", 3.3, .23)), .2));
+  void theSummaryNoticesWhatFellBehind() {
+    Summary summary =
+        new Summary(
+            List.of(
+                ratio("within", .81, 1.19),
+                ratio("better", 4, .2),
+                ratio("slower", .79, 1.21),
+                ratio("unmeasured", Double.NaN, Double.NaN),
+                new ModeRatio("scattered", 1, 1, 1, 1.39, 9, 1),
+                new ModeRatio("late", 1, 1, 1, 1.41, 1, 1)),
+            Set.of());
     assertEquals(
-        List.of(
-            "a: throughput ratio 3.10, recorded 4.00",
-            "a: CPU per message ratio 0.25, recorded 0.20"),
-        record.fallenBehind(List.of(ratio("a", 3.1, .25), ratio("unknown", 0, 9)), .2));
+        List.of("slower: throughput x0.79", "slower: CPU per message x1.21", "late: p99 x1.41"),
+        summary.fallenBehind(.2));
+    assertEquals(List.of(), summary.fallenBehind(Double.POSITIVE_INFINITY));
   }
 
   @Test
