@@ -88,7 +88,7 @@ var (
 	// Restarts and elections cause these.
 	expectedError = regexp.MustCompile(`Error trying to connect (to route|as leafnode)|No INFO within first_info_timeout|` +
 		`(a publish was not stored|unable to keep the MQTT session in JetStream): .*` +
-		`(no answer on|did not answer in time|nobody answers|no stream takes|temporarily unavailable|leader of the stream has changed)`)
+		`(no answer on|did not answer in time|nobody answers|no stream takes|temporarily unavailable|there is no leader|leader of the stream has changed)`)
 	// churn deletes the MQTT streams of its own accounts while its sensor publishes.
 	deletedByChurn = regexp.MustCompile(`"sensor" - a publish was not stored: .*stream not found`)
 )

@@ -13,6 +13,9 @@ func TestAnErrorIsTroubleUnlessADisturbanceExplainsIt(t *testing.T) {
 		`[ERR] mid:7 - "sensor" - a publish was not stored: stream not found`:                false,
 		`[ERR] rid:3 - Route error: parser error`:                                            true,
 		`[ERR] Something new`: true,
+
+		`[ERR] mid:7 - "device1" - unable to keep the MQTT session in JetStream: there is no leader (10008)`: false,
+		`[ERR] Something new: there is no leader (10008)`:                                                    true,
 	} {
 		if isTrouble(line) != wanted {
 			t.Errorf("%s: wanted %v", line, wanted)
