@@ -49,6 +49,7 @@ public final class MatchResult {
   private final QueueGroup[] groups;
   private final QueueGroup[] named;
   private final boolean collectsLinks;
+  private final boolean isClientQueue;
   private final SubjectRule[] rules;
   private final boolean formsRuns;
   private final boolean headersEverywhere;
@@ -79,6 +80,8 @@ public final class MatchResult {
     this.groups = picksMembers ? groups : NO_GROUPS;
     this.named = groups;
     this.collectsLinks = hasLinks(groups);
+    this.isClientQueue =
+        plain.length == 0 && this.groups.length == 1 && !collectsLinks && areClients(groups[0]);
     this.rules = rules;
     this.formsRuns =
         this.groups.length == 0 && plain.length > 0 && eachOnce && !dependsOnOrigin(plain);
@@ -88,7 +91,8 @@ public final class MatchResult {
         !formsRuns || frames == plain.length
             ? NOBODY
             : Arrays.copyOfRange(plain, frames, plain.length);
-    this.headersEverywhere = formsRuns && takeHeaders(wires);
+    this.headersEverywhere =
+        isClientQueue ? takeHeaders(groups[0].members()) : formsRuns && takeHeaders(wires);
     this.reachesGateway = hasGateway(wires);
     boolean isLoneSink = isLasting() && plain.length == 1 && sinks.length == 1;
     MatchResult shared = isLoneSink ? sinks[0].entry().alone() : null;
@@ -250,6 +254,15 @@ public final class MatchResult {
     return false;
   }
 
+  private static boolean areClients(QueueGroup group) {
+    for (Target member : group.members()) {
+      if (member.head() == null || !member.entry().takesRuns()) {
+        return false;
+      }
+    }
+    return !dependsOnOrigin(group.members());
+  }
+
   private static Target target(byte[] subject, SubscriptionEntry entry, Target former) {
     byte[] told = entry.mapped(subject);
     if (!entry.isWire()) {
@@ -390,6 +403,11 @@ public final class MatchResult {
     return collectsLinks;
   }
 
+  /** True if the receivers are one queue group, of connections to this server that get frames. */
+  public boolean isClientQueue() {
+    return isClientQueue;
+  }
+
   /** Not to be changed. */
   public SubjectRule[] rules() {
     return rules;
@@ -433,7 +451,7 @@ public final class MatchResult {
     return reachesGateway;
   }
 
-  /** True if every receiver of frames in a run takes headers. */
+  /** True if every receiver of frames in a run or in a queue of clients takes headers. */
   public boolean headersEverywhere() {
     return headersEverywhere;
   }

@@ -34,6 +34,11 @@ public final class Frame {
     body = bodyLength;
   }
 
+  /** Moves on to a tail of the same form, so many bytes behind. */
+  public void advance(int bytes) {
+    tailOffset += bytes;
+  }
+
   public String headText() {
     return new String(head, headOffset, headLength, UTF_8);
   }

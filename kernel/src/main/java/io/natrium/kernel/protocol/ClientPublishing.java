@@ -108,6 +108,7 @@ final class ClientPublishing implements PublishPipeline.Peer {
   int publishAgain(LastPublish line, Publication publication, int times) {
     int stride = line.frameLength();
     int done = 0;
+    int untraced = 0; // remembered, so that the headers of each message are searched once
     ForwardedMqtt.mark(publication.message(), times, stride);
     connection.heard();
     // What a receiver inside the server does at once may have the line forgotten on the way.
@@ -116,15 +117,19 @@ final class ClientPublishing implements PublishPipeline.Peer {
         line.forget();
         return done;
       }
+      if (untraced == 0) {
+        untraced = pipeline.untraced(publication.message(), times - done, stride);
+      }
       int handled =
-          refusals != null && refusals.watches(publication.message())
+          untraced == 0 || (refusals != null && refusals.watches(publication.message()))
               ? 0
-              : pipeline.publishAgain(line.match(), publication, times - done, stride);
+              : pipeline.publishAgain(line.match(), publication, untraced, stride);
       if (handled == 0) {
         publish(publication);
         handled = 1;
       }
       done += handled;
+      untraced = Math.max(0, untraced - handled);
       publication.advance(handled * stride);
     }
     return done;

@@ -63,6 +63,7 @@ public final class FanOut {
   private final SinkCalls sinks = new SinkCalls();
   private final SingleDelivery single = new SingleDelivery(this);
   private final FrameRow row = new FrameRow();
+  private final QueueRow queueRow = new QueueRow(this);
   private SinkRun runSinks;
   private SinkRun spareSinks;
   private MatchResult runMatch;
@@ -97,13 +98,17 @@ public final class FanOut {
   }
 
   /**
-   * Notes messages of one form for their run, or delivers the first of them; gives their number.
-   * The stride is the distance from each message to the next.
+   * Notes or delivers all messages of one form, or delivers only the first; gives their number. The
+   * stride is the distance from each message to the next.
    */
   public int route(
       Publisher publisher, MatchResult match, Publication publication, int times, int stride) {
     if (joinsRun(publisher, match, publication)) {
       note(publication, times, stride);
+      return times;
+    }
+    if (!logged && QueueRow.isPossible(publisher, match, publication)) {
+      queueRow.deliver(publisher, match.groups()[0], publication, times, stride);
       return times;
     }
     deliver(publisher, match, publication);
@@ -237,9 +242,7 @@ public final class FanOut {
     if (!row.isEmpty()) {
       long bytes = row.bodyBytes();
       SubscriptionEntry entry = row.entry();
-      int bits = row.append();
-      sent.add(entry, bits >>> COUNT_SHIFT, bytes);
-      settle(bits, entry, runPublisher);
+      appended(row.append(), entry, bytes, runPublisher);
     }
     MatchResult match = runMatch;
     if (match == null) {
@@ -292,8 +295,12 @@ public final class FanOut {
     if (bits == 0) {
       bits = outbound.append(entry, target.head(headers), target.headOffset(headers), run);
     }
-    int count = bits >>> COUNT_SHIFT;
-    sent.add(entry, count, run.bodyBytes(count));
+    appended(bits, entry, run.bodyBytes(bits >>> COUNT_SHIFT), publisher);
+  }
+
+  /** Counts the messages that a receiver's buffer took, and acts on its result bits. */
+  void appended(int bits, SubscriptionEntry entry, long bodyBytes, Publisher publisher) {
+    sent.add(entry, bits >>> COUNT_SHIFT, bodyBytes);
     settle(bits, entry, publisher);
   }
 

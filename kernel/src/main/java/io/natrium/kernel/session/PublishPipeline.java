@@ -348,19 +348,20 @@ public final class PublishPipeline {
     return receivers;
   }
 
+  /** Counts messages of one form up to the first that may ask for a trace. */
+  public int untraced(Message first, int times, int stride) {
+    return traces.untraced(first, times, stride);
+  }
+
   /**
-   * Routes messages of one form without the checks, up to the first that asks for a trace; gives
-   * their number. The stride is the distance from each message to the next.
+   * Routes {@link #untraced} messages of one form without the checks; gives their number, which is
+   * 0 if the first needs the checks. The stride is the distance from each message to the next.
    */
   public int publishAgain(MatchResult match, Publication publication, int times, int stride) {
-    int most =
-        isLimited() || mayRead(publication.message()) || mayNameSender(publication.message())
-            ? 0
-            : traces.untraced(publication.message(), times, stride);
-    if (most == 0) {
+    if (isLimited() || mayRead(publication.message()) || mayNameSender(publication.message())) {
       return 0;
     }
-    int routed = match.isEmpty() ? most : session.route(match, publication, most, stride);
+    int routed = match.isEmpty() ? times : session.route(match, publication, times, stride);
     count(publication.message(), routed);
     return routed;
   }

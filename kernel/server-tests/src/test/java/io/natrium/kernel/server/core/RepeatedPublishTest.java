@@ -2,6 +2,7 @@ package io.natrium.kernel.server.core;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.natrium.testkit.EmbeddedServer;
 import io.natrium.testkit.Frame;
@@ -11,10 +12,13 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Publishes that repeat a control line, which are handled together. */
 class RepeatedPublishTest {
@@ -90,9 +94,10 @@ class RepeatedPublishTest {
     assertEquals(20, texts(receiver.flush(), "1").size());
   }
 
-  @Test
-  void shouldTraceTheOneAmongThemThatAsks() throws Exception {
-    receiver.send("SUB a 1\r\nSUB trace 2\r\n");
+  @ParameterizedTest
+  @ValueSource(strings = {"a", "a workers"})
+  void shouldTraceTheOneAmongThemThatAsks(String subscription) throws Exception {
+    receiver.send("SUB " + subscription + " 1\r\nSUB trace 2\r\n");
     receiver.flush();
     StringBuilder frames = new StringBuilder();
     for (int i = 0; i < 9; i++) {
@@ -123,6 +128,61 @@ class RepeatedPublishTest {
     List<Frame> frames = receiver.flush();
     assertEquals(7, texts(frames, "1").size());
     assertEquals(993, texts(frames, "2").size());
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", UNTRACED})
+  void shouldShareThemInOrderAmongQueueMembersWhileOneLeaves(String headers) throws Exception {
+    receiver.send("SUB a workers 1\r\nSUB a workers 2\r\nUNSUB 2 50\r\nSUB * workers 3\r\n");
+    receiver.flush();
+    sendInParts(numbered(headers));
+    publisher.flush();
+    List<Frame> frames = receiver.flush();
+    assertEquals(bodies(headers), frames.stream().map(Frame::text).toList());
+    assertEquals(50, texts(frames, "2").size());
+    assertTrue(texts(frames, "1").size() > MESSAGES / 3, "the share of the first member");
+    assertTrue(texts(frames, "3").size() > MESSAGES / 3, "the share of the last member");
+    publisher.flush(); // the counters change after the read that was answered first
+    assertEquals(MESSAGES, server.statistics().messagesOut());
+  }
+
+  @Test
+  void shouldLeaveOutTheHeadersForAQueueMemberThatTakesNone() throws Exception {
+    try (RawClient plain = server.open()) {
+      plain.handshake("{\"verbose\":false,\"headers\":false}");
+      plain.subscribe("a workers", "1");
+      plain.flush();
+      sendInParts(numbered(UNTRACED));
+      publisher.flush();
+      assertEquals(bodies(""), texts(plain.flush(), "1"));
+    }
+  }
+
+  @Test
+  void shouldPassOverTheQueueMemberOfAPublisherWithoutEcho() throws Exception {
+    try (RawClient silent = server.open()) {
+      silent.handshake("{\"verbose\":false,\"echo\":false}");
+      silent.subscribe("a workers", "1");
+      receiver.subscribe("a workers", "1");
+      receiver.flush();
+      silent.send(numbered(""));
+      assertEquals(List.of(), texts(silent.flush(), "1"));
+      assertEquals(bodies(""), texts(receiver.flush(), "1"));
+    }
+  }
+
+  private static List<String> bodies(String headers) {
+    return IntStream.range(0, MESSAGES).mapToObj(i -> headers + (10_000 + i)).toList();
+  }
+
+  /** Publishes the {@link #bodies}, all with one control line. */
+  private static byte[] numbered(String headers) {
+    String start = headers.isEmpty() ? "PUB a " : "HPUB a " + headers.length() + ' ';
+    StringBuilder frames = new StringBuilder();
+    for (String body : bodies(headers)) {
+      frames.append(start).append(body.length()).append("\r\n").append(body).append("\r\n");
+    }
+    return frames.toString().getBytes(US_ASCII);
   }
 
   private static byte[] publish(String subject, String payload) {
