@@ -643,6 +643,19 @@
                 </oldVersion>
               </configuration>
             </execution>
+            <execution>
+              <id>against-0.6.0</id>
+              <goals>
+                <goal>cmp</goal>
+              </goals>
+              <configuration>
+                <oldVersion>
+                  <file>
+                    <path>${project.basedir}/src/baseline/${project.artifactId}-0.6.0.jar</path>
+                  </file>
+                </oldVersion>
+              </configuration>
+            </execution>
           </executions>
         </plugin>
       </plugins>

@@ -132,7 +132,8 @@ class FixtureStoresTest {
     "natrium-1, key: new",
     "natrium-2, key: fixture",
     "release-0.5.0, ''",
-    "release-0.5.0-encrypted, key: fixture"
+    "release-0.5.0-encrypted, key: fixture",
+    "release-0.6.0-encrypted, key: fixture"
   })
   void opensTheStoreOfEachFormat(String fixture, String keys) throws IOException {
     unpack(fixture);
@@ -154,8 +155,14 @@ class FixtureStoresTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"natrium-3, ''", "natrium-3-encrypted, fixture", "natrium-6, ''"})
-  void adoptsTheQuarantinedChunksOfFormerReleases(String fixture, String key) throws IOException {
+  @CsvSource({
+    "natrium-3, '', 0",
+    "natrium-3-encrypted, fixture, 0",
+    "natrium-6, '', 899",
+    "natrium-0.6.0, '', 899"
+  })
+  void adoptsTheQuarantinedChunksOfFormerReleases(String fixture, String key, int adopted)
+      throws IOException {
     unpack(fixture);
     String keys = key.isEmpty() ? "" : "key: " + key;
     Path quarantine = Files.createDirectory(server.store().resolve("quarantine"));
@@ -172,7 +179,7 @@ class FixtureStoresTest {
 
     assertEquals(5000, server.start(keys).state("F").number("messages"), printed::toString);
     assertEquals(" 2500".repeat(200), server.payload("F", 2500));
-    assertEquals(fixture.endsWith("6") ? 899 : 0, server.state("A").number("messages"));
+    assertEquals(adopted, server.state("A").number("messages"));
     assertFalse(server.state("F").has("lost"));
   }
 
@@ -207,9 +214,9 @@ class FixtureStoresTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"", "key: new"})
-  void opensAStoreWithAdoptedSegments(String keys) throws IOException {
-    unpack("natrium-6");
+  @CsvSource({"natrium-6, ''", "natrium-6, key: new", "natrium-0.6.0, ''"})
+  void opensAStoreWithAdoptedSegments(String fixture, String keys) throws IOException {
+    unpack(fixture);
     assertEquals(6, Files.readAllBytes(server.store().resolve("STORE"))[3]);
     server.start(keys);
     assertRecorded();

@@ -27,12 +27,13 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 import net.openhft.chronicle.queue.ChronicleQueue;
 import net.openhft.chronicle.queue.ExcerptTailer;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Opens what 0.5.0 stores beyond 0.4.0: the history of Raft groups, steps of the clock, wills,
+ * Opens what releases store since 0.5.0: the history of Raft groups, steps of the clock, wills,
  * shared groups, counts of dropped messages, and the queue of a stream. {@code
  * record_cluster_fixture.py} has recorded it.
  */
@@ -45,9 +46,10 @@ class ClusterFixtureTest {
   private InternalClient client;
   private int mqttPort;
 
-  @Test
-  void opensTheStoresOfAKilledCluster() throws IOException {
-    unpack("natrium-0.5.0-cluster.zip");
+  @ParameterizedTest
+  @ValueSource(strings = {"0.5.0", "0.6.0"})
+  void opensTheStoresOfAKilledCluster(String release) throws IOException {
+    unpack("natrium-" + release + "-cluster.zip");
     try (ClusterUnderTest cluster = ClusterUnderTest.of(3, this::config)) {
       for (int i = 0; i < 3; i++) {
         cluster.server(i).plugin("jetstream", JetStreamPlugin::new).plugin("mqtt", MqttPlugin::new);

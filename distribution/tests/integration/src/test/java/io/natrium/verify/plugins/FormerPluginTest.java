@@ -14,16 +14,19 @@ import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Plugins that were built against a former build of the SPI go on working. */
 class FormerPluginTest {
 
   private static final String JAR = "hello-built-against-1.0.0.jar";
 
-  @Test
-  void thePf4jAuthenticatorOfRelease05StillGuardsAServer(@TempDir Path directory) throws Exception {
-    try (InputStream jar =
-        FormerPluginTest.class.getResourceAsStream("/plugins/door-auth-built-against-1.2.0.jar")) {
+  @ParameterizedTest
+  @ValueSource(strings = {"door-auth-built-against-1.2.0.jar", "door-auth-built-against-1.3.0.jar"})
+  void thePf4jAuthenticatorOfAReleaseStillGuardsAServer(String name, @TempDir Path directory)
+      throws Exception {
+    try (InputStream jar = FormerPluginTest.class.getResourceAsStream("/plugins/" + name)) {
       Files.copy(jar, directory.resolve("door.jar"));
     }
     try (NatsServer server =
