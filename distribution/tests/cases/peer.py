@@ -15,7 +15,7 @@ import tempfile
 import time
 
 sys.path.append(os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "rig"))
-from rig import Connection, Delivery, ServerProcess, free_port
+from rig import Connection, Delivery, ServerProcess, for_machine, free_port
 
 BAD = []
 tempfile.tempdir = tempfile.mkdtemp(prefix="case-")  # everything below it, gone at the end
@@ -58,13 +58,14 @@ class Server(ServerProcess):
     """A server of the executable in argv[1]. In the configuration @PORT@, @WS@ and @DIR@ are replaced."""
 
     def __init__(self, config, *, files=None, args=(), env=None, ready=True, folder=None, exe=None, port=None):
+        self.program = exe or sys.argv[1]
         self.dir = folder or tempfile.mkdtemp(prefix="case-")
         self.port, self.ws = port or free_port(), free_port()
         for name, text in (files or {}).items():
             self.write(name, text)
         self.conf = self.write("server.conf", config)
         super().__init__(os.path.join(self.dir, "log"))
-        self.launch([exe or sys.argv[1], "-c", self.conf, *args], env=env, keep_log=True)
+        self.launch([self.program, "-c", self.conf, *args], env=env, keep_log=True)
         if ready:
             self.await_start()
 
@@ -72,7 +73,7 @@ class Server(ServerProcess):
         path = os.path.join(self.dir, name)
         text = text.replace("@PORT@", str(self.port)).replace("@WS@", str(self.ws)).replace("@DIR@", self.dir)
         with open(path, "w") as file:
-            file.write(text)
+            file.write(for_machine(self.program, text))
         return path
 
     def stop(self, how=signal.SIGTERM):

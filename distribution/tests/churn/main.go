@@ -11,12 +11,14 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"natrium.io/tests/rig"
 )
 
 var (
 	serverCount   = flag.Int("servers", 1, "1, 3 for a cluster, or 5 for two clusters and a leaf node")
 	replicas      = flag.Int("replicas", 0, "replicas of the streams; default one on each server of the first cluster")
-	fileShards    = flag.Int("shards", 1, "file shards of each server")
+	fileShards    = flag.Int("shards", 1, "file shards of each server, unless its machine has a number of its own")
 	firstSeed     = flag.Uint64("seed", 1, "seed of the first round")
 	seedCount     = flag.Uint64("seeds", 1, "number of seeds")
 	alone         = flag.Bool("alone", false, "give each operation its own round instead of mixing them")
@@ -77,6 +79,7 @@ func main() {
 		runWorkers(os.Args[2], os.Args[3], os.Args[4], os.Args[5])
 	}
 	flag.Parse()
+	*fileShards = rig.FileShards(*fileShards)
 	plans, err := makePlans()
 	if err != nil {
 		fmt.Fprintf(os.Stderr, "churn: %v\nusage: churn [flags] INSTALLATION/bin/nats-server; -h lists the flags\n", err)

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/nats-io/nats.go"
+	"natrium.io/tests/rig"
 )
 
 // A scenario is a round of a workload. It reads as a script: must, demand and await end it with a panic.
@@ -27,7 +28,7 @@ const appAccount = "APP"
 
 // plainConfig has only keys that nats-server knows.
 const plainConfig = `server_name: %s, listen: %s, http: %s
-jetstream { store_dir: %q, max_file: 10GB
+jetstream { store_dir: %q, max_file: 10GB%s
 %s
 }
 include accounts.conf
@@ -50,7 +51,7 @@ func playScenario(d *deployment, p plan) (passed bool) {
 }
 
 func (s *server) plainConfig(jetStreamKeys string) string {
-	return fmt.Sprintf(plainConfig, s.name, s.client, s.monitor, s.store(), jetStreamKeys)
+	return fmt.Sprintf(plainConfig, s.name, s.client, s.monitor, s.store(), rig.FileShardsKey(), jetStreamKeys)
 }
 
 // attempt reports why a part has ended early.

@@ -8,13 +8,16 @@ import (
 	"time"
 
 	"github.com/nats-io/nats.go"
+	"natrium.io/tests/rig"
 )
 
 const (
 	storeShards = 8 // so many make the segments and caches of each small
-	usedShards  = 3 // new streams go to so many at most
 	segmentSize = (16 << 20) / storeShards
 )
+
+// usedShards is the number of shards that get new streams, at most.
+var usedShards = rig.FileShards(3)
 
 // prepareShards makes the directories of the shards, all of which a start then opens.
 func (n *node) prepareShards() {

@@ -45,13 +45,16 @@ func (r *run) newSide(name, program string, size int) *side {
 		must(s.relay.Forward(n.relayed, n.client))
 		s.nodes, routes = append(s.nodes, n), append(routes, n.route)
 	}
-	var domain, accounts string
+	var domain, shards, accounts string
+	if program == installed("nats-server") {
+		shards = rig.FileShardsKey()
+	}
 	for i := range *flowCount {
 		domain = ", domain: hub"
 		accounts += fmt.Sprintf(trialAccounts, r.seed+i, s.password)
 	}
 	for _, n := range s.nodes {
-		config := fmt.Sprintf(serverConfig, n.name, n.client, n.monitor, s.path(n, ".store"), domain, s.password, accounts)
+		config := fmt.Sprintf(serverConfig, n.name, n.client, n.monitor, s.path(n, ".store"), domain+shards, s.password, accounts)
 		if *flowCount > 0 {
 			config += fmt.Sprintf("leafnodes { listen: %s, authorization { timeout: 60 } }\n", n.leaf)
 		}

@@ -14,7 +14,7 @@ import time
 from collections.abc import Iterable
 from typing import Any, TypedDict
 
-from rig import ServerProcess, http_get
+from rig import ServerProcess, for_machine, http_get
 
 _taken: set[int] = set()
 # Scripts seed the shared generator, and two runs with one seed must not choose the same ports.
@@ -76,7 +76,7 @@ class Cluster:
     def spawn(self, place: Place, config: str) -> ServerProcess:
         path = os.path.join(place["dir"], "server.conf")
         with open(path, "w", encoding="utf-8") as file:
-            file.write(config)
+            file.write(for_machine(self.program, config))
         server = ServerProcess(os.path.join(place["dir"], "log"))
         server.launch([self.program, "-c", path], keep_log=True)
         return server

@@ -5,6 +5,7 @@ from __future__ import annotations
 import glob
 import json
 import os
+import re
 import signal
 import socket
 import subprocess
@@ -54,6 +55,14 @@ def http_text(port: int, path: str, seconds: float = 60) -> str:
     if status != 200:
         raise OSError(f"{path} has the status {status}: {text}")
     return text
+
+
+def for_machine(program: str, config: str) -> str:
+    """A configuration with the file shards of the machine that machine.sh has chosen, if the program runs there. A key of its own wins."""
+    shards = os.environ.get("RIG_FILE_SHARDS")
+    if not shards or not os.path.isdir(os.path.join(os.path.dirname(program), "..", "machine")):
+        return config
+    return re.sub(r"(?m)^jetstream\s*[:=]?\s*\{", rf"\g<0> file_shards: {shards}\n", config)
 
 
 class ServerProcess:

@@ -23,7 +23,7 @@ type deployment struct {
 }
 
 const memberConfig = `server_tags: [s%d]
-jetstream { store_dir: %q, max_file: 4GB, max_mem: 192MB, domain: %s, balance: leaders }
+jetstream { store_dir: %q, max_file: 4GB, max_mem: 192MB, domain: %s, balance: leaders%s }
 mqtt { listen: %s, stream_replicas: 3, ack_wait: "2s" }
 leafnodes { listen: %s }
 plugins { store-s3 { archives {
@@ -98,7 +98,7 @@ func (d *deployment) writeConfigs() (err error) {
 		if s == d.leaf {
 			text += fmt.Sprintf("leafnodes { remotes: [{account: %s, urls: [%s]}] }\n", loadAccount, remotes)
 		} else {
-			text += fmt.Sprintf(memberConfig, i, s.files("store"), domain, s.mqtt, s.leafnodes, d.path("data/lasting"),
+			text += fmt.Sprintf(memberConfig, i, s.files("store"), domain, rig.FileShardsKey(), s.mqtt, s.leafnodes, d.path("data/lasting"),
 				fmt.Sprintf(churnArchive, d.path("data/archive"))) + rig.ClusterBlock("east", s.route, routes)
 			text += fmt.Sprintf("http_api { listen: %q }\n", s.api)
 		}

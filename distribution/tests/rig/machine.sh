@@ -1,0 +1,48 @@
+#!/bin/bash
+# machine.sh MACHINE TESTER SERVER [ARGUMENT...]: runs a tester whose servers believe that they are on another machine.
+# The tester gets a copy of SERVER's installation that starts them so. distribution/docs/internals/testing.md describes the machines.
+set -euo pipefail
+here=$(cd "$(dirname "$0")" && pwd)
+usage() {
+  echo "usage: $0 standard|device|pod|large|slow-disk TESTER INSTALLATION/bin/nats-server [ARGUMENT...]" >&2
+  exit 2
+}
+if [ $# -lt 3 ] || [ ! -f "$3" ] || [ ! -x "$3" ]; then usage; fi
+machine=$1 tester=$2 installation=$(dirname "$(dirname "$(realpath "$3")")")
+
+# machine/nats-server reads these settings, except for the shards, which the testers put into their configurations.
+case $machine in
+  standard) exec "${@:2}" ;;
+  device) settings=(heap_mib=32) ;;
+  pod) settings=(processors=32 memory_mib=384 cluster_memory_mib=448) ;;
+  large) settings=(processors=32) && export RIG_FILE_SHARDS=8 ;;
+  slow-disk) settings=(fsync_us=5000) ;;
+  *) usage ;;
+esac
+
+work=$(mktemp -d)
+trap 'rm -rf "$work"' EXIT
+home=$work/natrium
+if [ "$machine" = device ]; then
+  NATRIUM_CACHE=off "$installation/bin/natrium" bundle --small --output "$home"
+else
+  cp -a "$installation" "$home"
+fi
+mkdir "$home/machine"
+mv "$home/bin/nats-server" "$home/machine/"
+cp "$here/machine/nats-server" "$home/bin/"
+printf '%s\n' "${settings[@]}" "work='$work'" >"$home/machine/settings"
+[ "$machine" != slow-disk ] || cc -O2 -shared -fPIC -o "$work/slow_fsync.so" "$here/machine/slow_fsync.c"
+
+status=0
+"$tester" "$home/bin/nats-server" "${@:4}" || status=$?
+if [ ! -f "$work/used" ]; then
+  echo "FAILED $machine: $tester has started no server on this machine"
+  exit $((status ? status : 1))
+fi
+# A tester that kills servers itself could overlook one that the limit has killed.
+if [ -s "$work/killed" ]; then
+  sed "s/^/FAILED $machine: /" "$work/killed"
+  exit 1
+fi
+exit $status
