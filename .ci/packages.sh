@@ -1,10 +1,14 @@
 #!/bin/bash
-# Runs one trial of the packages in distribution/server/packages/target, which make-packages.sh has made.
+# Runs one trial of the packages in distribution/server/packages/target, and makes them first if they are not there.
 #   packages.sh single-file|start-ratio|service|statefulset|testcontainers|quarkus|micronaut
 set -euo pipefail
 trial=${1:?usage: packages.sh TRIAL}
 root=$(cd "$(dirname "$0")/.." && pwd)
 cd "$root/distribution/server/packages"
+if [ ! -f target/SHA256SUMS ]; then
+  mvn -B -q -f "$root" package -Prelease -Dmaven.test.skip -pl distribution/full,distribution/edge -am
+  NATRIUM_JDK=$JAVA_HOME ./make-packages.sh
+fi
 installation=$(echo "$root"/distribution/full/target/natrium-*/)
 file=$(echo target/natrium-[0-9]*-linux-a??64)
 work=$(mktemp -d)
@@ -12,7 +16,7 @@ trap 'rm -rf --one-file-system "$work"' EXIT
 
 needs() { # what command...
   "${@:2}" >/dev/null 2>&1 && return
-  echo "skipped $trial: needs $1"
+  echo "not tried $trial: needs $1"
   exit
 }
 

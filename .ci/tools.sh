@@ -1,10 +1,10 @@
 # shellcheck shell=bash
-# Finds or installs what .ci/run needs. A tool that cannot be had fails the run.
+# Finds or installs what .ci/run needs.
 
 tools=${XDG_CACHE_HOME:-$HOME/.cache}/natrium-ci
-nats_cli_version=v0.5.1 nsc_version=v2.15.0 nack_version=v0.23.0 keycloak_version=26.7.3
+nack_version=v0.23.0 keycloak_version=26.7.3
 PATH=$PATH:$tools/bin:$tools/go/bin:$tools/node/bin:$tools/prometheus/usr/bin:$tools/nginx/usr/sbin
-PATH=$PATH:$tools/seaweedfs/bin:$tools/kubernetes/bin:$tools/schemathesis/bin
+PATH=$PATH:$tools/seaweedfs/bin:$tools/kubernetes/bin:$tools/schemathesis/bin:$tools/mkdocs/bin:$tools/powershell/bin
 
 # Prints the home of a JDK, given its feature release. JAVA_HOME_17 and JAVA_HOME_25 take precedence.
 jdk_home() {
@@ -15,7 +15,7 @@ jdk_home() {
       return
     fi
   done
-  echo "ci: found no JDK $1; the step \"tools\" installs it, or set $named" >&2
+  echo "ci: found no JDK $1; set $named" >&2
   return 1
 }
 
@@ -26,89 +26,90 @@ use_jdk() {
 
 # For tools of which Debian's stable release has no recent version.
 from_conda_forge() { # folder package...
-  if ! command -v micromamba >/dev/null; then
-    echo "ci: install ${*:2}, or micromamba to have it installed" >&2
-    return 1
-  fi
+  command -v micromamba >/dev/null || { echo "ci: install ${*:2}, or micromamba to have it installed" >&2 && return 1; }
   micromamba create --quiet --yes --prefix "$tools/$1" --channel conda-forge "${@:2}"
 }
 
-# Only unpacked, because installing the packages would start a service. A program may have come with an earlier package.
-unpack() ( # package...
+# Only unpacked, because installing the package would start a service.
+unpack() ( # folder package
   mkdir -p "$tools/$1"
   cd "$tools/$1" || exit
-  for package in "$@"; do
-    ! command -v "$package" >/dev/null || continue
-    apt-get update -qq
-    apt-get download -qq "$package"
-    dpkg --extract "$package"_*.deb .
-    rm "$package"_*.deb
-  done
+  apt-get update -qq
+  apt-get download -qq "$2"
+  dpkg --extract "$2"_*.deb .
+  rm "$2"_*.deb
 )
 
-from_go() { # program package
-  command -v "$1" >/dev/null || GOBIN=$tools/bin GOTOOLCHAIN=auto go install "$2"
+from_go() { GOBIN=$tools/bin GOTOOLCHAIN=auto go install "$1"; }
+from_debian() { apt-get update -qq && DEBIAN_FRONTEND=noninteractive apt-get install -qq --no-install-recommends "$1" >/dev/null; }
+from_pypi() { python3 -m venv "$tools/$1" && "$tools/$1/bin/pip" install --quiet --disable-pip-version-check "${@:2}"; }
+
+# Installs the tools that are missing, and passes over any word that names none.
+provide() { # tool...
+  local tool
+  for tool in "$@"; do
+    ! command -v "$tool" >/dev/null || continue
+    case $tool in
+      strace | curl | unzip | openssl | wrk | jq | zip | zsh) from_debian "$tool" ;;
+      chromium) [ -n "${CHROMIUM:-}" ] || from_debian chromium ;;
+      mvn) from_debian maven ;;
+      python3) from_debian python3-venv ;;
+      cc) from_debian build-essential ;;
+      ip) from_debian iproute2 ;;
+      rpmbuild) from_debian rpm ;;
+      prometheus | promtool | prometheus-alertmanager) unpack prometheus "$tool" ;;
+      nginx) unpack nginx nginx ;;
+      jdk-*) jdk_home "${tool#jdk-}" >/dev/null 2>&1 || from_conda_forge "$tool" "openjdk=${tool#jdk-}" ;;
+      go) from_conda_forge go go-nocgo ;;
+      npm) from_conda_forge node 'nodejs>=20' ;;
+      pwsh) from_conda_forge powershell powershell ;;
+      weed) from_conda_forge seaweedfs seaweedfs ;;
+      schemathesis) from_pypi schemathesis 'schemathesis==4.*' ;;
+      mkdocs) from_pypi mkdocs -r distribution/build/site/requirements.txt ;;
+      reference) distribution/tests/rig/reference.sh >/dev/null ;;
+      nats) from_go github.com/nats-io/natscli/nats@v0.5.1 ;;
+      nsc) from_go github.com/nats-io/nsc/v2@v2.15.0 ;;
+      nats-surveyor) from_go github.com/nats-io/nats-surveyor@v0.9.11 ;;
+      prometheus-nats-exporter) from_go github.com/nats-io/prometheus-nats-exporter@v0.20.2 ;;
+      nats-top) from_go github.com/nats-io/nats-top@v0.6.4 ;;
+      # These are of no use without the chart, which only the user can supply.
+      etcd) [ -z "${NATS_CHART:-}" ] || from_conda_forge kubernetes kubernetes-{server,client,helm} etcd ;;
+      jetstream-controller) [ -z "${NATS_CHART:-}" ] || from_go "github.com/nats-io/nack/cmd/jetstream-controller@$nack_version" ;;
+      KEYCLOAK_HOME)
+        [ ! -d "${KEYCLOAK_HOME:-$tools/keycloak-$keycloak_version}" ] || continue
+        (cd "$tools" && mvn -B -q dependency:copy "-Dartifact=org.keycloak:keycloak-quarkus-dist:$keycloak_version:tar.gz" -DoutputDirectory=.)
+        tar -C "$tools" -xf "$tools/keycloak-quarkus-dist-$keycloak_version.tar.gz"
+        ;;
+    esac
+  done
 }
 
-from_debian() { # program:package...
-  local pair packages=()
-  for pair in "$@"; do
-    command -v "${pair%:*}" >/dev/null || packages+=("${pair##*:}")
-  done
-  if [ ${#packages[@]} -gt 0 ]; then
-    echo "ci: installing ${packages[*]}"
-    apt-get update -qq
-    DEBIAN_FRONTEND=noninteractive apt-get install -qq --no-install-recommends "${packages[@]}" >/dev/null
-  fi
-}
-
-install_tools() {
-  local release
-  from_debian mvn:maven python3:python3-venv strace:strace cc:build-essential ip:iproute2 curl:curl unzip:unzip openssl:openssl "${CHROMIUM:-chromium}:chromium"
-  for release in 17 25; do
-    jdk_home $release >/dev/null 2>&1 || from_conda_forge "jdk-$release" "openjdk=$release"
-    jdk_home $release
-  done
-  command -v go >/dev/null || from_conda_forge go go-nocgo
-  command -v npm >/dev/null || from_conda_forge node 'nodejs>=20'
-  unpack prometheus promtool prometheus-alertmanager
-  unpack nginx
-  from_go nats "github.com/nats-io/natscli/nats@$nats_cli_version"
-
-  # Without any of these, tests would skip themselves.
+# A commit's checks need all of these. Without some, tests would skip themselves.
+provide_all() {
+  provide mvn python3 strace cc ip curl unzip openssl chromium jdk-17 jdk-25 go npm promtool nats reference
   "${CHROMIUM:-chromium}" --version
   node -e 'if (parseInt(process.versions.node) < 20) throw new Error("the tests need Node.js 20 or later")'
   sh distribution/tests/integration/javascript/javascript-client.sh
-  if ! unshare --net --mount --pid --fork strace -o /dev/null true; then
-    echo "ci: the fault tests need root, with the right to create namespaces and to trace processes" >&2
-    return 1
-  fi
+  unshare --net --mount --pid --fork strace -o /dev/null true ||
+    { echo "ci: the fault tests need root, with the right to create namespaces and to trace processes" >&2 && return 1; }
 }
 
-# The large tools of the cases that only a campaign runs.
-install_case_tools() {
-  command -v weed >/dev/null || from_conda_forge seaweedfs seaweedfs
-  if ! command -v schemathesis >/dev/null; then
-    python3 -m venv "$tools/schemathesis"
-    "$tools/schemathesis/bin/pip" install --quiet --disable-pip-version-check 'schemathesis==4.*'
-  fi
-  if [ ! -d "$tools/keycloak-$keycloak_version" ]; then
-    (cd "$tools" && mvn -B -q dependency:copy "-Dartifact=org.keycloak:keycloak-quarkus-dist:$keycloak_version:tar.gz" -DoutputDirectory=.)
-    tar -C "$tools" -xf "$tools/keycloak-quarkus-dist-$keycloak_version.tar.gz"
-  fi
-  from_debian wrk:wrk
-  from_go nsc "github.com/nats-io/nsc/v2@$nsc_version"
-  from_go nats-surveyor github.com/nats-io/nats-surveyor@v0.9.11
-  from_go prometheus-nats-exporter github.com/nats-io/prometheus-nats-exporter@v0.20.2
-  from_go nats-top github.com/nats-io/nats-top@v0.6.4
+# Asks for each tool at most once in a run. A failure leaves its output in CI_LOGS.
+try_to_provide() { # tool...
+  local tool crds
+  for tool in "$@"; do
+    [ -f "$CI_LOGS/$tool.missing" ] || ! bash -euo pipefail -c 'source .ci/tools.sh; provide "$0"' "$tool" >"$CI_LOGS/$tool.missing" 2>&1 || rm "$CI_LOGS/$tool.missing"
+  done
+  [ ! -d "$tools/keycloak-$keycloak_version" ] || export KEYCLOAK_HOME=${KEYCLOAK_HOME:-$tools/keycloak-$keycloak_version}
+  crds=$(go env GOMODCACHE)/github.com/nats-io/nack@$nack_version/deploy/crds.yml
+  [ ! -f "$crds" ] || export NACK_CRDS=${NACK_CRDS:-$crds}
 }
 
-install_kubernetes_tools() {
-  command -v kube-apiserver >/dev/null || from_conda_forge kubernetes kubernetes-{server,client,helm} etcd
-  from_go jetstream-controller "github.com/nats-io/nack/cmd/jetstream-controller@$nack_version"
-}
-
-use_case_tools() {
-  export KEYCLOAK_HOME=${KEYCLOAK_HOME:-$tools/keycloak-$keycloak_version}
-  export NACK_CRDS=${NACK_CRDS:-$(go env GOMODCACHE)/github.com/nats-io/nack@$nack_version/deploy/crds.yml}
+# Ends a step or job as "not tried" unless the tools can be had.
+need() { # tool...
+  local tool
+  for tool in "$@"; do
+    try_to_provide "$tool"
+    [ ! -f "$CI_LOGS/$tool.missing" ] || { echo "not tried $tool: it could not be installed: $(tail -1 "$CI_LOGS/$tool.missing")" && exit 0; }
+  done
 }

@@ -1,5 +1,5 @@
 """A lost server, a lost majority and a missing route are one alert each, however many streams they affect."""
-# case: gate=campaign seconds=165 cpu=46 needs=idle,prometheus
+# case: gate=search seconds=165 cpu=46 needs=idle,prometheus
 
 import signal
 from unittest.mock import patch

@@ -1,5 +1,5 @@
 """A dead worker on a replicated stream is one alert, and each variable and query of the Grafana dashboard has data."""
-# case: gate=rotation seconds=70 cpu=32 needs=prometheus
+# case: gate=release seconds=70 cpu=32 needs=prometheus
 
 import json
 import re

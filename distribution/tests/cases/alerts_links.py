@@ -1,5 +1,5 @@
 """The alerts on gateways, leaf nodes, certificates and archives fire alone, and clear. Needs openssl."""
-# case: gate=campaign seconds=61 cpu=21 needs=idle,prometheus,openssl
+# case: gate=search seconds=61 cpu=21 needs=idle,prometheus,openssl
 
 import subprocess
 import tempfile

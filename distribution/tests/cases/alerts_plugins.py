@@ -1,5 +1,5 @@
 """The alerts on an authenticator that lacks a class and on a refused file fire alone, and clear."""
-# case: gate=rotation seconds=30 cpu=10 needs=javac,prometheus
+# case: gate=release seconds=30 cpu=10 needs=javac,prometheus
 
 import shutil
 

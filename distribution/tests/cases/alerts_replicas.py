@@ -1,5 +1,5 @@
 """A diverged replica, a blocked election and an unclean one are one alert each."""
-# case: gate=campaign seconds=308 cpu=92 needs=idle,prometheus
+# case: gate=search seconds=308 cpu=92 needs=idle,prometheus
 
 import signal
 from pathlib import Path

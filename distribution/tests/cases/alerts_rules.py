@@ -1,5 +1,5 @@
 """promtool accepts the rules of the distribution, and they pass alerts_rules.yml with their real waits. Starts no server."""
-# case: gate=rotation seconds=10 cpu=8 needs=promtool
+# case: gate=release seconds=10 cpu=8 needs=promtool
 
 import shutil
 import subprocess

@@ -1,5 +1,5 @@
 """The alerts on a server's resources, clients and plugins fire alone, and clear. Needs unshare, for a small disk."""
-# case: gate=campaign seconds=92 cpu=27 needs=idle,prometheus,unshare
+# case: gate=search seconds=92 cpu=27 needs=idle,prometheus,unshare
 
 import os
 import shlex

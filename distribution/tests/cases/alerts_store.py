@@ -1,5 +1,5 @@
 """Losses in a store fire their alerts over a restart, and one command clears them while the server runs."""
-# case: gate=rotation seconds=80 cpu=16 needs=prometheus
+# case: gate=release seconds=80 cpu=16 needs=prometheus
 
 import signal
 import subprocess

@@ -1,5 +1,5 @@
 """The alerts on consumers, streams and storage limits fire alone, and clear."""
-# case: gate=campaign seconds=110 cpu=14 needs=idle,prometheus
+# case: gate=search seconds=110 cpu=14 needs=idle,prometheus
 
 from alerts_lib import Prometheus, Single, must
 from cluster_lib import SECOND

@@ -1,5 +1,5 @@
 """A diverged replica and its stream share an archive. Neither deletes what only the other has uploaded, or what the stream needs."""
-# case: gate=rotation seconds=112 cpu=47
+# case: gate=release seconds=112 cpu=47
 
 import time
 

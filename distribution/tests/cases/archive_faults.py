@@ -2,7 +2,7 @@
 
     archive_faults.py SERVER [--kills N] [--outage SECONDS] [--batch MESSAGES]
 """
-# case: gate=campaign seconds=164 cpu=71 needs=weed,curl
+# case: gate=search seconds=164 cpu=71 needs=weed,curl
 
 import argparse
 import hashlib

@@ -1,5 +1,5 @@
 """While a bucket does not answer, a request for an archived message waits. Requests that need only local messages go on."""
-# case: gate=rotation seconds=21 cpu=7
+# case: gate=release seconds=21 cpu=7
 
 import threading
 import time

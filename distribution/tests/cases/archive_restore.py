@@ -1,5 +1,5 @@
 """An encrypted server archives to SeaweedFS, backs the stream up, loses its plugin and then its disk, and is restored from the bucket."""
-# case: gate=campaign seconds=61 cpu=33 needs=weed,curl
+# case: gate=search seconds=61 cpu=33 needs=weed,curl
 
 import base64
 import os

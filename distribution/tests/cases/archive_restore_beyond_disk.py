@@ -1,5 +1,5 @@
 """The backup of a stream that is larger than max_file_store can be restored on the server that has made it."""
-# case: gate=rotation seconds=61 cpu=22
+# case: gate=release seconds=61 cpu=22
 
 import time
 

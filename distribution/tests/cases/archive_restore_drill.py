@@ -1,5 +1,5 @@
 """The manual's restore is rehearsed while the original runs. Merely starting the restored server must cost the original nothing."""
-# case: gate=rotation seconds=57 cpu=10
+# case: gate=release seconds=57 cpu=10
 
 import time
 

@@ -1,5 +1,5 @@
 """Over a link of 600 KB/s (5 Mbit/s) that is never silent, a backlog is uploaded."""
-# case: gate=rotation seconds=56 cpu=9
+# case: gate=release seconds=56 cpu=9
 
 import socket
 import threading

@@ -1,5 +1,5 @@
 """An older copy of a store takes the archive over, and the former owner starts once more. It must delete nothing."""
-# case: gate=rotation seconds=80 cpu=22
+# case: gate=release seconds=80 cpu=22
 
 import shutil
 import time

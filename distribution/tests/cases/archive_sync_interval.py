@@ -1,5 +1,5 @@
 """With the sync_interval of nats-server, a replicated stream still writes a manifest about every upload_delay, as the manual promises of a restore."""
-# case: gate=rotation seconds=62 cpu=19
+# case: gate=release seconds=62 cpu=19
 
 import time
 

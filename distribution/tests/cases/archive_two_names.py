@@ -2,7 +2,7 @@
 
 It is also right to reject such a configuration.
 """
-# case: gate=rotation seconds=28 cpu=5
+# case: gate=release seconds=28 cpu=5
 
 import time
 

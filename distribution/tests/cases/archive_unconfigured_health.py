@@ -1,5 +1,5 @@
 """A stream's archive leaves the configuration. Its archived messages cannot be read then, so the check of archives fails and the log says so."""
-# case: gate=rotation seconds=23 cpu=7
+# case: gate=release seconds=23 cpu=7
 
 import time
 

@@ -1,5 +1,5 @@
 """Another program fills the disk just as Chronicle Queue maps a new metadata file. The server lives, and goes on when there is room."""
-# case: gate=rotation seconds=35 cpu=12 needs=root,unshare,strace,mkfs.ext4
+# case: gate=release seconds=35 cpu=12 needs=root,unshare,strace,mkfs.ext4
 
 import json
 import os

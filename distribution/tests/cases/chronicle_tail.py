@@ -1,5 +1,5 @@
 """Another JVM with only Chronicle Queue tails a million messages once and in order, while the server is killed ten times."""
-# case: gate=campaign seconds=604 cpu=217 needs=idle
+# case: gate=search seconds=604 cpu=217 needs=idle
 
 import atexit
 import glob

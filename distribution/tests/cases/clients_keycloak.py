@@ -3,7 +3,7 @@
 Only the example's addresses and store directory are changed. KEYCLOAK_HOME is an unpacked Keycloak.
 Keycloak runs on the JDK in KEYCLOAK_JAVA_HOME, if that is set, with a database in memory.
 """
-# case: gate=campaign seconds=400 cpu=200 needs=nats,network,KEYCLOAK_HOME
+# case: gate=search seconds=400 cpu=200 needs=nats,network,KEYCLOAK_HOME
 
 from __future__ import annotations
 

@@ -1,5 +1,5 @@
 """nsc pushes, pulls, revokes and prunes against three servers."""
-# case: gate=campaign seconds=54 cpu=12 needs=nsc
+# case: gate=search seconds=54 cpu=12 needs=nsc
 
 import contextlib
 import glob

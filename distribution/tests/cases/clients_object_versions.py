@@ -2,7 +2,7 @@
 
 Needs the nats CLI, go, java, node, npm and pip, and jnats in Maven's local repository, where the build puts it.
 """
-# case: gate=rotation seconds=249 cpu=66 needs=nats,network,go,npm,javac
+# case: gate=release seconds=249 cpu=66 needs=nats,network,go,npm,javac
 
 import glob
 import json

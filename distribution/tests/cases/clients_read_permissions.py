@@ -2,7 +2,7 @@
 
 Needs the nats CLI, go, java and pip, and jnats in Maven's local repository, where the build puts it.
 """
-# case: gate=rotation seconds=37 cpu=13 needs=nats,network,go,javac
+# case: gate=release seconds=37 cpu=13 needs=nats,network,go,javac
 
 import os
 import subprocess

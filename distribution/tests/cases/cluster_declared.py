@@ -1,5 +1,5 @@
 """Declared streams appear once although the meta leader dies midway, and none replaces that of a single server that joins last."""
-# case: gate=rotation seconds=50 cpu=50
+# case: gate=release seconds=50 cpu=50
 
 import re
 

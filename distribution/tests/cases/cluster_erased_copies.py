@@ -1,5 +1,5 @@
 """A message in an entry that a snapshot replaces does not outlast its erasure."""
-# case: gate=rotation seconds=75 cpu=35
+# case: gate=release seconds=75 cpu=35
 
 import pathlib
 

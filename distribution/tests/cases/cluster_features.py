@@ -2,7 +2,7 @@
 """The features of streams in an encrypted cluster, while its servers die, lose their disks and change their keys.
 
 Each feature is a generator. It creates its streams, and then takes one step and checks it after each fault."""
-# case: gate=campaign seconds=150 cpu=80 needs=reference args=NATS_REFERENCE
+# case: gate=search seconds=150 cpu=80 needs=reference args=NATS_REFERENCE
 import base64
 import datetime
 import itertools

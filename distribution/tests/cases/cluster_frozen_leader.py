@@ -1,5 +1,5 @@
 """A read that went to a frozen leader is answered by its successor, without a second try of the client."""
-# case: gate=rotation seconds=30 cpu=25
+# case: gate=release seconds=30 cpu=25
 
 import signal
 

@@ -1,5 +1,5 @@
 """A new meta group does not wait for the servers of its routes that have no JetStream."""
-# case: gate=rotation seconds=30 cpu=25
+# case: gate=release seconds=30 cpu=25
 
 import re
 

@@ -1,5 +1,5 @@
 """A replica catches up although its consumers, a single one, or the meta group's state exceed max_pending."""
-# case: gate=campaign seconds=234 cpu=74 needs=idle
+# case: gate=search seconds=234 cpu=74 needs=idle
 
 from cluster_lib import ACCOUNTS, SECOND, Cluster, problem, until
 from peer import check, done

@@ -2,7 +2,7 @@
 
 A second argument names the executable of the two followers, such as that of an earlier release.
 """
-# case: gate=rotation seconds=58 cpu=25
+# case: gate=release seconds=58 cpu=25
 
 import sys
 

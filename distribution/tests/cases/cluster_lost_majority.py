@@ -1,5 +1,5 @@
 """Streams without a majority hold up no other stream of their server."""
-# case: gate=rotation seconds=55 cpu=23
+# case: gate=release seconds=55 cpu=23
 
 from cluster_lib import Cluster, until
 from peer import check, done

@@ -1,5 +1,5 @@
 """Object versions through kills during puts, leader changes, a backup and a mirror; with NATRIUM_OLD, beside an older server. Natrium only."""
-# case: gate=campaign seconds=233 cpu=92 needs=natrium-0.2.0
+# case: gate=search seconds=233 cpu=92 needs=natrium-0.2.0
 
 import base64
 import json

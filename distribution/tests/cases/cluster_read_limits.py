@@ -1,5 +1,5 @@
 """With check_subscribe_permissions, no way to read or redirect stored messages shows a subject that the user may not subscribe to."""
-# case: gate=rotation seconds=30 cpu=25
+# case: gate=release seconds=30 cpu=25
 
 import base64
 import json

@@ -2,7 +2,7 @@
 
 It is the nats-server in NATS_REFERENCE; that may also be an earlier release of Natrium.
 """
-# case: gate=rotation seconds=54 cpu=26 needs=reference
+# case: gate=release seconds=54 cpu=26 needs=reference
 
 import os
 

@@ -1,5 +1,5 @@
 """Clients of another server than the leader's, also behind a service import, are treated as those of the leader's server are."""
-# case: gate=rotation seconds=30 cpu=25
+# case: gate=release seconds=30 cpu=25
 
 import json
 import time

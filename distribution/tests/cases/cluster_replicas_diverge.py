@@ -1,5 +1,5 @@
 """A server returns with messages and streams that the others have forgotten. It keeps them, and fetches fresh replicas. Natrium only."""
-# case: gate=rotation seconds=30 cpu=25
+# case: gate=release seconds=30 cpu=25
 
 from cluster_lib import Cluster, Worker, problem, until
 from divergence_lib import adopt, body, five_messages, fork, orphans, put, replication

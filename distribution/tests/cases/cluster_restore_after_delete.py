@@ -1,5 +1,5 @@
 """A stream can be restored as soon as its deletion is confirmed, also on a server that is slow to delete it."""
-# case: gate=rotation seconds=30 cpu=25
+# case: gate=release seconds=30 cpu=25
 
 import signal
 import threading

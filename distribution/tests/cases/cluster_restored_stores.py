@@ -1,5 +1,5 @@
 """Two of three stores come from backups. Their election obeys the option, also after a restart, and is reported. Natrium only."""
-# case: gate=rotation seconds=30 cpu=25
+# case: gate=release seconds=30 cpu=25
 
 import json
 import os

@@ -1,5 +1,5 @@
 """After an upgrade, the scrub finds the differences that 0.4.0 has left. NATRIUM_OLD is the executable of 0.4.0. Natrium only."""
-# case: gate=campaign seconds=120 cpu=90 needs=natrium-0.4.0
+# case: gate=search seconds=120 cpu=90 needs=natrium-0.4.0
 
 import os
 import sys

@@ -1,5 +1,5 @@
 """Two servers start without their volumes. With unclean_leader_election: false, the third does not lead with its old log. Natrium only."""
-# case: gate=rotation seconds=30 cpu=25
+# case: gate=release seconds=30 cpu=25
 
 import os
 

@@ -1,5 +1,5 @@
 """An account that was full takes messages again some seconds after a purge on another server, and one that has become full refuses them."""
-# case: gate=rotation seconds=86 cpu=22
+# case: gate=release seconds=86 cpu=22
 
 import time
 

@@ -1,5 +1,5 @@
 """A pull that waits when its leader is killed is told so, and a durable with an inactive threshold of 10 s keeps its messages."""
-# case: gate=rotation seconds=30 cpu=25
+# case: gate=release seconds=30 cpu=25
 
 import json
 import time

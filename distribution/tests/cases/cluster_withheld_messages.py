@@ -1,5 +1,5 @@
 """Consumers pass over the messages that their user may not read, with one replica and with three, and their info names no hidden key. Natrium only."""
-# case: gate=rotation seconds=77 cpu=24
+# case: gate=release seconds=77 cpu=24
 
 import json
 

@@ -1,5 +1,5 @@
 """Prints the CPU time of a server with 5,000 consumers, each with its own filter and a backlog. It takes 210 s, on Linux."""
-# case: gate=campaign seconds=210 cpu=80 needs=idle
+# case: gate=search seconds=210 cpu=80 needs=idle
 
 import time
 import urllib.request

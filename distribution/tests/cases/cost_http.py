@@ -2,7 +2,7 @@
 
 Needs wrk and nats. Run it with python3 and the executable, on an idle machine.
 """
-# case: gate=campaign seconds=150 cpu=80 needs=idle,nats,wrk
+# case: gate=search seconds=150 cpu=80 needs=idle,nats,wrk
 
 import base64
 import os

@@ -1,7 +1,7 @@
 """A bundle with a template's plugin forwards readings after outages, from one configuration and no API request. Natrium only.
 
 The plugin is in STAMP_JAR, or has been built in distribution/authoring/examples/stamp-interceptor, the source of the template."""
-# case: gate=rotation seconds=37 cpu=16
+# case: gate=release seconds=37 cpu=16
 
 import os
 import signal

@@ -1,5 +1,5 @@
 """Without a UTF-8 locale, folders and passwords with accents work as they do with one."""
-# case: gate=rotation seconds=41 cpu=12
+# case: gate=release seconds=41 cpu=12
 
 import os
 import tempfile

@@ -1,5 +1,5 @@
 """The stored MQTT session whose messages have filled its account, or the server, gets in and drains them, also after a restart."""
-# case: gate=rotation seconds=40 cpu=13
+# case: gate=release seconds=40 cpu=13
 
 import peer
 from edge_lib import BROKER, Mqtt

@@ -1,5 +1,5 @@
 """An MQTT subscriber of `#` gets each message once and none of the server's own, also where a stream stores the topics and a stored session exists."""
-# case: gate=rotation seconds=17 cpu=4
+# case: gate=release seconds=17 cpu=4
 
 import time
 

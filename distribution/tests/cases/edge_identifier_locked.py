@@ -1,5 +1,5 @@
 """A device with a stored MQTT session gets in again after passwords are switched on, or after its credentials are issued anew."""
-# case: gate=rotation seconds=27 cpu=9
+# case: gate=release seconds=27 cpu=9
 
 import peer
 from edge_lib import BROKER, Mqtt

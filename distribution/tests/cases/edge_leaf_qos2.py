@@ -1,5 +1,5 @@
 """A nats-server leaf node that keeps its MQTT sessions at this hub (js_domain) takes publishes with QoS 2, also if the hub had an MQTT client first."""
-# case: gate=rotation seconds=11 cpu=3 needs=reference
+# case: gate=release seconds=11 cpu=3 needs=reference
 
 import os
 

@@ -1,5 +1,5 @@
 """A leaf node trusts the authorities of SSL_CERT_FILE and SSL_CERT_DIR, and sends a host name without dots as SNI. Needs openssl."""
-# case: gate=rotation seconds=28 cpu=10 needs=openssl
+# case: gate=release seconds=28 cpu=10 needs=openssl
 
 import os
 import shutil

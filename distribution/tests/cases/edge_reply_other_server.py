@@ -1,5 +1,5 @@
 """The answer of an imported service reaches an inbox at another server of the cluster than that of the request, wherever the service is."""
-# case: gate=rotation seconds=22 cpu=4
+# case: gate=release seconds=22 cpu=4
 
 import time
 

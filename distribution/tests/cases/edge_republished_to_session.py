@@ -1,5 +1,5 @@
 """A device's QoS 1 message that a stream republishes reaches connected MQTT subscribers of the new subject, stored sessions too."""
-# case: gate=rotation seconds=9 cpu=3
+# case: gate=release seconds=9 cpu=3
 
 import peer
 from edge_lib import BROKER, Mqtt, ask, client

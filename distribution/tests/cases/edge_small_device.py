@@ -1,5 +1,5 @@
 """A small bundle, linked from a JDK that does not run here, is a read-only device that stores 200 MB through two kills. Natrium only."""
-# case: gate=rotation seconds=75 cpu=75 needs=javac,root,setpriv
+# case: gate=release seconds=75 cpu=75 needs=javac,root,setpriv
 
 import os
 import re

@@ -1,5 +1,5 @@
 """A source and a mirror copy over a leaf node whose user is allowed just the subjects that nats-server uses, or those of earlier releases."""
-# case: gate=rotation seconds=36 cpu=13
+# case: gate=release seconds=36 cpu=13
 
 import json
 import time

@@ -1,5 +1,5 @@
 """A configuration or operator file with a byte order mark, or in UTF-16, is read."""
-# case: gate=rotation seconds=31 cpu=12
+# case: gate=release seconds=31 cpu=12
 
 import subprocess
 import sys

@@ -1,5 +1,5 @@
 """A hub and a leaf node each have a session with the same ID. A deletion at the leaf node gets one answer, and leaves the hub's alone."""
-# case: gate=rotation seconds=21 cpu=7
+# case: gate=release seconds=21 cpu=7
 
 from cluster_lib import Worker
 from edge_lib import BROKER, client, crosses

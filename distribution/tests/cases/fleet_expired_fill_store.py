@@ -1,5 +1,5 @@
 """A session never returns. Its messages have expired (MQTT 5), so they do not fill the account and stop every other publisher."""
-# case: gate=rotation seconds=10 cpu=8
+# case: gate=release seconds=10 cpu=8
 
 import struct
 

@@ -1,5 +1,5 @@
 """A server freezes, its devices move to another one and say "online", and it resumes. The retained status of the connected devices stays "online"."""
-# case: gate=rotation seconds=78 cpu=27
+# case: gate=release seconds=78 cpu=27
 
 import signal
 import time

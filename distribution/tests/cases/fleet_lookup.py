@@ -1,5 +1,5 @@
 """Any server of a cluster finds and deletes a session. Without a quorum, a lookup says so and holds up no other page."""
-# case: gate=rotation seconds=30 cpu=25
+# case: gate=release seconds=30 cpu=25
 
 import signal
 import time

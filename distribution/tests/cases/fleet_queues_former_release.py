@@ -1,5 +1,5 @@
 """Groups and queues that 0.4.0 has stored work while one server of three is upgraded. NATRIUM_OLD is the executable of 0.4.0."""
-# case: gate=rotation seconds=168 cpu=64 needs=natrium-0.4.0
+# case: gate=release seconds=168 cpu=64 needs=natrium-0.4.0
 
 import os
 import struct

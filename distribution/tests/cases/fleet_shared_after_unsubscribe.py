@@ -1,5 +1,5 @@
 """A shared subscription ends when its last session unsubscribes (MQTT 5, 4.8.2). Nothing is kept for it, and a later member gets no old commands."""
-# case: gate=rotation seconds=21 cpu=4
+# case: gate=release seconds=21 cpu=4
 
 import time
 

@@ -1,5 +1,5 @@
 """One of three workers of a shared subscription hangs in its first job (receive maximum 1), but stays connected. The other two go on working."""
-# case: gate=rotation seconds=10 cpu=8
+# case: gate=release seconds=10 cpu=8
 
 import time
 

@@ -2,7 +2,7 @@
 
 A device with a will delay of two minutes resumes its session at another, so its will is not published (MQTT-3.1.3-9).
 """
-# case: gate=rotation seconds=30 cpu=25
+# case: gate=release seconds=30 cpu=25
 
 from fleet_lib import Brokers, connect
 from peer import check, done

@@ -1,5 +1,5 @@
 """Devices drop off a healthy server while the streams of MQTT elect a leader. Their wills are retained, and reach a persistent session."""
-# case: gate=rotation seconds=63 cpu=27
+# case: gate=release seconds=63 cpu=27
 
 import time
 

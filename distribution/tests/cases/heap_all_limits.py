@@ -1,5 +1,5 @@
 """A server outlives all limits on its heap being reached at once, whichever is reached first. HEAP_MB sets the heap."""
-# case: gate=rotation seconds=30 cpu=25
+# case: gate=release seconds=30 cpu=25
 
 import json
 import os

@@ -1,5 +1,5 @@
 """With the heap of a 512 MiB container, millions of keys can be listed, and a full bucket holds up no other stream."""
-# case: gate=rotation seconds=230 cpu=77
+# case: gate=release seconds=230 cpu=77
 
 from cluster_lib import problem
 from heap_lib import Flooder, single, survives

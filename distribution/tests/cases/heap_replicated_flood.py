@@ -1,5 +1,5 @@
 """Three servers with 128 MB of heap outlive large messages, ever new subjects, consumers that never acknowledge and a pause."""
-# case: gate=rotation seconds=197 cpu=65
+# case: gate=release seconds=197 cpu=65
 
 import signal
 import threading

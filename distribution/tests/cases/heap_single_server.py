@@ -1,5 +1,5 @@
 """One server with 128 MB of heap outlives each way in which a client can make it hold memory."""
-# case: gate=campaign seconds=377 cpu=126
+# case: gate=search seconds=377 cpu=126
 
 import json
 import os

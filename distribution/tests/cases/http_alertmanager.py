@@ -1,5 +1,5 @@
 """Alertmanager's notifications are stored once each, beside a subscriber that answers everything."""
-# case: gate=rotation seconds=10 cpu=8 needs=root,unshare,prometheus-alertmanager
+# case: gate=release seconds=10 cpu=8 needs=root,unshare,prometheus-alertmanager
 
 import atexit
 import base64

@@ -2,7 +2,7 @@
 
 Needs curl, nats, nginx and chromium.
 """
-# case: gate=rotation seconds=97 cpu=36 needs=curl,nats,nginx,chromium
+# case: gate=release seconds=97 cpu=36 needs=curl,nats,nginx,chromium
 
 import json
 import os

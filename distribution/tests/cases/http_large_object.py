@@ -1,5 +1,5 @@
 """An object of 1 GB goes in and out with a heap of 256 MB, beside readers that have stalled. Needs curl and nats."""
-# case: gate=campaign seconds=270 cpu=99 needs=curl,nats
+# case: gate=search seconds=270 cpu=99 needs=curl,nats
 
 import hashlib
 import random

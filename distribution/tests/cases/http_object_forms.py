@@ -1,5 +1,5 @@
 """Objects and links in the form of each official client can be read, resumed with curl -C, replaced and deleted."""
-# case: gate=rotation seconds=10 cpu=8 needs=curl
+# case: gate=release seconds=10 cpu=8 needs=curl
 
 import base64
 import hashlib

@@ -1,7 +1,7 @@
 """Senders and readers come through an absent hub, a kill during an upload, and restarts that empty a memory stream."""
-# case: part=hub args=hub gate=rotation seconds=40 cpu=20 needs=curl
-# case: part=single args=a gate=rotation seconds=20 cpu=15 needs=curl
-# case: part=cluster args=abc gate=rotation seconds=90 cpu=80 needs=curl
+# case: part=hub args=hub gate=release seconds=40 cpu=20 needs=curl
+# case: part=single args=a gate=release seconds=20 cpu=15 needs=curl
+# case: part=cluster args=abc gate=release seconds=90 cpu=80 needs=curl
 
 import atexit
 import json

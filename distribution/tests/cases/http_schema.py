@@ -1,5 +1,5 @@
 """Schemathesis finds no server error, and no response that the description lacks. Needs nats, and "pip install schemathesis"."""
-# case: gate=campaign seconds=158 cpu=89 needs=nats,schemathesis
+# case: gate=search seconds=158 cpu=89 needs=nats,schemathesis
 
 import subprocess
 from pathlib import Path

@@ -3,7 +3,7 @@
 The official clients stop reconnecting for good after the second "Authorization Violation" in a row, and MQTT has a code for
 "server unavailable". Any other error, or a plain close, lets clients come back once the server has the keys.
 """
-# case: gate=rotation seconds=25 cpu=5
+# case: gate=release seconds=25 cpu=5
 
 import time
 

@@ -3,7 +3,7 @@
 NATS_CHART names the chart's folder or archive, and NACK_CRDS the file deploy/crds.yml of NACK. The case watches for drift
 for DRIFT_SECONDS, by default 300. It has a network of its own, and runs no kubelet.
 """
-# case: gate=campaign seconds=400 cpu=200 needs=prometheus,openssl,unshare,ip,nats,etcd,kube-apiserver,kubectl,helm,jetstream-controller,NATS_CHART,NACK_CRDS
+# case: gate=search seconds=400 cpu=200 needs=prometheus,openssl,unshare,ip,nats,etcd,kube-apiserver,kubectl,helm,jetstream-controller,NATS_CHART,NACK_CRDS
 
 import json
 import os

@@ -1,10 +1,10 @@
 #!/usr/bin/env python3
 """Tries clusters of Natrium (N) and nats-server (R): traffic, options, reloads and faults."""
-# case: gate=rotation seconds=60 cpu=40 needs=openssl,reference part=faults args="NATS_REFERENCE killed paused partitioned --kinds NNN"
-# case: gate=rotation seconds=20 cpu=10 needs=reference part=password args="NATS_REFERENCE new_password --kinds NRN,RRN"
-# case: gate=campaign seconds=400 cpu=200 needs=openssl,reference part=NNN args="NATS_REFERENCE --kinds NNN"
-# case: gate=campaign seconds=400 cpu=200 needs=openssl,reference part=NRN args="NATS_REFERENCE --kinds NRN"
-# case: gate=campaign seconds=400 cpu=200 needs=openssl,reference part=RNR args="NATS_REFERENCE --kinds RNR"
+# case: gate=release seconds=60 cpu=40 needs=openssl,reference part=faults args="NATS_REFERENCE killed paused partitioned --kinds NNN"
+# case: gate=release seconds=20 cpu=10 needs=reference part=password args="NATS_REFERENCE new_password --kinds NRN,RRN"
+# case: gate=search seconds=400 cpu=200 needs=openssl,reference part=NNN args="NATS_REFERENCE --kinds NNN"
+# case: gate=search seconds=400 cpu=200 needs=openssl,reference part=NRN args="NATS_REFERENCE --kinds NRN"
+# case: gate=search seconds=400 cpu=200 needs=openssl,reference part=RNR args="NATS_REFERENCE --kinds RNR"
 import os
 import resource
 import signal

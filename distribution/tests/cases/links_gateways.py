@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
 """Tries superclusters of Natrium (N) and nats-server (R). A dash in the kinds separates clusters."""
-# case: gate=rotation seconds=60 cpu=40 needs=openssl,reference part=faults args="NATS_REFERENCE killed paused partitioned --kinds NN-NN-N"
-# case: gate=campaign seconds=400 cpu=200 needs=openssl,reference part=NN-RR-N args="NATS_REFERENCE --kinds NN-RR-N"
-# case: gate=campaign seconds=400 cpu=200 needs=openssl,reference part=RN-NR-R args="NATS_REFERENCE --kinds RN-NR-R"
+# case: gate=release seconds=60 cpu=40 needs=openssl,reference part=faults args="NATS_REFERENCE killed paused partitioned --kinds NN-NN-N"
+# case: gate=search seconds=400 cpu=200 needs=openssl,reference part=NN-RR-N args="NATS_REFERENCE --kinds NN-RR-N"
+# case: gate=search seconds=400 cpu=200 needs=openssl,reference part=RN-NR-R args="NATS_REFERENCE --kinds RN-NR-R"
 import base64
 import itertools
 import json

@@ -4,10 +4,10 @@
 With --kinds RR each scenario but `responder` shows that it expects what nats-server does. Several of them need the nats
 command line, on the PATH or in NATS_CLI.
 """
-# case: gate=rotation seconds=44 cpu=12 needs=openssl,nats,reference part=faults args="NATS_REFERENCE killed paused partitioned --kinds NN"
-# case: gate=campaign seconds=400 cpu=200 needs=openssl,nats,reference part=NN args="NATS_REFERENCE --kinds NN"
-# case: gate=campaign seconds=400 cpu=200 needs=openssl,nats,reference part=NR args="NATS_REFERENCE --kinds NR"
-# case: gate=campaign seconds=400 cpu=200 needs=openssl,nats,reference part=RN args="NATS_REFERENCE --kinds RN"
+# case: gate=release seconds=44 cpu=12 needs=openssl,nats,reference part=faults args="NATS_REFERENCE killed paused partitioned --kinds NN"
+# case: gate=search seconds=400 cpu=200 needs=openssl,nats,reference part=NN args="NATS_REFERENCE --kinds NN"
+# case: gate=search seconds=400 cpu=200 needs=openssl,nats,reference part=NR args="NATS_REFERENCE --kinds NR"
+# case: gate=search seconds=400 cpu=200 needs=openssl,nats,reference part=RN args="NATS_REFERENCE --kinds RN"
 import base64
 import collections
 import contextlib

@@ -1,5 +1,5 @@
 """Deleting a stream or its mirror during publishes leaves the PubAcks and the info of other streams alone."""
-# case: gate=rotation seconds=30 cpu=25
+# case: gate=release seconds=30 cpu=25
 
 from load_lib import flood, setups
 from peer import check, done

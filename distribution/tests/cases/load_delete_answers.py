@@ -1,5 +1,5 @@
 """Each request around a deletion gets one answer, also if it is on its way to the leader's server when the stream unsubscribes."""
-# case: gate=rotation seconds=30 cpu=25
+# case: gate=release seconds=30 cpu=25
 
 import time
 from collections import Counter

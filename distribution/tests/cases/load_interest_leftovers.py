@@ -1,5 +1,5 @@
 """An interest stream keeps no message that no consumer wants, also if the interest ends during publishes."""
-# case: gate=rotation seconds=30 cpu=25
+# case: gate=release seconds=30 cpu=25
 
 from functools import partial
 

@@ -1,5 +1,5 @@
 """A purge resets a counter also while increments arrive: afterwards the value is the number of later increments."""
-# case: gate=rotation seconds=30 cpu=25
+# case: gate=release seconds=30 cpu=25
 
 from load_lib import flood, setups
 from peer import check, done

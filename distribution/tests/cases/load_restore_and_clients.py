@@ -1,5 +1,5 @@
 """A restore succeeds while an application and a source ask for the stream, which does not exist for them until the end."""
-# case: gate=rotation seconds=30 cpu=25
+# case: gate=release seconds=30 cpu=25
 
 import time
 

@@ -8,7 +8,7 @@ one of them has, whose type differs, or that stands elsewhere, and each status o
 in EXPECTED differ on purpose (see distribution/docs/internals/deviations.md). Exits with 1 if anything is left.
 Python 3 and its standard library only.
 """
-# case: gate=rotation seconds=10 cpu=5 needs=reference args=NATS_REFERENCE
+# case: gate=release seconds=10 cpu=5 needs=reference args=NATS_REFERENCE
 import json
 import re
 import sys

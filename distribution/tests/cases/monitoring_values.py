@@ -7,7 +7,7 @@ With --tools it also compares what nats-surveyor, prometheus-nats-exporter and n
 server's own /metrics with the exporter's. monitoring_differences.txt lists what may differ; anything else is printed,
 and makes the exit status 1. Python 3.9, standard library only.
 """
-# case: gate=campaign seconds=142 cpu=45 needs=idle,reference,nats-surveyor,prometheus-nats-exporter,nats-top args="NATS_REFERENCE --tools"
+# case: gate=search seconds=142 cpu=45 needs=idle,reference,nats-surveyor,prometheus-nats-exporter,nats-top args="NATS_REFERENCE --tools"
 
 from __future__ import annotations
 

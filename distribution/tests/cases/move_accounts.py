@@ -1,5 +1,5 @@
 """Two accounts feed each other by imports and a source. An undone, a killed and a finished switch of both miss nothing."""
-# case: gate=rotation seconds=210 cpu=62 needs=reference
+# case: gate=release seconds=210 cpu=62 needs=reference
 
 import signal
 

@@ -1,5 +1,5 @@
 """A hub sources and mirrors a busy device. Each reading arrives once through an undo, a kill after the decision, and a revert."""
-# case: gate=rotation seconds=231 cpu=74 needs=reference
+# case: gate=release seconds=231 cpu=74 needs=reference
 
 import signal
 

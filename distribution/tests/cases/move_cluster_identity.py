@@ -1,5 +1,5 @@
 """From three nats-servers to three servers, a stream keeps the identity by which sources know it, on every replica."""
-# case: gate=rotation seconds=83 cpu=29 needs=reference
+# case: gate=release seconds=83 cpu=29 needs=reference
 
 import subprocess
 from typing import Any

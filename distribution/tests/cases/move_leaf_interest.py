@@ -1,5 +1,5 @@
 """An interest stream holds commands for a device that is offline during the switch. The device gets each one once."""
-# case: gate=rotation seconds=16 cpu=5 needs=reference
+# case: gate=release seconds=16 cpu=5 needs=reference
 
 from cluster_lib import Worker
 from move_lib import HUB, REFERENCE, Move, leaf

@@ -1,5 +1,5 @@
 """A leaf node sources commands from the hub. After the hub has moved, the device does not get the old ones again."""
-# case: gate=rotation seconds=32 cpu=10 needs=reference
+# case: gate=release seconds=32 cpu=10 needs=reference
 
 from cluster_lib import Worker
 from move_lib import HUB, Move, leaf

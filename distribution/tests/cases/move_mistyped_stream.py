@@ -1,5 +1,5 @@
 """A name in --streams that matches nothing is reported before the clients are sent to the target."""
-# case: gate=rotation seconds=9 cpu=3 needs=reference
+# case: gate=release seconds=9 cpu=3 needs=reference
 
 from move_lib import Move
 from peer import check, done

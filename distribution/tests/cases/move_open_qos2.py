@@ -1,5 +1,5 @@
 """An import counts the QoS 2 publishes that nats-server has received, and that their publishers have not released."""
-# case: gate=rotation seconds=5 cpu=2 needs=reference
+# case: gate=release seconds=5 cpu=2 needs=reference
 
 import os
 import subprocess

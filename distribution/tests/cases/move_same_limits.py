@@ -1,5 +1,5 @@
 """The target has the same limits, and no room for the command's own stream. 'status' names the limit, and 'copy' changes nothing."""
-# case: gate=rotation seconds=20 cpu=6 needs=reference
+# case: gate=release seconds=20 cpu=6 needs=reference
 
 from cluster_lib import problem
 from move_lib import Move, warns

@@ -1,5 +1,5 @@
 """In a stream whose messages are dated ahead, an MQTT session starts at a sequence. It does not apply to the next stream of that name."""
-# case: gate=rotation seconds=15 cpu=10 needs=cc
+# case: gate=release seconds=15 cpu=10 needs=cc
 
 import json
 

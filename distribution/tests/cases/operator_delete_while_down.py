@@ -1,5 +1,5 @@
 """An account that is deleted while one server of a cluster is down ends on that server too, and returns on none."""
-# case: gate=rotation seconds=27 cpu=7
+# case: gate=release seconds=27 cpu=7
 
 import tempfile
 import time

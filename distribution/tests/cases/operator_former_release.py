@@ -1,5 +1,5 @@
 """A rolling upgrade keeps the accounts and deletions of a release that stored no delete requests. Needs its executable in NATRIUM_OLD."""
-# case: gate=rotation seconds=53 cpu=15 needs=natrium-0.3.0
+# case: gate=release seconds=53 cpu=15 needs=natrium-0.3.0
 
 import os
 import tempfile

@@ -1,5 +1,5 @@
 """Logins, limits, imports and revocations in operator mode end as with nats-server. The trials are in ../operator."""
-# case: gate=rotation seconds=70 cpu=15 needs=network,go,reference
+# case: gate=release seconds=70 cpu=15 needs=network,go,reference
 
 import os
 import sys

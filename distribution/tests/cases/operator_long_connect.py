@@ -1,5 +1,5 @@
 """In operator mode, a user's JWT of more than 4 KiB gets in with the default limits."""
-# case: gate=rotation seconds=4 cpu=2
+# case: gate=release seconds=4 cpu=2
 
 import peer
 from peer import Key

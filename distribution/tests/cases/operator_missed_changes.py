@@ -2,7 +2,7 @@
 
 Natrium only. With a nats-server in NATS_REFERENCE, deletions also pass between the two kinds of server.
 """
-# case: gate=rotation seconds=10 cpu=8 needs=reference
+# case: gate=release seconds=10 cpu=8 needs=reference
 
 import os
 import tempfile

@@ -1,5 +1,5 @@
 """An account's JWT that is older than the one in force is refused, so a revoked user and a removed signing key stay out."""
-# case: gate=rotation seconds=26 cpu=9
+# case: gate=release seconds=26 cpu=9
 
 import peer
 from peer import Key

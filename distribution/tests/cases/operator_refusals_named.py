@@ -1,5 +1,5 @@
 """The log and -t name each JWT that the signing rules refuse, with the rule. Natrium only."""
-# case: gate=rotation seconds=10 cpu=8
+# case: gate=release seconds=10 cpu=8
 
 import os
 import subprocess

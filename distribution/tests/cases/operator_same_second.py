@@ -1,5 +1,5 @@
 """Two servers that hold different JWTs of an account, issued in the same second, come to agree on one."""
-# case: gate=rotation seconds=18 cpu=6
+# case: gate=release seconds=18 cpu=6
 
 import tempfile
 

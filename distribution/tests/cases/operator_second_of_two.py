@@ -1,5 +1,5 @@
 """With two operators, the system account may be named by the second, whose keys may push and delete accounts."""
-# case: gate=rotation seconds=8 cpu=2
+# case: gate=release seconds=8 cpu=2
 
 import peer
 from peer import Key

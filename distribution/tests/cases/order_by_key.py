@@ -1,5 +1,5 @@
 """A consumer with natrium.order_by keeps each key's order through kills, backups, purges, updates and leader changes."""
-# case: gate=rotation seconds=30 cpu=25
+# case: gate=release seconds=30 cpu=25
 
 import os
 import signal

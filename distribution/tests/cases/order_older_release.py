@@ -1,5 +1,5 @@
 """A release that ignores natrium.order_by, given in NATRIUM_OLD, never leads a consumer whose order is in force."""
-# case: gate=rotation seconds=118 cpu=56 needs=natrium-0.2.0
+# case: gate=release seconds=118 cpu=56 needs=natrium-0.2.0
 
 import os
 import sys

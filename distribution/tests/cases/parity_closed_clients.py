@@ -1,5 +1,5 @@
 """A short inactive threshold holds after a client has closed, and a reload that lowers max_connections says why it closes clients."""
-# case: gate=rotation seconds=13 cpu=4
+# case: gate=release seconds=13 cpu=4
 
 import time
 

@@ -1,5 +1,5 @@
 """Flow control finds its way back through imports: that of a mirror, and that of a push consumer which delivers to another account's service."""
-# case: gate=rotation seconds=10 cpu=8
+# case: gate=release seconds=10 cpu=8
 
 from parity_lib import SECOND, Js, single, until
 from peer import check, done

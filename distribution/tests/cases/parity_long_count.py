@@ -1,5 +1,5 @@
 """num_pending is exact for filtered consumers in the middle of a stream that takes several rounds to count."""
-# case: gate=rotation seconds=60 cpu=20
+# case: gate=release seconds=60 cpu=20
 
 from cluster_lib import Cluster, until
 from heap_lib import Flooder

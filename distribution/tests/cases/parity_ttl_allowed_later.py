@@ -1,5 +1,5 @@
 """Messages with Nats-TTL that a mirror or source has copied expire once that stream allows such TTLs."""
-# case: gate=rotation seconds=10 cpu=8
+# case: gate=release seconds=10 cpu=8
 
 import time
 

@@ -1,5 +1,5 @@
 """The first moment of the year 1 and of 1970 are times like any other."""
-# case: gate=rotation seconds=10 cpu=8
+# case: gate=release seconds=10 cpu=8
 
 from parity_lib import Js, single, status, until
 from peer import check, done

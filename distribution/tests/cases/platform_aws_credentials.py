@@ -1,5 +1,5 @@
 """Archives get and renew the credentials of IRSA, Pod Identity and an instance role. All are mocks, in a network of the case's own."""
-# case: gate=rotation seconds=10 cpu=8 needs=unshare,ip
+# case: gate=release seconds=10 cpu=8 needs=unshare,ip
 
 import json
 import os

@@ -1,5 +1,5 @@
 """Pods with full volumes pass the chart's startup probe, because workers can drain a queue only through a ready pod."""
-# case: gate=rotation seconds=30 cpu=25 needs=unshare
+# case: gate=release seconds=30 cpu=25 needs=unshare
 
 import os
 import shutil

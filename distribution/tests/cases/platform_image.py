@@ -1,5 +1,5 @@
 """The image's entry point keeps a pod's fsGroup, and a read-only installation switches optional plugins on. Needs root, but no image."""
-# case: gate=rotation seconds=13 cpu=5 needs=unshare,root
+# case: gate=release seconds=13 cpu=5 needs=unshare,root
 
 import os
 import subprocess

@@ -2,7 +2,7 @@
 
 ALONE_MIB and CLUSTER_MIB list the limits to try, by default the minimums.
 """
-# case: gate=rotation seconds=275 cpu=86
+# case: gate=release seconds=275 cpu=86
 
 import os
 

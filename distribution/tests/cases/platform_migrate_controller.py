@@ -1,5 +1,5 @@
 """NACK's control loop gives a fenced stream its subjects back, by the update that this case sends. The command warns before and after."""
-# case: gate=rotation seconds=20 cpu=6 needs=reference
+# case: gate=release seconds=20 cpu=6 needs=reference
 
 from cluster_lib import Worker
 from move_lib import Move, warns

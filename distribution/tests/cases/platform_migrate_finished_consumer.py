@@ -1,6 +1,6 @@
 """nats-server leaves the ack floor below a message that has reached max_deliver. The consumer has nothing pending,
 so it must get nothing after a migration."""
-# case: gate=rotation seconds=24 cpu=5 needs=reference
+# case: gate=release seconds=24 cpu=5 needs=reference
 
 from move_lib import Move
 from parity_lib import SECOND

@@ -1,5 +1,5 @@
 """The leader of a nats-server stream lacks a message that a consumer on another server still has to deliver. The switch must say so."""
-# case: gate=rotation seconds=25 cpu=8 needs=reference
+# case: gate=release seconds=25 cpu=8 needs=reference
 
 import shutil
 import sys

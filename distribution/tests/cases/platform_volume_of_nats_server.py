@@ -1,5 +1,5 @@
 """Only the image changes, so the volume holds the streams of nats-server. The pod serves them, refuses to start, or warns."""
-# case: gate=rotation seconds=120 cpu=36 needs=reference
+# case: gate=release seconds=120 cpu=36 needs=reference
 
 import hashlib
 import os

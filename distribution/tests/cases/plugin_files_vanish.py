@@ -2,7 +2,7 @@
 
 Further arguments choose the forms: archive, file, and cached (an archive with a class cache, which takes a minute to make).
 """
-# case: gate=rotation seconds=10 cpu=8 needs=javac
+# case: gate=release seconds=10 cpu=8 needs=javac
 
 import shutil
 import subprocess

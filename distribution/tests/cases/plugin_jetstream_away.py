@@ -1,5 +1,5 @@
 """MQTT devices and HTTP readers carry on through a reload of jetstream that outlasts their timeouts, and through its failure and removal."""
-# case: gate=rotation seconds=30 cpu=14 needs=javac,curl
+# case: gate=release seconds=30 cpu=14 needs=javac,curl
 
 import os
 import subprocess

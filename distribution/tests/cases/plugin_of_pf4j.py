@@ -1,5 +1,5 @@
 """An ordinary PF4J plugin works as a jar and as a zip, also signed and bundled, and a broken one does not leave the server open. Needs a JDK."""
-# case: gate=rotation seconds=10 cpu=8 needs=javac
+# case: gate=release seconds=10 cpu=8 needs=javac
 
 import io
 import os

@@ -1,5 +1,5 @@
 """A step of the clock shortens no message's life, even if JetStream is reloaded afterwards. Needs cc."""
-# case: gate=rotation seconds=10 cpu=8 needs=cc
+# case: gate=release seconds=10 cpu=8 needs=cc
 
 from parity_lib import SECOND, Js, until
 from peer import Clock, Server, check, done

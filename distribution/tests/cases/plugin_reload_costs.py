@@ -1,7 +1,7 @@
 """Each reload costs what the manual's table says, and what the command announces."""
-# case: part=single args=single gate=rotation seconds=60 cpu=65
-# case: part=linked args=linked gate=rotation seconds=45 cpu=40
-# case: part=clustered args=clustered gate=rotation seconds=25 cpu=25
+# case: part=single args=single gate=release seconds=60 cpu=65
+# case: part=linked args=linked gate=release seconds=45 cpu=40
+# case: part=clustered args=clustered gate=release seconds=25 cpu=25
 
 import contextlib
 import json

@@ -1,5 +1,5 @@
 """MQTT clients whose requests to JetStream are cut short by the stop of the plugin are no failure of the store."""
-# case: gate=rotation seconds=10 cpu=8 needs=javac
+# case: gate=release seconds=10 cpu=8 needs=javac
 
 import socket
 import tempfile

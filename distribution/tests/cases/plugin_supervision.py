@@ -1,5 +1,5 @@
 """A paused process fails no plugin, a failed plugin restarts, and a server without a transport exits."""
-# case: gate=rotation seconds=10 cpu=8 needs=javac
+# case: gate=release seconds=10 cpu=8 needs=javac
 
 import re
 import signal

@@ -1,5 +1,5 @@
 """A plugin keeps the monitoring names that a later release uses too. Needs javac."""
-# case: gate=rotation seconds=10 cpu=8 needs=javac
+# case: gate=release seconds=10 cpu=8 needs=javac
 
 import json
 import shutil

@@ -1,5 +1,5 @@
 """The log, INFO, /varz and `natrium version` name the same build, and -v stays one line."""
-# case: gate=rotation seconds=10 cpu=8
+# case: gate=release seconds=10 cpu=8
 
 import json
 import subprocess

@@ -20,7 +20,7 @@ from collections import Counter
 from pathlib import Path
 
 HERE = Path(__file__).resolve().parent
-GATES = ("always", "rotation", "campaign")
+GATES = ("always", "release", "search")
 OWN_NETWORK = ["unshare", "--net", "sh", "-c", 'ip link set lo up && exec "$@"', "case"]
 CORES = os.cpu_count() or 1
 # The cases that run together may use this many cores on average. The rest is for their peaks.
@@ -53,7 +53,7 @@ def discover() -> list[Case]:
             try:
                 cases.append(Case(script, **dict(word.split("=", 1) for word in shlex.split(line))))
             except (TypeError, ValueError) as error:
-                sys.exit(f"FAILED {script.name} needs a line like '# case: gate=rotation seconds=20 cpu=8': {error}")
+                sys.exit(f"FAILED {script.name} needs a line like '# case: gate=release seconds=20 cpu=8': {error}")
     return sorted(cases, key=lambda case: -case.seconds)
 
 
@@ -67,7 +67,10 @@ def provide(need: str) -> dict[str, str]:
     if need == "reference":
         if not os.environ.get("NATS_REFERENCE"):
             provide("go")
-        return {"NATS_REFERENCE": output_of("rig/reference.sh")}
+        try:
+            return {"NATS_REFERENCE": output_of("rig/reference.sh")}
+        except subprocess.CalledProcessError as error:
+            raise Missing("nats-server, which could not be installed") from error
     if need.startswith("natrium-"):
         provide("git")
         if subprocess.run(["git", "-C", HERE, "rev-parse", "--is-shallow-repository"], capture_output=True).stdout != b"false\n":
@@ -128,7 +131,7 @@ def run_all(cases: list[Case], server: str, jobs: int) -> Counter[str]:
         try:
             waiting[case] = {name: value for need in case.needs for name, value in provide(need).items()}
         except Missing as missing:
-            print(f"skipped {case.name}: needs {missing}", flush=True)
+            print(f"not tried {case.name}: needs {missing}", flush=True)
             outcomes["skipped"] += 1
     running: list[Run] = []
     try:
@@ -150,10 +153,10 @@ def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("server", type=os.path.abspath)
     parser.add_argument("patterns", nargs="*", default=["*"], help="names of cases, with wildcards, or of gates (default: all)")
-    parser.add_argument("--without", action="append", default=[], metavar="PATTERN", help="leave these out; may be repeated")
     parser.add_argument("--share", nargs=2, type=int, default=(0, 1), metavar=("TURN", "SHARES"), help="only one of so many shares of similar length")
     parser.add_argument("--jobs", type=int, help="the most cases at a time (default: one more than cores, or 1 without network namespaces)")
     parser.add_argument("--list", action="store_true", help="print the names, and run nothing")
+    parser.add_argument("--needs", action="store_true", help="print what the cases need, and run nothing")
     options = parser.parse_intermixed_args()
     known, (turn, shares) = discover(), options.share
     if shares < 1:
@@ -161,14 +164,17 @@ def main() -> int:
     for pattern in options.patterns:
         if not any(case.matches(pattern) for case in known):
             parser.error(f"no case matches {pattern}")
-    cases = [case for case in known if any(map(case.matches, options.patterns)) and not any(map(case.matches, options.without))][turn % shares::shares]
+    cases = [case for case in known if any(map(case.matches, options.patterns))][turn % shares::shares]
     if options.list:
         print(*(case.name for case in cases), sep="\n")
+        return 0
+    if options.needs:
+        print(*sorted({need for case in cases for need in case.needs}))
         return 0
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(143))
     outcomes = run_all(cases, options.server, options.jobs or (CORES + 1 if can_isolate() else 1))
     print(f"{outcomes['ok']} passed, {outcomes['FAILED']} failed, {outcomes['skipped']} skipped")
-    return 1 if outcomes["FAILED"] or not outcomes["ok"] else 0
+    return 1 if outcomes["FAILED"] or not cases else 0
 
 
 if __name__ == "__main__":

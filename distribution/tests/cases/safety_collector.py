@@ -1,5 +1,5 @@
 """The OpenTelemetry plugin waits for a slow collector, obeys its answers, and does not hold up a shutdown."""
-# case: gate=rotation seconds=22 cpu=4
+# case: gate=release seconds=22 cpu=4
 
 import gzip
 import json

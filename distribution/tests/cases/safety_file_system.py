@@ -1,5 +1,5 @@
 """A store without hard links falls back to plain files, and keeps what Chronicle Queue wrote. Linux with strace."""
-# case: gate=rotation seconds=22 cpu=5 needs=strace
+# case: gate=release seconds=22 cpu=5 needs=strace
 
 import os
 import sys

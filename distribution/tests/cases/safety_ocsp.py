@@ -1,5 +1,5 @@
 """Responders with an underscore in their name, and behind a proxy, are asked; certificates guard the dashboard too. Needs openssl."""
-# case: gate=rotation seconds=22 cpu=6 needs=openssl
+# case: gate=release seconds=22 cpu=6 needs=openssl
 
 import base64
 import ssl

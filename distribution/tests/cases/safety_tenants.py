@@ -1,5 +1,5 @@
 """No peer writes through monitoring, floods the log, guesses at full speed, or fails probes and scrapes. Linux only."""
-# case: gate=rotation seconds=93 cpu=22
+# case: gate=release seconds=93 cpu=22
 
 import re
 import socket

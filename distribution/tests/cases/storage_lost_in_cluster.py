@@ -1,5 +1,5 @@
 """A server whose store is replaced by a copy or unmounted leaves its groups, and counts towards no majority until it restarts."""
-# case: gate=rotation seconds=30 cpu=25
+# case: gate=release seconds=30 cpu=25
 
 import os
 import subprocess

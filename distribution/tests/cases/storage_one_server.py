@@ -1,5 +1,5 @@
 """One server loses nothing while it has no file descriptors or its reads fail, and does not start with a store that it cannot read."""
-# case: gate=rotation seconds=151 cpu=39 needs=strace
+# case: gate=release seconds=151 cpu=39 needs=strace
 
 import contextlib
 import resource

@@ -1,5 +1,5 @@
 """An idle server seals its log with each codec, serves the chunks after SIGKILL, and deletes them with their streams."""
-# case: gate=rotation seconds=30 cpu=25
+# case: gate=release seconds=30 cpu=25
 
 import base64
 import glob

@@ -1,5 +1,5 @@
 """The new leader of a work queue with a large backlog on a slow disk disturbs no other stream."""
-# case: gate=rotation seconds=142 cpu=45 needs=strace
+# case: gate=release seconds=142 cpu=45 needs=strace
 
 import time
 

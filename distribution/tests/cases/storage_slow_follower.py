@@ -1,5 +1,5 @@
 """A follower that needs the index of an old chunk to apply a removal delays no other stream, and causes no election."""
-# case: gate=rotation seconds=97 cpu=70 needs=strace
+# case: gate=release seconds=97 cpu=70 needs=strace
 
 import time
 

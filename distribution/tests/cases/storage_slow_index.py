@@ -1,5 +1,5 @@
 """Requests that need the index of an old chunk wait for a slow or failing disk alone. No other stream waits with them."""
-# case: gate=rotation seconds=89 cpu=26 needs=strace
+# case: gate=release seconds=89 cpu=26 needs=strace
 
 import json
 import time

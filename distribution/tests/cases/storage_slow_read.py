@@ -1,5 +1,5 @@
 """Reads that take 5 s delay no other stream and cause no election."""
-# case: gate=campaign seconds=66 cpu=57 needs=strace
+# case: gate=search seconds=66 cpu=57 needs=strace
 
 import json
 import time

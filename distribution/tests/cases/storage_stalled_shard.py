@@ -1,5 +1,5 @@
 """An fsync that hangs fails /healthz after 30 s and is logged. Memory streams go on, and all is well when it ends."""
-# case: gate=rotation seconds=40 cpu=6 needs=strace
+# case: gate=release seconds=40 cpu=6 needs=strace
 
 import os
 import signal

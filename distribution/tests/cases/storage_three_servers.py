@@ -1,5 +1,5 @@
 """Three replicas lose nothing and stay equal while the reads of all fail for 16 s."""
-# case: gate=rotation seconds=243 cpu=85 needs=strace
+# case: gate=release seconds=243 cpu=85 needs=strace
 
 import time
 

@@ -3,7 +3,7 @@
 
 Each server is killed once while copies are under way. Then the origins of the sources are created anew.
 """
-# case: gate=rotation seconds=120 cpu=27 needs=reference args=NATS_REFERENCE
+# case: gate=release seconds=120 cpu=27 needs=reference args=NATS_REFERENCE
 import argparse
 import contextlib
 import random

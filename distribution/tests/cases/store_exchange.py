@@ -3,7 +3,7 @@
 
 The ways are `nats stream backup` and `restore` in both directions, and `natrium import-store`.
 """
-# case: gate=rotation seconds=67 cpu=20 needs=nats,reference args=NATS_REFERENCE
+# case: gate=release seconds=67 cpu=20 needs=nats,reference args=NATS_REFERENCE
 import argparse
 import hashlib
 import os

@@ -1,5 +1,5 @@
 """Searches for a time between two old chunks end, although the cache holds the index of only one."""
-# case: gate=rotation seconds=30 cpu=25
+# case: gate=release seconds=30 cpu=25
 
 import time
 

@@ -1,7 +1,7 @@
 """A direct get that needs the index of an old chunk holds up no other stream, and a failing disk does not stop the shard.
 
 Natrium only. Needs strace."""
-# case: gate=rotation seconds=30 cpu=25 needs=strace
+# case: gate=release seconds=30 cpu=25 needs=strace
 
 import time
 

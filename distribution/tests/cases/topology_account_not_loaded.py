@@ -1,7 +1,7 @@
 """Operator mode, two clusters, no JetStream. Messages and replies cross the gateway also where it ends at a server that has no client of the account.
 
 The gateway of a ends at x or at y, so each of the two has an account that only it and a have clients of."""
-# case: gate=rotation seconds=30 cpu=25
+# case: gate=release seconds=30 cpu=25
 
 import time
 

@@ -1,5 +1,5 @@
 """'nats server stream-check' and 'consumer-check' (nats on the PATH) list every stream and consumer of a healthy cluster, and call none unsynced."""
-# case: gate=rotation seconds=71 cpu=18 needs=nats
+# case: gate=release seconds=71 cpu=18 needs=nats
 
 import csv
 import os

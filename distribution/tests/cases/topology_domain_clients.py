@@ -1,5 +1,5 @@
 """In operator mode, clients use another domain through a gateway, and MQTT sessions of one name stay apart. Natrium only."""
-# case: gate=rotation seconds=106 cpu=32
+# case: gate=release seconds=106 cpu=32
 
 from edge_lib import Mqtt
 from peer import check, done

@@ -1,5 +1,5 @@
 """Two domains have streams and consumers of the same names. Permissions and exports that name them hold. Natrium only."""
-# case: gate=rotation seconds=30 cpu=25
+# case: gate=release seconds=30 cpu=25
 
 from peer import check, done
 from topology_lib import SECOND, Sites, count, inbox, pull, until

@@ -1,5 +1,5 @@
 """New clusters with gateways, each with a domain of its own, become healthy and take streams."""
-# case: gate=campaign seconds=52 cpu=19
+# case: gate=search seconds=52 cpu=19
 
 from peer import check, done, note
 from topology_lib import Sites, problem

@@ -1,6 +1,6 @@
 """A stream stores what its account imports, in a supercluster whose servers load accounts when they need them: after a restart, after pushes, after a
 revocation."""
-# case: gate=campaign seconds=151 cpu=53 needs=idle
+# case: gate=search seconds=151 cpu=53 needs=idle
 
 import time
 

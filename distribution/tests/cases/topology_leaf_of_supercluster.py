@@ -1,5 +1,5 @@
 """A leaf node with credentials and its own domain hangs on a cluster without the stream, loses it and moves to the other. Copies run both ways."""
-# case: gate=campaign seconds=42 cpu=33 needs=idle
+# case: gate=search seconds=42 cpu=33 needs=idle
 
 import os
 import tempfile

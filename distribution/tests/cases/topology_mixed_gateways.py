@@ -1,5 +1,5 @@
 """Relayed accounts and a leaf cluster on two clusters, beside a cluster of the server in NATS_REFERENCE, which may be an earlier Natrium."""
-# case: gate=rotation seconds=43 cpu=11 needs=reference
+# case: gate=release seconds=43 cpu=11 needs=reference
 
 import os
 import tempfile

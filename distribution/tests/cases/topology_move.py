@@ -1,5 +1,5 @@
 """A work queue and a stream that is copied move to another cluster and back while they are used, in an account that has no room for a second copy."""
-# case: gate=campaign seconds=90 cpu=38 needs=idle
+# case: gate=search seconds=90 cpu=38 needs=idle
 
 import threading
 import time

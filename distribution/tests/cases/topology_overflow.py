@@ -1,5 +1,5 @@
 """Streams go to the cluster that has their tag or room for them, and a move to servers that are too small is refused."""
-# case: gate=rotation seconds=183 cpu=45
+# case: gate=release seconds=183 cpu=45
 
 from peer import check, done
 from topology_lib import Sites, count, problem, until

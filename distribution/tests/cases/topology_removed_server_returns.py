@@ -1,5 +1,5 @@
 """A server is down, its streams are deleted or made anew, and it is removed. When it starts again after all, it does not serve its old streams."""
-# case: gate=rotation seconds=30 cpu=25
+# case: gate=release seconds=30 cpu=25
 
 from peer import check, done, note
 from topology_lib import Sites, problem, pull, until

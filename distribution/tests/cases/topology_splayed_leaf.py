@@ -1,5 +1,5 @@
 """The two servers of a leaf cluster are connected to different clusters of a supercluster. Subscribers, queue groups and streams get a message once."""
-# case: gate=rotation seconds=71 cpu=15
+# case: gate=release seconds=71 cpu=15
 
 import time
 

@@ -1,5 +1,5 @@
 """A gateway joins two domains with streams of the same names. A worker in one finishes no job of the other."""
-# case: gate=rotation seconds=30 cpu=25
+# case: gate=release seconds=30 cpu=25
 
 import time
 

@@ -1,5 +1,5 @@
 """Account limits apply to a whole atomic batch, a trace-only message is missing from it, and a removal acknowledges nothing else."""
-# case: gate=rotation seconds=19 cpu=3
+# case: gate=release seconds=19 cpu=3
 
 from cluster_lib import Worker, problem, sequences
 from parity_lib import single, until

@@ -1,5 +1,5 @@
 """A reload may change feature_flags, and consumers that exist follow js_ack_fc_v2 at once."""
-# case: gate=rotation seconds=10 cpu=8
+# case: gate=release seconds=10 cpu=8
 
 from edge_lib import complaints
 from parity_lib import SINGLE, Js, single

@@ -1,5 +1,5 @@
 """With isolate_leafnode_interest, one leaf node gets no messages of another, even if a client of the hub subscribes to them too."""
-# case: gate=rotation seconds=10 cpu=8
+# case: gate=release seconds=10 cpu=8
 
 from edge_lib import client, crosses
 from peer import Client, Server, check, done

@@ -1,5 +1,5 @@
 """Isolated leaf nodes of two servers of a cluster do not hear each other. The second server is NATS_REFERENCE, if that is set."""
-# case: gate=rotation seconds=46 cpu=7 needs=reference
+# case: gate=release seconds=46 cpu=7 needs=reference
 
 import os
 from contextlib import ExitStack

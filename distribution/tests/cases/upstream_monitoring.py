@@ -1,5 +1,5 @@
 """/varz shows the algorithms and the limit of CONNECT, also after a reload, and /healthz reports an expired operator on request."""
-# case: gate=rotation seconds=18 cpu=3
+# case: gate=release seconds=18 cpu=3
 
 import json
 import time

@@ -1,5 +1,5 @@
 """One schedule ends another only once all replicas do so, and an upgrade ends none. NATRIUM_OLD is the executable of 0.3.0. Natrium only."""
-# case: gate=rotation seconds=61 cpu=33 needs=natrium-0.3.0
+# case: gate=release seconds=61 cpu=33 needs=natrium-0.3.0
 
 import os
 import sys

@@ -1,5 +1,5 @@
 """Every replica's dashboard finds a consumer by its name. Otherwise its page says "There is no consumer" after a reload."""
-# case: gate=rotation seconds=30 cpu=25
+# case: gate=release seconds=30 cpu=25
 
 from functools import partial
 

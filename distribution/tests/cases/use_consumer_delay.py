@@ -1,5 +1,5 @@
 """The API, /jsz and /metrics agree on delays and missed messages, through a leader change and a restart; with NATRIUM_OLD, beside an older server."""
-# case: gate=rotation seconds=43 cpu=24 needs=natrium-0.3.0
+# case: gate=release seconds=43 cpu=24 needs=natrium-0.3.0
 
 import os
 import sys

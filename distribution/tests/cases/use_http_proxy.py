@@ -1,5 +1,5 @@
 """OIDC, S3 with STS, OpenTelemetry, OCSP and the URL resolver treat proxy, ca_file and SSL_CERT_FILE alike. Needs openssl."""
-# case: gate=rotation seconds=10 cpu=8 needs=openssl
+# case: gate=release seconds=10 cpu=8 needs=openssl
 
 import base64
 import shutil

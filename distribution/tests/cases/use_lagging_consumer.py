@@ -1,5 +1,5 @@
 """A consumer whose backlog grows all the time needs attention, although it still gets messages."""
-# case: gate=rotation seconds=42 cpu=7
+# case: gate=release seconds=42 cpu=7
 
 import json
 import time

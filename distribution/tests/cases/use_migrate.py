@@ -1,5 +1,5 @@
 """`natrium migrate` logs in as the nats CLI does, and undoes its fence for a schedule and on SIGTERM. Needs openssl."""
-# case: gate=rotation seconds=10 cpu=8 needs=openssl
+# case: gate=release seconds=10 cpu=8 needs=openssl
 
 import contextlib
 import json

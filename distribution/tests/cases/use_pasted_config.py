@@ -1,5 +1,5 @@
 """-t, a start and a reload name the characters that a web page or a chat has put into a configuration. It keeps its meaning."""
-# case: gate=rotation seconds=10 cpu=8
+# case: gate=release seconds=10 cpu=8
 
 import subprocess
 import sys

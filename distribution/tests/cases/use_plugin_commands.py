@@ -1,5 +1,5 @@
 """What `natrium plugin` and /readyz say is what clients see, with the manual's own plugins. Needs javac and jar."""
-# case: gate=rotation seconds=136 cpu=37 needs=javac
+# case: gate=release seconds=136 cpu=37 needs=javac
 
 import contextlib
 import json

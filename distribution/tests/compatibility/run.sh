@@ -12,8 +12,8 @@ if [ $# = 0 ]; then
   version=$(sed -n 's/^build=//p' "$root/kernel/target/classes/io/natrium/kernel/version.properties")
   set -- "$root/distribution/full/target/natrium-$version/bin/nats-server" all
 fi
-if [ $# != 2 ] || [ ! -f "$1" ] || [ ! -x "$1" ] || [[ $2 != ci && $2 != all ]]; then
-  echo "usage: $0 [SERVER ci|all]" >&2
+if [ $# -lt 2 ] || [ ! -f "$1" ] || [ ! -x "$1" ] || [[ $2 != short && $2 != all ]]; then
+  echo "usage: $0 [SERVER short|all [RELEASE...]]" >&2
   exit 2
 fi
 server=$1 mode=$2
@@ -27,21 +27,23 @@ fi
 
 failed=0
 mapfile -t versions < <(cut -d' ' -f1 "$here/releases.txt")
+last=${versions[-1]}
+[ $# = 2 ] || versions=("${@:3}")
 for version in "${versions[@]}"; do
   echo "Release $version"
   release=$("$here/build-release.sh" "$version")
   python3 -Bu "$here/plugins.py" "$release" "$server" || failed=1
   case $version-$mode in
     0.1.0-*) continue ;; # it had no JetStream
-    0.2.0-ci) scenarios=(--only killed) ;;
+    0.2.0-short) scenarios=(--only killed) ;;
     0.2.0-all) scenarios=(--only "plain,killed,aes,chacha,at-once,rolling") ;; # it had no chunks
-    *-ci) scenarios=(--only "sealed-killed,rolling-archive") ;;
+    *-short) scenarios=(--only "sealed-killed,rolling-archive") ;;
     *) scenarios=() ;;
   esac
   python3 -Bu "$here/stores.py" "$release/home/bin/nats-server" "$server" "${scenarios[@]}" || failed=1
   if [ "$version" = 0.3.0 ]; then # the only release whose archives have no ledger
     python3 -Bu "$here/archives.py" "$release/home/bin/nats-server" "$server" || failed=1
   fi
+  [ "$version" != "$last" ] || python3 -Bu "$here/load.py" "$release/home/bin/nats-server" "$server" || failed=1
 done
-python3 -Bu "$here/load.py" "$release/home/bin/nats-server" "$server" || failed=1 # from the last release
 exit $failed

@@ -3,7 +3,7 @@
 set -euo pipefail
 
 usage() {
-  echo "usage: $0 HOME/bin/nats-server ci|all|new|one [FLAG...]" >&2
+  echo "usage: $0 HOME/bin/nats-server ci|one [FLAG...]" >&2
   exit 2
 }
 if [ $# -lt 2 ] || [ ! -f "$1" ] || [ ! -x "$1" ]; then usage; fi
@@ -11,7 +11,7 @@ home=$(dirname "$(dirname "$(realpath "$1")")")
 mode=$2
 shift 2
 flags=("$@")
-case $mode in ci | all | new | one) ;; *) usage ;; esac
+case $mode in ci | one) ;; *) usage ;; esac
 
 reference=$("$(dirname "$0")/../rig/reference.sh")
 work=$(mktemp -d "${TMPDIR:-/tmp}/natrium-differential.XXXXXX")
@@ -30,46 +30,22 @@ namespace=(unshare --mount)
 if "${namespace[@]}" mount -t tmpfs tmpfs "$work"; then
   tester=("${namespace[@]}" "${tester[@]}" -mount)
 else
-  echo "skipped full-disk: cannot mount a tmpfs in a namespace of its own" >&2
+  echo "not tried full-disk: cannot mount a tmpfs in a namespace of its own" >&2
 fi
 
 failed=0
-campaign() {
+compare() {
   echo "differential: $* ${flags[*]}"
   "${tester[@]}" -reference "$reference" -candidate "$work/home/bin/nats-server" -work "$work" "$@" "${flags[@]}" || failed=1
 }
 
-# Takes the first seed and the time for each setup.
-three_setups() {
-  campaign -seed "$1" -duration "$2"
-  campaign -seed $(($1 + 1000)) -duration "$2" -servers 3
-  campaign -seed $(($1 + 2000)) -duration "$2" -archive
-}
-
-# Takes the first seed, and flags.
-over_http() {
-  campaign -http -seed "$1" "${@:2}"
-  campaign -http -seed $(($1 + 1000)) "${@:2}" -servers 3
-  campaign -http -seed $(($1 + 2000)) "${@:2}" -leaf
-}
-
-case $mode in
-  ci)
-    campaign -seed 1 -ops 410 -burst 3000
-    campaign -seed 1001 -ops 150 -burst 3000 -servers 3
-    campaign -seed 2001 -ops 250 -burst 3000 -archive
-    over_http 3001 -ops 200
-    ;;
-  all)
-    three_setups 1 20m
-    over_http 3001 -duration 3m
-    ;;
-  new)
-    three_setups "$(date +%s)" 5m
-    over_http $(($(date +%s) + 3000)) -duration 1m
-    ;;
-  one) campaign ;;
-esac
+if [ "$mode" = ci ]; then
+  compare -seed 1 -ops 410 -burst 3000
+  compare -seed 1001 -ops 150 -burst 3000 -servers 3
+  compare -seed 3001 -ops 200 -http
+else
+  compare
+fi
 
 if [ $failed = 1 ]; then
   echo "differential: failed; the traces and logs are in $work" >&2

@@ -1,0 +1,91 @@
+# shellcheck shell=bash
+# The steps of a commit and of a release. The first of each list always runs.
+# shellcheck source=tools.sh
+source .ci/tools.sh
+
+tests=$PWD/distribution/tests
+bin=$PWD/distribution/full/target/natrium-$(sed -n 's,^  <version>\(.*\)</version>,\1,p' pom.xml)/bin
+server=$bin/nats-server
+mapfile -t releases < <(cut -d' ' -f1 "$tests/compatibility/releases.txt")
+[ -z "${CHROMIUM:-}" ] || export NATRIUM_CHROMIUM=$CHROMIUM
+
+# shellcheck disable=SC2034 # .ci/run reads it
+commit_steps=(tools lint verify rest testers cases churn differential migration)
+
+release_steps() {
+  printf '%s\n' build readme:{21,25,zsh,pwsh} cases:{1,2,3} clients:{smoke-cli,nats-java,nats-py,nats-js} upgrades:{last,older} dashboard \
+    packages:{single-file,start-ratio,service,statefulset,testcontainers,quarkus,micronaut,archetype,site} speed:{core,jetstream,startup}
+}
+
+# A copy without build output and git history, as a user has it after unpacking the sources.
+enter_copy() {
+  copy=$(mktemp -d "${TMPDIR:-/tmp}/my sources.XXXX")
+  trap 'rm -rf "$copy"' EXIT
+  git ls-files -z --cached --others --exclude-standard | tar --null --ignore-failed-read -T - -cf - | tar -C "$copy" -xf -
+  cd "$copy" || exit
+}
+
+run_cases() { # machine pattern...
+  local needs
+  read -ra needs < <("$tests/cases/run.py" "$server" "${@:2}" --needs)
+  try_to_provide "${needs[@]}" # run.py names each case that then lacks something
+  "$bin/natrium" cache         # or the servers would train the class cache while they are tested
+  "$tests/rig/machine.sh" "$1" "$tests/cases/run.py" "$server" "${@:2}"
+}
+
+# Ratios to nats-server differ between machines by more than the tolerance, so the release runs here too.
+# Without the class cache, no server trains it during the measurement.
+compare_speed() { # release core|jetstream
+  local release modes='pub-16|1to1-16|1to1-1024|fan-100|fanin-8|pairs-8|queue-10|wild|hdr|rtt-16|churn'
+  [ "$2" = core ] || modes='js-.*'
+  release=$("$tests/compatibility/build-release.sh" "$1")
+  NATRIUM_CACHE=off distribution/bench/bench.sh compare --reference "$release/home/bin/nats-server" --natrium "$server" \
+    --modes "$modes" --rounds 5 --tolerance 0.3
+}
+
+run_step() { # step
+  local part=${1#*:}
+  case $1 in
+    tools | build) ;;
+    lint | verify | rest | testers) use_jdk 17 ;;
+    *)
+      use_jdk 25
+      [ -x "$server" ] || { echo "ci: $bin has no server; build it first" >&2 && return 1; }
+      ;;
+  esac
+  case $1 in
+    tools) provide_all ;;
+    lint) distribution/build/lint/lint.sh ;;
+    verify) mvn -B -ntp verify ;;
+    rest) mvn -B -ntp verify -Prest ;;
+    testers) go -C "$tests" test -vet=off ./... ;;
+    cases) run_cases standard always ;;
+    churn | differential | migration) "$tests/$1/run.sh" "$server" ci ;;
+
+    build)
+      provide mvn python3 cc go jdk-17 jdk-25
+      use_jdk 17
+      rm -rf distribution/server/packages/target
+      mvn -B -q package -DskipTests
+      ;;
+    readme:[0-9]*)
+      need "jdk-$part" nats npm chromium
+      use_jdk "$part" && enter_copy && .ci/readme.sh && mvn -B -ntp verify
+      ;;
+    readme:*) need "$part" nats npm chromium && enter_copy && .ci/readme.sh "$part" ;;
+    cases:*) run_cases standard release --share "$part" 3 ;;
+    clients:*) need nats ip && CONF_JOBS=${CONF_JOBS:-3} "$tests/conformance/conformance-gate.sh" "$server" "$part" ;;
+    upgrades:last) need nats openssl && "$tests/compatibility/run.sh" "$server" all "${releases[-1]}" ;;
+    upgrades:older) need nats openssl && "$tests/compatibility/run.sh" "$server" short "${releases[@]:0:${#releases[@]}-1}" ;;
+    dashboard) need nats npm chromium && plugins/monitoring/src/test/browser/run.sh "$server" ;;
+    packages:archetype) need nats && enter_copy && distribution/authoring/archetype/try-readmes.sh ;;
+    packages:site) need mkdocs && distribution/build/site/make-site.sh ;;
+    packages:*) need nats jq rpmbuild zip unzip && .ci/packages.sh "$part" ;;
+    speed:startup) # the budget is a ratio to "java -version", and holds for the class cache of JDK 25
+      "$bin/natrium" cache
+      distribution/bench/bench.sh first --natrium "$bin/natrium" --rounds 9 --modes 'first-.*' --java "$JAVA_HOME/bin/java"
+      distribution/bench/bench.sh embedded --jvms 1 --budget-ms 100
+      ;;
+    speed:*) compare_speed "${releases[-1]}" "$part" ;;
+  esac
+}
