@@ -40,6 +40,7 @@ case $trial in
     ;;
   statefulset)
     needs NATS_CHART test -e "${NATS_CHART:-}"
+    needs Helm command -v helm
     needs PyYAML python3 -c 'import yaml'
     build_image podman
     helm template nats "$NATS_CHART" --values "$installation/conf/helm-values.yaml" | trials/statefulset.py

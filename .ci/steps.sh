@@ -80,7 +80,7 @@ run_step() { # step
     dashboard) need nats npm chromium && plugins/monitoring/src/test/browser/run.sh "$server" ;;
     packages:archetype) need nats && enter_copy && distribution/authoring/archetype/try-readmes.sh ;;
     packages:site) need mkdocs && distribution/build/site/make-site.sh ;;
-    packages:*) need nats jq rpmbuild zip unzip && .ci/packages.sh "$part" ;;
+    packages:*) need nats jq rpmbuild zip unzip && try_to_provide helm && .ci/packages.sh "$part" ;;
     speed:startup) # the budget is a ratio to "java -version", and holds for the class cache of JDK 25
       "$bin/natrium" cache
       distribution/bench/bench.sh first --natrium "$bin/natrium" --rounds 9 --modes 'first-.*' --java "$JAVA_HOME/bin/java"

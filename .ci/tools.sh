@@ -73,7 +73,7 @@ provide() { # tool...
       prometheus-nats-exporter) from_go github.com/nats-io/prometheus-nats-exporter@v0.20.2 ;;
       nats-top) from_go github.com/nats-io/nats-top@v0.6.4 ;;
       # These are of no use without the chart, which only the user can supply.
-      etcd) [ -z "${NATS_CHART:-}" ] || from_conda_forge kubernetes kubernetes-{server,client,helm} etcd ;;
+      etcd | helm) [ -z "${NATS_CHART:-}" ] || from_conda_forge kubernetes kubernetes-{server,client,helm} etcd ;;
       jetstream-controller) [ -z "${NATS_CHART:-}" ] || from_go "github.com/nats-io/nack/cmd/jetstream-controller@$nack_version" ;;
       KEYCLOAK_HOME)
         [ ! -d "${KEYCLOAK_HOME:-$tools/keycloak-$keycloak_version}" ] || continue
