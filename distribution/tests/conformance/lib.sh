@@ -4,12 +4,11 @@
 # Every script:  run-SUITE.sh /path/to/nats-server-compatible-executable [FILTER]
 # Environment, all optional:
 #   CONF_WORK   where everything is unpacked, built and written   (default: ./.conformance)
-#   CONF_RETRY  how many times a failed test is run again on its own before it counts as failed (default 1)
 #   CONF_LIMIT  seconds one test class/file/program may take (default 600)
 #   CONF_NET    own: each test class/file runs in network and process namespaces of its own, so fixed ports do not
 #               collide and nothing is left behind (needs root); host: not. Default: own where that works
 #   CONF_JOBS   test classes/files run at the same time (default 1; more only with CONF_NET=own)
-# Results: $CONF_WORK/out/SUITE/{failed.txt,flaky.txt,results.tsv,log/}; last line of output:
+# Results: $CONF_WORK/out/SUITE/{failed.txt,results.tsv,log/}; last line of output:
 #   N passed, M failed, K skipped
 
 set -u
@@ -27,11 +26,10 @@ conf_begin() { # suite exe
   EXE=$(readlink -f "$(command -v "$2" || echo "$2")")
   [ -x "$EXE" ] || die "not executable: $2"
   CONF_WORK=$(mkdir -p "${CONF_WORK:-.conformance}" && cd "${CONF_WORK:-.conformance}" && pwd)
-  CONF_RETRY=${CONF_RETRY:-1}
   CONF_LIMIT=${CONF_LIMIT:-600}
   OUT=$CONF_WORK/out/$SUITE
   rm -rf "$OUT"; mkdir -p "$OUT/log" "$OUT/running"
-  : >"$OUT/failed.txt"; : >"$OUT/flaky.txt"; : >"$OUT/results.tsv"
+  : >"$OUT/failed.txt"; : >"$OUT/results.tsv"
   # Suites that look "nats-server" up on PATH find the one under test first. It is a two-line wrapper and not a
   # symbolic link, so that a launcher which looks for its own home through $0 still finds it.
   BIN=$CONF_WORK/bin/$SUITE
@@ -98,7 +96,7 @@ conf_end() {
   sort -t "$(printf '\t')" -k3 -o "$OUT/results.tsv" "$OUT/results.tsv"
   p=$(grep -c '^pass' "$OUT/results.tsv"); f=$(grep -c '^fail' "$OUT/results.tsv"); k=$(grep -c '^skip' "$OUT/results.tsv")
   awk -F'\t' '$1=="fail"{print $3}' "$OUT/results.tsv" | sort >"$OUT/failed.txt"
-  echo "took $(( $(date +%s) - CONF_T0 )) s; failed tests in $OUT/failed.txt; passed only when run again: $(wc -l <"$OUT/flaky.txt") ($OUT/flaky.txt)"
+  echo "took $(( $(date +%s) - CONF_T0 )) s; failed tests in $OUT/failed.txt"
   echo "$p passed, $f failed, $k skipped"
   [ "$f" -eq 0 ]
 }

@@ -51,26 +51,12 @@ junit() { # logname reportdir selectors...
 }
 
 run_class() { # class
-  local c=$1 r=$OUT/log/$1 t rc m sel failed
+  local c=$1 r=$OUT/log/$1 t rc
   mkdir -p "$r"
   t=$(date +%s)
   junit "$c" "$r" --select-class "$c"; rc=$?
   python3 "$HERE/junit2tsv.py" "$r"/TEST-junit-jupiter.xml >"$r/tsv"
   [ -s "$r/tsv" ] || printf 'fail\t%s\t%s.(whole class: exit %s)\n' $(( $(date +%s) - t )) "$c" $rc >"$r/tsv"
-  for _ in $(seq "$CONF_RETRY"); do
-    mapfile -t failed < <(awk -F'\t' '$1=="fail"{print $3}' "$r/tsv" | sed 's/(.*//' | sort -u)
-    for m in "${failed[@]}"; do
-      m=${m#"$c".}; case $m in *[!A-Za-z0-9_]* | '') continue ;; esac
-      mkdir -p "$r/again-$m"
-      sel=$(grep -oE "\[method:$m\([^)]*\)" "$r/TEST-junit-jupiter.xml" | head -1 | sed "s/.*\[method://")
-      junit "$c.$m.again" "$r/again-$m" --select-method "$c#${sel:-$m}"
-      python3 "$HERE/junit2tsv.py" "$r/again-$m"/TEST-junit-jupiter.xml >"$r/again.tsv"
-      if grep -q '^pass' "$r/again.tsv" && ! grep -q '^fail' "$r/again.tsv"; then
-        echo "$c.$m" >>"$OUT/flaky.txt"
-        awk -F'\t' -v OFS='\t' -v m="$c.$m(" 'index($3,m)==1{$1="pass"}{print}' "$r/tsv" >"$r/tsv2" && mv "$r/tsv2" "$r/tsv"
-      fi
-    done
-  done
   conf_add "$r/tsv" "$c" "$t"
 }
 
