@@ -144,7 +144,7 @@ func (f *fleet) suffer(name string) {
 		return
 	}
 	f.note("%s of %s begins", name, victim.tag)
-	endOutage := f.beginOutage(allAccounts)
+	endOutage, endRefusals := f.beginOutage(allAccounts), f.excuseLines(refusalWithoutLeader, f.servers...)
 	fleetFaults[name](f, victim, func() {
 		sleep(f.ctx, delay)
 		beginDeletion()
@@ -155,6 +155,7 @@ func (f *fleet) suffer(name string) {
 	f.stragglers.Wait()
 	f.awaitHealth()
 	endOutage()
+	healed := now()
 	f.note("%s has ended", name)
 	f.awaitStatuses()
 	f.awaitJobs(true)
@@ -162,7 +163,9 @@ func (f *fleet) suffer(name string) {
 	if fleetHas("lookup") {
 		f.awaitLookups(append(vanishing, f.devices[:minFleetSize]...))
 	}
-	sleep(f.ctx, time.Second) // a late will must not hide behind the next birth
+	// Neither a late will nor a late refusal must hide behind the next turn.
+	sleep(f.ctx, max(time.Second, mqttTimeout-healed.age()))
+	endRefusals()
 	f.awaitStatuses()
 	f.count(name, 1)
 }

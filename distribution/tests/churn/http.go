@@ -35,7 +35,9 @@ type site struct {
 	*scenario
 	app *client
 	// era is odd while the streams may lose their contents. What a client has learned holds for one even era.
-	era           atomic.Int64
+	era atomic.Int64
+	// recovery is the instant at which all writers went on after the last operation that takes a stream or its leader away.
+	recovery      atomic.Int64
 	successes     []*atomic.Int64
 	stopFollowers func()
 
@@ -65,11 +67,20 @@ func playHTTP(c *scenario) {
 	w.audit()
 	lossy.audit()
 	for _, name := range c.turns() {
-		httpOperations[name](w)
+		w.take(name)
 		w.audit()
 		lossy.audit()
 	}
 	c.verifyLogs()
+}
+
+func (w *site) take(operation string) {
+	if operation != "reload" { // a reload of the configuration excuses nothing
+		w.recovery.Store(int64(never))
+		defer func() { w.recovery.Store(int64(now())) }()
+	}
+	httpOperations[operation](w)
+	w.awaitProgress()
 }
 
 func (w *site) createStreams() {

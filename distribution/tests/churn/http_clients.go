@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"net/http"
+	"slices"
 	"sync/atomic"
 	"time"
 
@@ -22,23 +23,27 @@ func (w *site) isStill(era int64) bool { return era%2 == 0 && w.era.Load() == er
 
 // judgeError reports a fault unless an operation explains the error of a step.
 func (w *site) judgeError(err error, era int64, begin instant) {
-	status, since, isExcused := web.StatusOf(err), period{begin, never}, false
-	switch {
-	case err == nil:
+	if err == nil {
 		return
-	case errors.Is(err, web.ErrBroken), w.isStrict.Load():
-	case errors.Is(err, web.ErrNoAnswer):
-		isExcused = w.hadOutage(listeners, since)
-	case errors.Is(err, web.ErrWrong), status == http.StatusNotFound:
-		isExcused = !w.isStill(era)
-	case status == http.StatusUnauthorized, status == http.StatusForbidden:
-		isExcused = w.hadOutage(credentials, since)
-	default: // a download that breaks off, a write that meets its earlier try, or a stream without a leader
-		isExcused = status == 0 || status == 409 || status == 412 || status == 503 || status == 504
 	}
 	w.note("  %v", err)
-	if w.count(fmt.Sprint("status-", status), 1); !isExcused {
+	if w.count(fmt.Sprint("status-", web.StatusOf(err)), 1); !w.isExcused(err, era, begin) {
 		w.fault("%v", err)
+	}
+}
+
+func (w *site) isExcused(err error, era int64, begin instant) bool {
+	switch status, since := web.StatusOf(err), (period{begin, never}); {
+	case errors.Is(err, web.ErrBroken), w.isStrict.Load():
+		return false
+	case errors.Is(err, web.ErrNoAnswer):
+		return w.hadOutage(listeners, since)
+	case errors.Is(err, web.ErrWrong), status == http.StatusNotFound:
+		return !w.isStill(era)
+	case status == http.StatusUnauthorized, status == http.StatusForbidden:
+		return w.hadOutage(credentials, since)
+	default: // a download that breaks off, a write that meets its earlier try, or a stream without a leader
+		return slices.Contains([]int{0, 409, 412, 503, 504}, status) && begin <= instant(w.recovery.Load())
 	}
 }
 

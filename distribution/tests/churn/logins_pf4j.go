@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
+	"regexp"
 
 	"github.com/nats-io/nats.go"
 )
@@ -41,12 +42,16 @@ func (d *door) config(*server) string {
 func (d *door) bystander() nats.Option { return nats.UserInfo("bystander", "x") }
 func (d *door) close()                 {}
 
+// The operation "unlink" plants this error in the door.
+var plantedLinkageError = regexp.MustCompile(`java\.lang\.NoClassDefFoundError: org/example/Directory`)
+
 func (d *door) operations() []loginOperation {
 	return []loginOperation{
 		{"update", d.update},
 		{"rollback", func() { d.survive(d.pack(nil), "the former build 1.0.0 is back") }},
 		{"unlink", func() {
 			defer d.beginOutage(uncheckedLogins)()
+			defer d.excuseLines(plantedLinkageError, d.servers...)()
 			d.survive(d.pack(map[string][]byte{"users": []byte("bystander"), "unlinked": nil}), "the former build 1.0.0 is back")
 		}},
 		{"remove", d.remove},

@@ -6,6 +6,7 @@ import (
 	"strconv"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	mqtt "github.com/eclipse/paho.mqtt.golang"
@@ -18,6 +19,8 @@ type session struct {
 	connectionLock     sync.Mutex
 	subscriber, sensor mqtt.Client
 	generation         int
+	// deletionEnd is the instant at which a new session worked after an MQTT stream was last deleted.
+	deletionEnd atomic.Int64
 
 	// The round's historyLock guards the rest.
 	readings []reading
@@ -176,8 +179,12 @@ func (t turn) resumeSession() error {
 func (t turn) changeMQTTStream() error {
 	m := t.session
 	m.awaitDeliveries()
+	name, verb := pick(t.choices, "$MQTT_msgs", "$MQTT_sess", "$MQTT_qos2in"), pick(t.choices, "PURGE", "DELETE")
+	if verb == "DELETE" {
+		m.deletionEnd.Store(int64(never))
+		defer func() { m.deletionEnd.Store(int64(now())) }()
+	}
 	defer m.subscribe()
 	m.step()
-	name := pick(t.choices, "$MQTT_msgs", "$MQTT_sess", "$MQTT_qos2in")
-	return t.changeUnderLoad("STREAM."+pick(t.choices, "PURGE", "DELETE")+"."+name, nil)
+	return t.changeUnderLoad("STREAM."+verb+"."+name, nil)
 }

@@ -68,7 +68,7 @@ func (t turn) returnOldDisk() error {
 	t.publishForked(c, "first")
 	t.awaitHealth()
 	defer t.beginServerOutage()()
-	defer t.excuseLines(witness, divergenceReport)()
+	defer t.excuseLines(divergenceReport, witness)()
 	t.note("  %s forgets what %s remembers", forgetful.tag, witness.tag)
 	inParallel(t.servers, func(s *server) { t.require("stop "+s.tag, s.stop()) })
 	t.writeLostHistory(witness, forgetful)

@@ -69,7 +69,11 @@ func (t turn) failPlugin() error {
 		defer t.riskMemoryStreams(*replicas == 1)()
 	}
 	defer sleep(t.ctx, 500*time.Millisecond)
-	defer t.beginServerOutage()()
+	if plugin == "tcp" {
+		defer t.beginServerOutage()()
+	} else {
+		defer t.beginServerOutage(refusalWithoutStore)()
+	}
 	defer inBackground(t.ctx, t.surge)()
 	t.note("%s fails on %s", plugin, s.tag)
 	before, err := s.log()

@@ -197,31 +197,20 @@ var (
 	// The watchdog of the event loops prints stacks on a busy machine.
 	watchdogReport = regexp.MustCompile(`holds thread .*(\n\s+at .*)+`)
 	trouble        = regexp.MustCompile(`(?m)^.*(\n\s+at \S+\(|still holds its classes|\[ERR\].* (java\.lang\.|JetStream|declared|lost|corrupt)).*$`)
-
-	// MQTT cannot take sessions while JetStream waits for its restart.
-	jetStreamFailure = regexp.MustCompile(`(?s)Plugin jetstream failed: by churn.*?Plugin jetstream restarted`)
-	mqttRefusal      = regexp.MustCompile(`unable to keep the MQTT session in JetStream.*`)
-
-	// The operation "unlink" plants this error in the door.
-	plantedLinkageError = regexp.MustCompile(`java\.lang\.NoClassDefFoundError: org/example/Directory`)
 )
 
 func (s *server) checkLog() error {
 	text, err := s.log()
-	text = s.withoutExcusedLines(text)
-	if found := divergenceReport.FindString(text); found != "" {
-		return errors.New(found)
-	}
-	text = lostStore.ReplaceAllString(text, "")
-	text = plantedLinkageError.ReplaceAllString(text, "")
-	text = jetStreamFailure.ReplaceAllStringFunc(text, func(lines string) string { return mqttRefusal.ReplaceAllString(lines, "") })
-	if *fleetSize > 0 { // its devices connect during elections
-		text = mqttRefusal.ReplaceAllString(text, "")
-	}
-	if found := trouble.FindString(watchdogReport.ReplaceAllString(text, "")); found != "" {
+	if found := findTrouble(text, s.excuses); found != "" {
 		return errors.New(found)
 	}
 	return err
+}
+
+// findTrouble returns a line that tells of a fault and has no excuse, or "".
+func findTrouble(log string, excuses []excuse) string {
+	log = withoutExcusedLines(log, excuses)
+	return cmp.Or(divergenceReport.FindString(log), trouble.FindString(watchdogReport.ReplaceAllString(log, "")))
 }
 
 func (s *server) checkHealth() error {
