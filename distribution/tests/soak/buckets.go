@@ -32,9 +32,14 @@ func (r *run) useBucket(load context.Context) error {
 			}
 			// The update is refused if an earlier try has succeeded, so the read decides. It may come from a replica that lags.
 			_, updateErr := bucket.Update(ctx, key, payload(c.name, n, messageSize), n-min(n, keyCount))
+			if updateErr != nil && !errors.Is(updateErr, jetstream.ErrKeyRevisionMismatch) {
+				return updateErr
+			}
 			entry, err := bucket.Get(ctx, key)
-			if err != nil || entry.Revision() < n {
-				return errors.Join(fmt.Errorf("%s lacks revision %d", key, n), updateErr, err)
+			if errors.Is(err, jetstream.ErrKeyNotFound) || err == nil && entry.Revision() < n {
+				return pending{errors.Join(fmt.Errorf("%s lacks revision %d", key, n), updateErr)}
+			} else if err != nil {
+				return err
 			}
 			r.count("values written")
 			return errors.Join(checkSequence(n, entry.Revision()), checkPayload(c.name, n, entry.Value()))

@@ -51,7 +51,7 @@ func (c *client) do(step func(context.Context) error) error {
 			connection, err := nats.Connect(pick(c.random, c.urls), nats.UserInfo(loadAccount, loadAccount),
 				nats.Name(c.name), nats.NoReconnect(), nats.Timeout(requestTimeout))
 			if err != nil {
-				return err
+				return of(c.name, err)
 			}
 			if c.JetStream, err = jetstream.NewWithDomain(connection, domain); err != nil {
 				return violation{err}
@@ -59,7 +59,7 @@ func (c *client) do(step func(context.Context) error) error {
 		}
 		ctx, cancel := context.WithTimeout(context.Background(), requestTimeout)
 		defer cancel()
-		return step(ctx)
+		return of(c.name, step(ctx))
 	})
 }
 

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"os"
@@ -102,7 +103,8 @@ func (d *deployment) writeConfigs() (err error) {
 				fmt.Sprintf(churnArchive, d.path("data/archive"))) + rig.ClusterBlock("east", s.route, routes)
 			text += fmt.Sprintf("http_api { listen: %q }\n", s.api)
 		}
-		err = errors.Join(err, os.MkdirAll(s.files("tmp"), 0o755), os.WriteFile(d.path(s.name+".conf"), []byte(text), 0o644))
+		err = errors.Join(err, os.MkdirAll(s.files("tmp"), 0o755), os.WriteFile(d.path(s.name+".conf"), []byte(text), 0o644),
+			os.WriteFile(d.path(s.name+".log"), nil, 0o644))
 	}
 	return err
 }
@@ -118,14 +120,27 @@ func (d *deployment) writeAccounts(round uint64, guests []string) error {
 
 func (d *deployment) awaitHealth() error {
 	for _, s := range d.all {
-		if err := retry(s.checkHealth); err != nil {
+		if err := await(s.checkHealth); err != nil {
 			return fmt.Errorf("%s is not healthy: %w", s.name, err)
 		}
 	}
-	return nil
+	c := newClient("the leaf node", []*server{d.leaf})
+	defer c.close()
+	return c.do(func(ctx context.Context) error { // its health does not depend on its link
+		_, err := c.AccountInfo(ctx)
+		return err
+	})
+}
+
+func (d *deployment) readLogs() (err error) {
+	for _, s := range d.all {
+		err = errors.Join(err, s.readLog(&history))
+	}
+	return err
 }
 
 func (d *deployment) stop() (err error) {
+	defer history.disturb(lostServer)()
 	for _, s := range d.all {
 		if s.process.IsRunning() {
 			err = errors.Join(err, s.process.Stop(syscall.SIGTERM, patience))

@@ -13,6 +13,14 @@ import (
 	"natrium.io/tests/rig"
 )
 
+// causesOf has what each disturbance does to clients and links. One that is missing excuses no error.
+var causesOf = map[string]cause{
+	"SIGTERM": lostServer, "SIGKILL": lostServer,
+	"jetstream": lostLeader, "balance": lostLeader, "leaders": lostLeader,
+	"leafnode": lostLink | lostLeader, // the clients of the leaf node lose JetStream
+	"mqtt":     closedClient, "websocket": closedClient, "http": closedClient, "monitoring": closedClient, "unload": closedClient,
+}
+
 // disturb follows a fixed order, so that each quarter gets the same disturbances.
 // No store is opened right after "clocks", because it would take the objects of that moment for hours old.
 func (r *run) disturb(cycle uint64) error {
@@ -20,6 +28,14 @@ func (r *run) disturb(cycle uint64) error {
 		"store-s3", "jetstream", "monitoring", "SIGKILL", "auth-basic", "leaders", "unload"}
 	what := order[(cycle-1)%uint64(len(order))]
 	log.Printf("cycle %d: %s", cycle, what)
+	defer history.disturb(causesOf[what])()
+	if err := r.apply(what, cycle); err != nil {
+		return err
+	}
+	return r.awaitHealth()
+}
+
+func (r *run) apply(what string, cycle uint64) error {
 	switch what {
 	case "SIGTERM":
 		return r.restart(syscall.SIGTERM)
@@ -151,7 +167,7 @@ func (r *run) moveReplica() error {
 	r.count("replicas moved")
 	move := fmt.Sprintf(`{"account": %q, "stream": "SOLE", "from": %q, "to": %q, "begin": true}`,
 		loadAccount, r.cluster[from].name, r.cluster[(from+1)%len(r.cluster)].name)
-	return retry(func() error {
+	return await(func() error {
 		var answer struct{ State, Reason string }
 		if err := r.steady.askAPI("BALANCE.MOVE", move, &answer); err != nil || answer.State == "done" {
 			return err

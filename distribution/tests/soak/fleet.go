@@ -31,7 +31,7 @@ func (l *listener) expect(topic, text string) { l.expected.Store(new(topic + " "
 
 func (l *listener) checkArrival() error {
 	if text := l.expected.Load(); text != nil {
-		return fmt.Errorf("lost: %s does not get %q", l.id, *text)
+		return pending{fmt.Errorf("lost: %s does not get %q", l.id, *text)}
 	}
 	return nil
 }

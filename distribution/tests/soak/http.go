@@ -77,8 +77,9 @@ func (r *run) followEvents(following context.Context, followed *ledger) error {
 	c, random, last := r.newWebClient(), newRandom("events", 0), uint64(0)
 	return repeat(following, 200*time.Millisecond, func(uint64) (altered error) {
 		r.count("HTTP event streams")
+		lastHeard := time.Now()
 		err := c.Follow(following, webName, last, func(data string) bool {
-			last++
+			last, lastHeard = last+1, time.Now()
 			followed.add(last)
 			altered = checkPayload(webName, last, []byte(data))
 			return altered == nil && random.IntN(100) > 0
@@ -86,6 +87,7 @@ func (r *run) followEvents(following context.Context, followed *ledger) error {
 		if isWrongAnswer(err) {
 			return err
 		}
+		history.addFailure(err, lastHeard)
 		return altered // the publisher notices if other errors last
 	})
 }

@@ -38,11 +38,11 @@ func (l *ledger) checkUpTo(last, lag uint64) error {
 	l.lock.Lock()
 	defer l.lock.Unlock()
 	if l.floor+lag < last {
-		return fmt.Errorf("lost: message %d of %d has not arrived, and %d later ones have", l.floor+1, last, len(l.above))
+		return pending{fmt.Errorf("lost: message %d of %d has not arrived, and %d later ones have", l.floor+1, last, len(l.above))}
 	}
 	return nil
 }
 
 func (l *ledger) await(last, lag uint64) error {
-	return retry(func() error { return l.checkUpTo(last, lag) })
+	return await(func() error { return l.checkUpTo(last, lag) })
 }

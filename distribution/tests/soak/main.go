@@ -41,10 +41,12 @@ func main() {
 	interrupt, restoreSignals := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	context.AfterFunc(interrupt, restoreSignals) // the second signal kills
 	r := &run{deployment: d, counts: map[string]uint64{}}
+	stopReading := r.followLogs()
 	r.check("the run", r.play(interrupt, length))
 	r.check("stopping the servers", d.stop())
-	for _, s := range d.all {
-		r.check("the log of "+s.name, s.checkLog())
+	stopReading()
+	for _, err := range history.unexplained() {
+		r.check("no disturbance explains an error", err)
 	}
 	passed, err := r.report()
 	if err = errors.Join(err, d.cleanUp(!passed)); err != nil {

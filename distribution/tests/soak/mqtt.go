@@ -32,7 +32,7 @@ func (r *run) newDevice(id string, isClean bool) *device {
 
 func awaitToken(token mqtt.Token) error {
 	if !token.WaitTimeout(2 * requestTimeout) {
-		return errors.New("no answer")
+		return pending{errors.New("no answer")}
 	}
 	return token.Error()
 }
@@ -59,9 +59,9 @@ func (d *device) connect() error {
 func (d *device) do(step func() error) error {
 	return retry(func() error {
 		if err := d.connect(); err != nil {
-			return err
+			return of(d.id, err)
 		}
-		return step()
+		return of(d.id, step())
 	})
 }
 
@@ -96,7 +96,7 @@ func (d *device) close() {
 
 // useSession expects each acknowledged reading in a session that moves between the servers. QoS 1 allows duplicates.
 func (r *run) useSession(load context.Context) error {
-	sensor, subscriber, received := r.newDevice("sensor", true), r.newDevice("subscriber", false), newLedger()
+	sensor, subscriber, received := r.newDevice("thermometer", true), r.newDevice("subscriber", false), newLedger()
 	defer sensor.close()
 	defer subscriber.close()
 	subscriber.receive = func(_ mqtt.Client, message mqtt.Message) {

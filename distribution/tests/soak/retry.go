@@ -4,7 +4,13 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net"
+	"net/http"
 	"time"
+
+	"github.com/nats-io/nats.go"
+	"github.com/nats-io/nats.go/jetstream"
+	"natrium.io/tests/web"
 )
 
 const (
@@ -18,11 +24,55 @@ type violation struct{ error }
 
 func violationf(format string, values ...any) error { return violation{fmt.Errorf(format, values...)} }
 
-// retry repeats a step until it succeeds, finds a violation or exhausts the patience.
+// A pending step waits for something that takes time even without a disturbance.
+type pending struct{ error }
+
+// of names the client in an error.
+func of(client string, err error) error {
+	if err == nil {
+		return nil
+	}
+	return fmt.Errorf("%s: %w", client, err)
+}
+
+// isPending includes timeouts, because the load saturates the machine and each sample halts the servers for a full collection.
+func isPending(err error) bool {
+	_, isWaiting := errors.AsType[pending](err)
+	network, isOfNetwork := errors.AsType[net.Error](err)
+	return isWaiting || errors.Is(err, nats.ErrTimeout) || isOfNetwork && network.Timeout() || web.StatusOf(err) == http.StatusGatewayTimeout
+}
+
+// retry is await for a step that may fail only if a disturbance explains its error.
 func retry(step func() error) error {
+	isRepeat := false
+	return await(func() error {
+		begin := time.Now()
+		err := step()
+		if !isViolation(err) && !(isRepeat && meetsEarlierTry(err)) {
+			history.addFailure(err, begin)
+		}
+		isRepeat = true
+		return err
+	})
+}
+
+func meetsEarlierTry(err error) bool {
+	const duplicateInFlight = 10158
+	refusal, isRefusal := errors.AsType[*jetstream.APIError](err)
+	status := web.StatusOf(err)
+	return isRefusal && refusal.ErrorCode == duplicateInFlight || status == http.StatusConflict || status == http.StatusPreconditionFailed
+}
+
+func isViolation(err error) bool {
+	_, is := errors.AsType[violation](err)
+	return is || isWrongAnswer(err)
+}
+
+// await repeats a step until it succeeds, finds a violation or exhausts the patience.
+func await(step func() error) error {
 	for begin := time.Now(); ; time.Sleep(200 * time.Millisecond) {
 		err := step()
-		if _, isViolation := errors.AsType[violation](err); err == nil || isViolation || isWrongAnswer(err) {
+		if err == nil || isViolation(err) {
 			return err
 		}
 		if time.Since(begin) > patience {

@@ -44,13 +44,32 @@ func (r *run) count(what string) {
 	r.counts[what]++
 }
 
-func (r *run) play(interrupt context.Context, length time.Duration) error {
+// followLogs reads the logs as they grow, which dates their lines.
+func (r *run) followLogs() (stop func()) {
+	following, cancel := context.WithCancel(context.Background())
+	var reader sync.WaitGroup
+	reader.Go(func() {
+		err := repeat(following, 250*time.Millisecond, func(uint64) error { return r.readLogs() })
+		r.check("reading the logs", errors.Join(err, r.readLogs()))
+	})
+	return func() {
+		cancel()
+		reader.Wait()
+	}
+}
+
+func (r *run) startServers() error {
+	defer history.disturb(lostServer)()
 	for _, s := range r.all {
 		if err := s.start(); err != nil {
 			return err
 		}
 	}
-	if err := r.awaitHealth(); err != nil {
+	return r.awaitHealth()
+}
+
+func (r *run) play(interrupt context.Context, length time.Duration) error {
+	if err := r.startServers(); err != nil {
 		return err
 	}
 	if _, err := r.steal.percent(stolenTicks()); err != nil { // leaves out the time before the run
@@ -78,7 +97,7 @@ func (r *run) play(interrupt context.Context, length time.Duration) error {
 	cycles, cancel := context.WithTimeout(interrupt, length)
 	defer cancel()
 	err := repeat(cycles, *cycleTime, r.cycle)
-	r.check("the plugins", retry(r.reloaded.checkPlugins))
+	r.check("the plugins", await(r.reloaded.checkPlugins))
 	return errors.Join(err, context.Cause(interrupt))
 }
 
@@ -86,10 +105,7 @@ func (r *run) play(interrupt context.Context, length time.Duration) error {
 func (r *run) cycle(n uint64) error {
 	r.check(fmt.Sprint("churn in cycle ", n), r.churn(*seed*1_000_000+n))
 	r.check("sampling", r.takeSample(n))
-	if err := r.disturb(n); err != nil {
-		return err
-	}
-	return r.awaitHealth()
+	return r.disturb(n)
 }
 
 // churn replaces the accounts of the former round by a reload, and plays a round in the new ones.
@@ -107,6 +123,7 @@ func (r *run) churn(round uint64) error {
 		return err
 	}
 	defer diary.Close()
+	defer history.disturb(churning)()
 	arguments := []string{"guest", "-seed", fmt.Sprint(round), "-sample", "3", "-operators", "2", "-turns", "4"}
 	for _, s := range r.cluster {
 		arguments = append(arguments, "-at", s.client+","+s.monitor+","+s.mqtt)

@@ -92,7 +92,7 @@ func (r *run) takeSample(cycle uint64) (failures error) {
 		into(liveHeap, s.name)(total/mebibyte, errors.Join(err, noTotal))
 		into(loaders, s.name)(countLoaders(histogram))
 		into(buffers, s.name)(s.directMemory())
-		if s.checkLog() != nil {
+		if s.isAlarmed.Load() {
 			failures = errors.Join(failures, s.dumpHeapOnce())
 		}
 		failures = errors.Join(failures, s.checkUnloaded())

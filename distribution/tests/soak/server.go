@@ -1,14 +1,15 @@
 package main
 
 import (
-	"bufio"
+	"bytes"
 	"encoding/json"
 	"errors"
-	"fmt"
+	"io"
+	"math"
 	"os"
 	"os/exec"
-	"regexp"
 	"strings"
+	"sync/atomic"
 	"syscall"
 	"time"
 
@@ -23,6 +24,10 @@ type server struct {
 	client, monitor, route, mqtt, leafnodes, websocket, api string
 	process                                                 *rig.Process
 	cpu                                                     cpuMeter
+
+	logOffset int64
+	logReadAt time.Time
+	isAlarmed atomic.Bool
 }
 
 // By default a full collection leaves some garbage in place, which a histogram counts as live.
@@ -83,32 +88,24 @@ func (s *server) request(subjectFor func(serverID string) string, body string, r
 	return err
 }
 
-var (
-	alarming = regexp.MustCompile(`OutOfMemoryError|LEAK:|\[FTL\]|^(Exception in|java\.lang\.)|\[ERR\].* (java\.lang\.|lost|corrupt)`)
-	// Restarts and elections cause these.
-	expectedError = regexp.MustCompile(`Error trying to connect (to route|as leafnode)|No INFO within first_info_timeout|` +
-		`(a publish was not stored|unable to keep the MQTT session in JetStream): .*` +
-		`(no answer on|did not answer in time|nobody answers|no stream takes|temporarily unavailable|there is no leader|leader of the stream has changed)`)
-	// churn deletes the MQTT streams of its own accounts while its sensor publishes.
-	deletedByChurn = regexp.MustCompile(`"sensor" - a publish was not stored: .*stream not found`)
-)
-
-func isTrouble(line string) bool {
-	return alarming.MatchString(line) ||
-		strings.Contains(line, "[ERR]") && !expectedError.MatchString(line) && !deletedByChurn.MatchString(line)
-}
-
-func (s *server) checkLog() error {
+// readLog passes on the whole lines that are new. One goroutine at a time calls it.
+func (s *server) readLog(into *timeline) error {
 	file, err := os.Open(s.deployment.path(s.name + ".log"))
 	if err != nil {
 		return err
 	}
 	defer file.Close()
-	lines := bufio.NewScanner(file)
-	for lines.Scan() {
-		if isTrouble(lines.Text()) {
-			return fmt.Errorf("%s", lines.Bytes())
+	begin := s.logReadAt
+	s.logReadAt = time.Now()
+	text, err := io.ReadAll(io.NewSectionReader(file, s.logOffset, math.MaxInt64-s.logOffset))
+	text = text[:bytes.LastIndexByte(text, '\n')+1]
+	s.logOffset += int64(len(text))
+	end := time.Now()
+	for line := range strings.Lines(string(text)) {
+		if alarming.MatchString(line) {
+			s.isAlarmed.Store(true)
 		}
+		into.addLine(s.name, strings.TrimSpace(line), begin, end)
 	}
-	return lines.Err()
+	return err
 }

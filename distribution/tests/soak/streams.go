@@ -205,7 +205,7 @@ func (f flow) audit(c *client, last uint64) error {
 			return err
 		}
 		if state := stream.CachedInfo().State; state.LastSeq != last || state.Msgs != kept {
-			return fmt.Errorf("it has %d messages up to %d, not %d up to %d", state.Msgs, state.LastSeq, kept, last)
+			return pending{fmt.Errorf("it has %d messages up to %d, not %d up to %d", state.Msgs, state.LastSeq, kept, last)}
 		}
 		return nil
 	})

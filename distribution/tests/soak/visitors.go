@@ -23,10 +23,15 @@ func (r *run) sendVisitors(load context.Context) error {
 			if err := receiveFrom(ctx, sender, c); err != nil || n%4 != 0 {
 				return err
 			}
+			const lifetime = 2 * time.Second
+			begin := time.Now()
 			consumer, err := c.CreateConsumer(ctx, pick(c.random, []string{"LIMITS", "MEMORY", "ARCHIVED", "KV_KEYS"}),
-				jetstream.ConsumerConfig{InactiveThreshold: 2 * time.Second})
-			if err == nil {
-				_, err = consumer.Next(jetstream.FetchMaxWait(time.Second))
+				jetstream.ConsumerConfig{InactiveThreshold: lifetime})
+			if err != nil {
+				return err
+			}
+			if _, err = consumer.Next(jetstream.FetchMaxWait(time.Second)); err != nil && time.Since(begin) > lifetime {
+				return pending{err} // the consumer has expired, as after a timeout
 			}
 			return err
 		})
