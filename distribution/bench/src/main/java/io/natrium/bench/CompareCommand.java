@@ -42,6 +42,7 @@ final class CompareCommand {
   private final Arguments given;
   private final PrintStream out;
   private final List<ModeRatio> ratios = new ArrayList<>();
+  private final List<String> notCompared = new ArrayList<>();
   private int bad;
 
   private CompareCommand(Arguments given, PrintStream out) {
@@ -112,6 +113,7 @@ final class CompareCommand {
     if (reference.cpuNanos() == 0 && reference.rate() == 0
         || natrium.cpuNanos() == 0 && natrium.rate() == 0) {
       out.println(String.format(Locale.ROOT, "%-13s not compared", mode));
+      notCompared.add(mode);
       return;
     }
     ratios.add(ModeRatio.of(mode, natrium, reference));
@@ -128,7 +130,10 @@ final class CompareCommand {
     if (given.has("markdown")) {
       Files.writeString(Path.of(given.required("markdown")), Table.markdown(ratios));
     }
-    List<String> behind = summary.fallenBehind(tolerance);
+    List<String> behind = new ArrayList<>(summary.fallenBehind(tolerance));
+    if (given.has("tolerance")) { // a server that stalls for a whole measurement has no ratio
+      notCompared.forEach(mode -> behind.add(mode + ": no figures"));
+    }
     behind.forEach(line -> out.println("FELL BEHIND " + line));
     return bad > 0 || !behind.isEmpty() ? 1 : 0;
   }

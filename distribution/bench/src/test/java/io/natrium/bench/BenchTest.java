@@ -89,12 +89,15 @@ class BenchTest {
             "1to1-16",
             "--rounds",
             "1",
+            "--tolerance",
+            "0.3",
             "--reference",
             "/bin/false {port}",
             "--natrium",
             "/bin/false {port}");
     assertEquals(1, status, said());
     assertTrue(said().contains("reference does not start"), said());
+    assertTrue(said().contains("FELL BEHIND 1to1-16: no figures"), said());
   }
 
   @Test
