@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"net/http"
@@ -14,6 +15,18 @@ import (
 func (r *run) sendVisitors(load context.Context) error {
 	sender := newClient("sender", []*server{r.leaf})
 	defer sender.close()
+	streams := []string{"LIMITS", "MEMORY", "ARCHIVED", "KV_KEYS"}
+	for _, name := range streams {
+		if err := sender.do(func(ctx context.Context) error {
+			_, err := sender.Stream(ctx, name)
+			if errors.Is(err, jetstream.ErrStreamNotFound) { // its workload is about to create it
+				return pending{err}
+			}
+			return err
+		}); err != nil {
+			return err
+		}
+	}
 	return repeat(load, 250*time.Millisecond, func(n uint64) error {
 		c := newClient(fmt.Sprint("visitor", n), r.all)
 		defer c.close()
@@ -25,7 +38,7 @@ func (r *run) sendVisitors(load context.Context) error {
 			}
 			const lifetime = 2 * time.Second
 			begin := time.Now()
-			consumer, err := c.CreateConsumer(ctx, pick(c.random, []string{"LIMITS", "MEMORY", "ARCHIVED", "KV_KEYS"}),
+			consumer, err := c.CreateConsumer(ctx, pick(c.random, streams),
 				jetstream.ConsumerConfig{InactiveThreshold: lifetime})
 			if err != nil {
 				return err
