@@ -23,7 +23,10 @@ PASSWORD = "a-password-that-is-long-enough"
 
 def nats(port: int, *words: str) -> str:
     login = ["--no-context", "--timeout", "30s", "-s", f"127.0.0.1:{port}", "--user", "app", "--password", PASSWORD]
-    return subprocess.check_output([os.environ.get("NATS_CLI", "nats"), *login, *words], text=True)
+    result = subprocess.run([os.environ.get("NATS_CLI", "nats"), *login, *words], text=True, capture_output=True, check=False)
+    if result.returncode:
+        sys.exit(result.stderr)
+    return result.stdout
 
 
 def figure(pattern: str, output: str) -> float:
