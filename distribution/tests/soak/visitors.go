@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"net/http"
@@ -14,6 +15,18 @@ import (
 func (r *run) sendVisitors(load context.Context) error {
 	sender := newClient("sender", []*server{r.leaf})
 	defer sender.close()
+	streams := []string{"LIMITS", "MEMORY", "ARCHIVED", "KV_KEYS"}
+	for _, name := range streams {
+		if err := sender.do(func(ctx context.Context) error {
+			_, err := sender.Stream(ctx, name)
+			if errors.Is(err, jetstream.ErrStreamNotFound) { // its workload is about to create it
+				return pending{err}
+			}
+			return err
+		}); err != nil {
+			return err
+		}
+	}
 	return repeat(load, 250*time.Millisecond, func(n uint64) error {
 		c := newClient(fmt.Sprint("visitor", n), r.all)
 		defer c.close()
@@ -23,10 +36,15 @@ func (r *run) sendVisitors(load context.Context) error {
 			if err := receiveFrom(ctx, sender, c); err != nil || n%4 != 0 {
 				return err
 			}
-			consumer, err := c.CreateConsumer(ctx, pick(c.random, []string{"LIMITS", "MEMORY", "ARCHIVED", "KV_KEYS"}),
-				jetstream.ConsumerConfig{InactiveThreshold: 2 * time.Second})
-			if err == nil {
-				_, err = consumer.Next(jetstream.FetchMaxWait(time.Second))
+			const lifetime = 2 * time.Second
+			begin := time.Now()
+			consumer, err := c.CreateConsumer(ctx, pick(c.random, streams),
+				jetstream.ConsumerConfig{InactiveThreshold: lifetime})
+			if err != nil {
+				return err
+			}
+			if _, err = consumer.Next(jetstream.FetchMaxWait(time.Second)); err != nil && time.Since(begin) > lifetime {
+				return pending{err} // the consumer has expired, as after a timeout
 			}
 			return err
 		})
