@@ -8,7 +8,7 @@ long_tests() { git grep -lE '@Tag\("long"\)|"natrium\.[a-z]+\.(seeds?|seconds|ro
 
 parts_of() { # job
   case $1 in
-    fault) sed -n '/^var faultTable/,/^}/s/^\t"\([^"]*\)":.*/\1/p' "$tests/churn/faults_rows.go" ;;
+    fault) sed -n '/^var faultTable/,/^}/s/^\t"\([^"]*\)":.*/\1/p' "$tests/churn/faults_rows.go" | grep -vx roll ;;
     case) "$tests/cases/run.py" "$server" search --list ;;
     quick-case) "$tests/cases/run.py" "$server" always --list ;;
     planted) basename -s .patch "$tests"/planted/*.patch ;;

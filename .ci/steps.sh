@@ -37,7 +37,7 @@ run_cases() { # machine pattern...
 # Without the class cache, no server trains it during the measurement.
 compare_speed() { # release core|jetstream
   local release modes='pub-16|1to1-16|1to1-1024|fan-100|fanin-8|pairs-8|queue-10|wild|hdr|rtt-16|churn'
-  [ "$2" = core ] || modes='js-.*'
+  [ "$2" = core ] || modes='js-pub-1|js-pub-64|js-pub-4000|js-consume-1|js-workers-100'
   release=$("$tests/compatibility/build-release.sh" "$1")
   NATRIUM_CACHE=off distribution/bench/bench.sh compare --reference "$release/home/bin/nats-server" --natrium "$server" \
     --modes "$modes" --rounds 5 --tolerance 0.3

@@ -50,7 +50,7 @@ provide() { # tool...
   for tool in "$@"; do
     ! command -v "$tool" >/dev/null || continue
     case $tool in
-      strace | curl | unzip | openssl | wrk | jq | zip | zsh) from_debian "$tool" ;;
+      strace | curl | unzip | openssl | jq | zip | zsh) from_debian "$tool" ;;
       chromium) [ -n "${CHROMIUM:-}" ] || from_debian chromium ;;
       mvn) from_debian maven ;;
       python3) from_debian python3-venv ;;
