@@ -80,7 +80,7 @@ run_job() { # name@machine=seed
   machine=${machine%=*} jobs=$(all_jobs)
   export TMPDIR=$CI_EVIDENCE # the stores and logs that a failed tester keeps
   use_jdk 25
-  eval "$(awk -v name="$name" '$1 == name { $1 = $2 = $3 = $4 = ""; print }' <<<"$jobs")"
+  (eval "$(awk -v name="$name" '$1 == name { $1 = $2 = $3 = $4 = ""; print }' <<<"$jobs")")
 }
 
 # The commands of jobs.txt.
