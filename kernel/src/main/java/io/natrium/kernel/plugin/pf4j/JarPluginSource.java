@@ -201,7 +201,8 @@ public final class JarPluginSource implements PluginSource {
         throw new PluginRefused(
             path
                 + " can be written by every user of this machine, so anybody could run code in the"
-                + " server; take the right away with chmod o-w");
+                + " server; take the right away with chmod o-w. Where chmod has no effect, as under"
+                + " /mnt/c in WSL, move the installation to another file system");
       }
     } catch (IOException e) {
       throw new PluginRefused(path + " cannot be read: " + e);

@@ -98,6 +98,8 @@ class RefusedPluginTest {
     Files.setPosixFilePermissions(jar, PosixFilePermissions.fromString("rw-r--r--"));
     Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxrwxrwx"));
     assertRefusal("can be written by every user");
+    assertRefusal("chmod o-w. Where chmod has no effect");
+    assertRefusal("move the installation to another file system");
   }
 
   @Test
