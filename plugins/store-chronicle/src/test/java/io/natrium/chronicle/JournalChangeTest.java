@@ -3,6 +3,7 @@ package io.natrium.chronicle;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.natrium.jetstream.JetStreamPlugin;
 import io.natrium.junit.contract.PluginJar;
@@ -16,9 +17,12 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The plugin comes to a server whose streams are in plain files, and goes again. */
@@ -63,18 +67,45 @@ class JournalChangeTest {
 
   @Test
   void keepsStreamsWhereTheyAreAndWritesOnInTheOtherWay() throws Exception {
+    Optional<String> flaw = FileSystemProbe.flaw(store);
+    assumeTrue(flaw.isEmpty(), () -> "the default journal is \"file\" here: " + flaw.get());
+    try (NatsServer server = start("")) {
+      changeThereAndBack(server, chronicleJar());
+    }
+  }
+
+  @Test
+  @DisabledOnOs(value = OS.WINDOWS, disabledReason = "Windows does not shorten a mapped file")
+  void changesToANamedJournalOnEveryFileSystem() throws Exception {
+    Path jar = chronicleJar(); // a server does not start without the journal that it names
+    try (NatsServer server = start("journal: chronicle")) {
+      check(server.unloadPlugin("store-chronicle", PATIENCE).join());
+      changeThereAndBack(server, jar);
+    }
+  }
+
+  private NatsServer start(String option) throws IOException {
     PluginJar.of("jetstream", JetStreamPlugin.class)
         .libraryOf(JournalLog.class)
         .libraryOf(ReplicatedLog.class)
         .write(plugins, "jetstream.jar");
-    try (NatsServer server =
-            NatsServer.builder()
-                .configText("jetstream { store_dir: \"" + store + "\", file_shards: 2 }")
-                .withoutListener()
-                .pluginsDirectory(plugins)
-                .build()
-                .start();
-        InternalClient client = server.client("$G")) {
+    return NatsServer.builder()
+        .configText("jetstream { store_dir: '%s', file_shards: 2, %s }".formatted(store, option))
+        .withoutListener()
+        .pluginsDirectory(plugins)
+        .build()
+        .start();
+  }
+
+  private Path chronicleJar() throws IOException {
+    return PluginJar.of("store-chronicle", ChroniclePlugin.class)
+        .libraryOf(ApiPrefix.class)
+        .libraries("chronicle-", "posix-")
+        .write(plugins, "chronicle.jar");
+  }
+
+  private void changeThereAndBack(NatsServer server, Path jar) throws Exception {
+    try (InternalClient client = server.client("$G")) {
       ask(
           client,
           "$JS.API.STREAM.CREATE.ORDERS",
@@ -82,11 +113,6 @@ class JournalChangeTest {
       ask(client, "$JS.API.STREAM.CREATE.OTHER", "{\"name\":\"OTHER\"}"); // in the second shard
       publish(client, 1, 20);
       assertEquals(0, files(".cq4"));
-      Path jar =
-          PluginJar.of("store-chronicle", ChroniclePlugin.class)
-              .libraryOf(ApiPrefix.class)
-              .libraries("chronicle-", "posix-")
-              .write(plugins, "chronicle.jar");
       check(server.loadPlugin(jar).join());
       publish(client, 21, 40);
       assertEquals(2, files(".cq4"));
