@@ -59,8 +59,8 @@ class TestedConfigurationTest {
   @Test
   void shouldRefuseFilesInFoldersThatAreNotThere(@TempDir Path folder) {
     for (String key : new String[] {"pid_file", "log_file"}) {
-      assertDoesNotThrow(server(key + ": \"" + folder.resolve("file") + '"')::test);
-      String lost = key + ": \"" + folder.resolve("missing/file") + '"';
+      assertDoesNotThrow(server(key + ": '" + folder.resolve("file") + "'")::test);
+      String lost = key + ": '" + folder.resolve("missing/file") + "'";
       String message = assertThrows(ConfigRejectedException.class, server(lost)::test).getMessage();
       assertTrue(message.contains("there is no folder " + folder.resolve("missing")), message);
     }

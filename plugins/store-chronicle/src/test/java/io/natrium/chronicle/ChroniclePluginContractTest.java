@@ -28,7 +28,7 @@ class ChroniclePluginContractTest extends PluginContractTest {
 
   @Override
   protected String configuration() {
-    return "jetstream { store_dir: \"" + store + "\" }\n";
+    return "jetstream { store_dir: '" + store + "' }\n";
   }
 
   @Override

@@ -230,7 +230,7 @@ public final class Authority {
     Path key =
         Files.writeString(
             folder.resolve(name + ".key"), pem(new JcaPKCS8Generator(issued.key(), null)));
-    return "cert_file: \"" + certificate + "\"\nkey_file: \"" + key + "\"\n";
+    return "cert_file: '" + certificate + "'\nkey_file: '" + key + "'\n";
   }
 
   private static String pem(Object object) throws IOException {

@@ -11,6 +11,7 @@ import io.natrium.kernel.plugin.pf4j.JarPluginSource;
 import io.natrium.kernel.plugin.source.PluginRefused;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
@@ -331,10 +332,10 @@ class JarPluginsTest {
         SourceJar.of(
                 "alpha",
                 "throw new IllegalStateException("
-                    + "Entry.class.getProtectionDomain().getCodeSource().getLocation().getPath());")
+                    + "Entry.class.getProtectionDomain().getCodeSource().getLocation().toString());")
             .write(directory, "alpha.jar");
     kit.jars(directory).start();
-    Path copy = Path.of(kit.plugin("alpha").reason());
+    Path copy = Path.of(URI.create(kit.plugin("alpha").reason()));
     assertFalse(copy.equals(jar), "the jar itself is not opened");
     assertTrue(Files.exists(copy));
     kit.close();

@@ -12,6 +12,7 @@ import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.URI;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Files;
@@ -26,6 +27,8 @@ import java.util.zip.ZipInputStream;
 import java.util.zip.ZipOutputStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Plugins as PF4J's guide has them written. None is compiled with its annotation processor. */
@@ -247,14 +250,15 @@ class Pf4jPluginsTest {
   }
 
   @Test
+  @DisabledOnOs(value = OS.WINDOWS, disabledReason = "deletes an open jar")
   void rollsBackAZipWhoseCopiesWereDeleted() throws IOException {
     start(
         zip(
             layout(
                 LOCK.replace(
                     "{}",
-                    "{{ note(Base.class.getProtectionDomain().getCodeSource().getLocation().getPath()); }}"))));
-    Files.delete(Path.of(System.getProperty(EVENTS)));
+                    "{{ note(Base.class.getProtectionDomain().getCodeSource().getLocation().toString()); }}"))));
+    Files.delete(Path.of(URI.create(System.getProperty(EVENTS))));
     assertOutlives(zipWith("lib/base.jar", zip(Map.of())), "is back");
   }
 

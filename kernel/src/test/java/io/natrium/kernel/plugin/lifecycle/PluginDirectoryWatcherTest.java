@@ -13,6 +13,8 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The watcher, polled by hand. */
@@ -64,6 +66,9 @@ class PluginDirectoryWatcherTest {
   }
 
   @Test
+  @DisabledOnOs(
+      value = OS.WINDOWS,
+      disabledReason = "Windows has no file keys, which tell a mount point from the mount")
   void shouldKeepPluginsWhileTheirDirectoryIsAway(@TempDir Path elsewhere) throws Exception {
     Path jar = SourceJar.of("alpha", "").write(directory, "a.jar");
     settle();
@@ -110,6 +115,7 @@ class PluginDirectoryWatcherTest {
   }
 
   @Test
+  @DisabledOnOs(value = OS.WINDOWS, disabledReason = "deletes an open jar")
   void shouldServeClassesAndResourcesOfAJarWhoseFilesAreGone() throws Exception {
     String start =
         """

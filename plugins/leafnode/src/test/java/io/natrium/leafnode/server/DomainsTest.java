@@ -31,7 +31,7 @@ class DomainsTest {
 
   private EmbeddedServer start(String domain, String leafnodes) throws IOException {
     return servers.start(
-        "jetstream { domain: %s, store_dir: \"%s\" }".formatted(domain, folder.resolve(domain)),
+        "jetstream { domain: %s, store_dir: '%s' }".formatted(domain, folder.resolve(domain)),
         leafnodes);
   }
 
@@ -65,7 +65,7 @@ class DomainsTest {
     EmbeddedServer again = start("hub", LISTEN);
     servers.reload(
         leaf,
-        "jetstream { domain: site, store_dir: \"%s\" }".formatted(folder.resolve("site")),
+        "jetstream { domain: site, store_dir: '%s' }".formatted(folder.resolve("site")),
         remote(again, ""));
     servers.settle(site, servers.client(again));
     assertEquals(List.of("READINGS"), ask(site, "$JS.API.STREAM.NAMES", "").texts("streams"));
@@ -104,7 +104,7 @@ class DomainsTest {
   private void assertCopies(String replies) throws IOException {
     String config =
         """
-        jetstream { domain: hub, store_dir: "%s" }
+        jetstream { domain: hub, store_dir: '%s' }
         no_auth_user: a
         accounts { A { jetstream: on, users: [{user: a, password: a}, {user: site, password: site, permissions: {
           publish: ["mark.*", "%s", "$JS.S.*"], subscribe: ["$JS.site.API.CONSUMER.>", "$JS.FC.>"] }}] } }

@@ -60,7 +60,7 @@ class LeafLinkTest {
     Authority authority = Authority.create("sites");
     String own = Authority.write(folder, "hub", authority.issue("hub", "localhost"));
     String tls =
-        "tls { ca_file: \"%s\", timeout: 30, handshake_first: true }\n"
+        "tls { ca_file: '%s', timeout: 30, handshake_first: true }\n"
             .formatted(authority.write(folder, "ca"));
     EmbeddedServer hub =
         servers.start(

@@ -206,7 +206,7 @@ class HttpConnectionTest {
   void shouldEncryptWithTheCertificatesOfTheServer(@TempDir Path folder) throws Exception {
     Certificates.install("ec", folder);
     String tls =
-        "tls { cert_file: \"%s\", key_file: \"%s\", verify: false, timeout: 30 }\n"
+        "tls { cert_file: '%s', key_file: '%s', verify: false, timeout: 30 }\n"
             .formatted(folder.resolve("cert.pem"), folder.resolve("key.pem"));
     Path file = Files.writeString(folder.resolve("a.conf"), "port: -1\nhttps_port: -1\n" + tls);
     try (EmbeddedServer server = start(Files.readString(file))) {

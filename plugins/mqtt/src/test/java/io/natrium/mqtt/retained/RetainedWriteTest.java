@@ -31,7 +31,7 @@ class RetainedWriteTest {
   static void start(@TempDir Path store) {
     server =
         EmbeddedServer.start(
-            "jetstream { store_dir: \"%s\" }".formatted(store),
+            "jetstream { store_dir: '%s' }".formatted(store),
             more -> more.plugin("jetstream", new JetStreamPlugin()));
     client = server.server().client("$G");
     api =

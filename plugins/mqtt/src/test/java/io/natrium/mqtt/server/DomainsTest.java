@@ -22,7 +22,7 @@ class DomainsTest {
 
   private MqttServer start(String domain, String block) {
     return MqttServer.start(
-        store, block, "jetstream { store_dir: \"%s\", domain: %s }".formatted(store, domain));
+        store, block, "jetstream { store_dir: '%s', domain: %s }".formatted(store, domain));
   }
 
   @Test

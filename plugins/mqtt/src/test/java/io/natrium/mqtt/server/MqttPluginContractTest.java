@@ -36,9 +36,9 @@ class MqttPluginContractTest extends PluginContractTest {
   private String block(String fields) {
     return "mqtt { "
         + fields
-        + " }\njetstream { store_dir: \""
+        + " }\njetstream { store_dir: '"
         + folder().resolve("store")
-        + "\" }\n";
+        + "' }\n";
   }
 
   @Override

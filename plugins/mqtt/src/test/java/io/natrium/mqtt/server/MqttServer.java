@@ -57,7 +57,7 @@ final class MqttServer implements AutoCloseable {
 
   private static Path write(Path store, String block, String rest) {
     String config =
-        "listen: \"127.0.0.1:-1\"\njetstream { store_dir: \"%s\" }\nmqtt {\nlisten: \"127.0.0.1:-1\"\n%s\n}\n%s\n";
+        "listen: \"127.0.0.1:-1\"\njetstream { store_dir: '%s' }\nmqtt {\nlisten: \"127.0.0.1:-1\"\n%s\n}\n%s\n";
     try {
       return Files.writeString(
           store.resolve("server.conf"), config.formatted(store, PATIENT + block, rest));

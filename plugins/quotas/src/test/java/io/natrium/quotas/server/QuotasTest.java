@@ -206,7 +206,7 @@ class QuotasTest {
 
   @Test
   void refusesWhatFullStreamsWouldStoreUntilThereIsRoom() throws Exception {
-    more = "jetstream { store_dir: \"" + folder + "\" }";
+    more = "jetstream { store_dir: '" + folder + "' }";
     start(REFUSE, "{user: \"*\", streams: \"OF_{{name}}\", stored_messages: 3}");
     ask(
         "A",
@@ -232,7 +232,7 @@ class QuotasTest {
 
   @Test
   void measuresStreamsBesideASubscriberThatAnswersFirst() throws IOException {
-    more = "jetstream { store_dir: \"" + folder + "\" }";
+    more = "jetstream { store_dir: '" + folder + "' }";
     start(REFUSE, "{account: A, stored_messages: 3}");
     ask("A", "$JS.API.STREAM.CREATE.S", "{'name':'S','storage':'memory'}");
     Bystander.answer(server.server().client("A"), ">");

@@ -47,7 +47,7 @@ class EncryptedTest {
 
   private NatsServer start(String moreOfTls) throws IOException {
     String tls =
-        "tls {\n cert_file: \"%s\"\n key_file: \"%s\"\n %s\n}"
+        "tls {\n cert_file: '%s'\n key_file: '%s'\n %s\n}"
             .formatted(folder.resolve("cert.pem"), folder.resolve("key.pem"), moreOfTls);
     Path file = folder.resolve("server.conf");
     Files.writeString(
@@ -152,7 +152,7 @@ class EncryptedTest {
 
   @Test
   void shouldAskForCertificatesOfClientsIfConfigured() throws Exception {
-    try (NatsServer server = start("verify: true\n ca_file: \"" + folder.resolve("ca.pem") + '"')) {
+    try (NatsServer server = start("verify: true\n ca_file: '" + folder.resolve("ca.pem") + "'")) {
       JdkSocket known = open(server, Certificates.withClientCertificate());
       known.send("CONNECT {\"verbose\":false}\r\n");
       exchange(known, "a");

@@ -26,7 +26,7 @@ class FileAuthPluginContractIT extends PluginContractTest {
 
   @Override
   protected String configuration() {
-    return block("file: \"" + users + "\"");
+    return block("file: '" + users + "'");
   }
 
   @Override
@@ -47,7 +47,7 @@ class FileAuthPluginContractIT extends PluginContractTest {
   @Override
   protected List<String> refusedReloads() {
     return List.of(
-        block("file: \"" + folder().resolve("missing") + "\""),
-        block("file: \"" + users + "\", refresh: \"7s\""));
+        block("file: '" + folder().resolve("missing") + "'"),
+        block("file: '" + users + "', refresh: \"7s\""));
   }
 }

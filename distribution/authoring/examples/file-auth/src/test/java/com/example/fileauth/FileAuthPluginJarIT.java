@@ -39,7 +39,7 @@ class FileAuthPluginJarIT {
         LockSupport.parkNanos(10_000_000); // the test has a time limit
       }
       assertEquals(Login.ADMITTED, Login.answer(server, "alice", "blunder"));
-      Files.writeString(config, "plugins { file-auth { file: \"" + users + "\", refresh: 3s } }");
+      Files.writeString(config, "plugins { file-auth { file: '" + users + "', refresh: 3s } }");
       server.reload();
       assertEquals(Login.ADMITTED, Login.answer(server, "alice", "wonder"));
       assertEquals(Login.REFUSED, Login.answer(server, "alice", "blunder"));

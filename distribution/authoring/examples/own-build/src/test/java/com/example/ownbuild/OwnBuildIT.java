@@ -57,7 +57,7 @@ class OwnBuildIT {
   }
 
   @Test
-  @DisabledOnOs(OS.WINDOWS)
+  @DisabledOnOs(value = OS.WINDOWS, disabledReason = "runs a shell script")
   void hasTheStoreCommands() throws Exception {
     Process command =
         new ProcessBuilder("sh", SERVER.resolve("bin/my-server").toString(), "store").start();

@@ -14,7 +14,7 @@ class UnixSocketPluginContractIT extends PluginContractTest {
 
   @Override
   protected String configuration() {
-    return block("path: \"" + folder().resolve("s") + "\"");
+    return block("path: '" + folder().resolve("s") + "'");
   }
 
   @Override
@@ -37,6 +37,6 @@ class UnixSocketPluginContractIT extends PluginContractTest {
 
   @Override
   protected List<String> refusedReloads() {
-    return List.of("", block("path: \"" + folder().resolve("t") + "\""));
+    return List.of("", block("path: '" + folder().resolve("t") + "'"));
   }
 }

@@ -40,7 +40,7 @@ class UnixSocketPluginJarIT {
         LockSupport.parkNanos(10_000_000); // the test has a time limit
       }
       assertFalse(Files.exists(path));
-      Files.writeString(config, "plugins { unix-socket { path: \"" + path + "\" } }");
+      Files.writeString(config, "plugins { unix-socket { path: '" + path + "' } }");
       server.reload();
       try (Peer peer = new Peer(path)) {
         peer.echo("here");

@@ -26,19 +26,24 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 
 @Timeout(60)
 class UnixSocketPluginTest {
 
   private static final int MEGABYTE = 1 << 20;
 
-  private final ServerUnderTest server =
-      ServerUnderTest.with(
-              "max_pending: 64MB, plugins { unix-socket { path: \"${SERVER_DIR}/s\", permissions:"
-                  + " \"rw-------\" } }")
-          .plugin("unix-socket", UnixSocketPlugin::new)
-          .withoutListener();
+  private final ServerUnderTest server = serverWith("");
   private final Path path = server.directory().resolve("s");
+
+  private static ServerUnderTest serverWith(String option) {
+    return ServerUnderTest.with(
+            "max_pending: 64MB, plugins { unix-socket { path: \"${SERVER_DIR}/s\", %s } }"
+                .formatted(option))
+        .plugin("unix-socket", UnixSocketPlugin::new)
+        .withoutListener();
+  }
 
   @AfterEach
   void stop() {
@@ -59,9 +64,14 @@ class UnixSocketPluginTest {
   }
 
   @Test
+  @DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs POSIX permissions")
   void isForTheUserOfTheServerOnlyIfSoConfigured() throws Exception {
-    server.start();
-    assertEquals("rw-------", PosixFilePermissions.toString(Files.getPosixFilePermissions(path)));
+    try (ServerUnderTest guarded = serverWith("permissions: \"rw-------\"")) {
+      guarded.start();
+      Path socket = guarded.directory().resolve("s");
+      assertEquals(
+          "rw-------", PosixFilePermissions.toString(Files.getPosixFilePermissions(socket)));
+    }
   }
 
   @Test

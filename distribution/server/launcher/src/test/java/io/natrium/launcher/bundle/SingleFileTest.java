@@ -23,7 +23,7 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The script of a single file, around an installation whose server only waits for its input. */
-@EnabledOnOs(OS.LINUX)
+@EnabledOnOs(value = OS.LINUX, disabledReason = "the single file runs only on Linux")
 @Timeout(120)
 class SingleFileTest {
 

@@ -17,6 +17,8 @@ import java.util.jar.Manifest;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The plugins that stand on the class path. */
@@ -66,6 +68,9 @@ class PluginCopiesTest {
   }
 
   @Test
+  @DisabledOnOs(
+      value = OS.WINDOWS,
+      disabledReason = "deletes an open lock file; Windows has no class cache")
   void goWhenNoArchiveNeedsThem() throws IOException {
     for (String archive : Set.of("1.aot", "2.aot", "3.aot")) {
       new PluginCopies(caches.resolve(archive), "3 ab 7").make(plugins);

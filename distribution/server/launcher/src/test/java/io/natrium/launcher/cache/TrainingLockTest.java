@@ -49,7 +49,7 @@ class TrainingLockTest {
   }
 
   @Test
-  @DisabledOnOs(OS.WINDOWS)
+  @DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs /bin/sh")
   void lastsAsLongAsItsTraining() throws Exception {
     TrainingLock lock = TrainingLock.beside(folder.resolve("a.jsa"));
     Process training =

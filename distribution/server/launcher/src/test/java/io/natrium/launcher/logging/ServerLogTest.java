@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.Logger;
@@ -31,6 +32,13 @@ class ServerLogTest {
   private final Logger library = loggers.getLogger("org.example.Library");
 
   @TempDir private Path folder;
+
+  /** Windows does not delete a folder with an open file. */
+  @AfterEach
+  void closeTheFile() throws IOException {
+    log.configure(
+        new LoggingOptions("", 0, 0, false, "", false, false, false, false, false, false, false));
+  }
 
   @Test
   void writesTheLinesOfTheReference() throws Exception {

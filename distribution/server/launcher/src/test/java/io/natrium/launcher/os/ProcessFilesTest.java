@@ -60,8 +60,9 @@ class ProcessFilesTest {
   void failsWhereItMayNotWrite(@TempDir Path folder) {
     String missing = folder.resolve("missing").toString();
     assertThrows(IOException.class, () -> files.writePorts(missing, PORTS));
-    IOException failure = assertThrows(IOException.class, () -> files.writePid(missing + "/pid"));
-    assertEquals("open " + missing + "/pid: no such file or directory", failure.getMessage());
+    String pidFile = Path.of(missing, "pid").toString();
+    IOException failure = assertThrows(IOException.class, () -> files.writePid(pidFile));
+    assertEquals("open " + pidFile + ": no such file or directory", failure.getMessage());
   }
 
   private static long count(Path folder) throws IOException {

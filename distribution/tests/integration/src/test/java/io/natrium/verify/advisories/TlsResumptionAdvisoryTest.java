@@ -58,9 +58,9 @@ class TlsResumptionAdvisoryTest {
   private String tls(Authority trusted, String name) throws IOException {
     return "tls { timeout: 30\n"
         + Authority.write(folder, "server", shownByServer)
-        + "ca_file: \""
+        + "ca_file: '"
         + trusted.write(folder, name)
-        + "\"\nverify: true\n}\n";
+        + "'\nverify: true\n}\n";
   }
 
   private void start(String tcp, String web) throws IOException {

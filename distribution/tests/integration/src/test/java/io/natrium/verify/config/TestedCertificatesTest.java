@@ -34,7 +34,7 @@ class TestedCertificatesTest {
   }
 
   private String tls(String certificate, String key, String more) {
-    return "tls { cert_file: \"%s\", key_file: \"%s\"%s }"
+    return "tls { cert_file: '%s', key_file: '%s'%s }"
         .formatted(folder.resolve(certificate), folder.resolve(key), more);
   }
 

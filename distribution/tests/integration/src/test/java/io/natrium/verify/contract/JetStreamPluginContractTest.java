@@ -31,7 +31,7 @@ class JetStreamPluginContractTest extends PluginContractTest {
 
   @Override
   protected String configuration() {
-    return "jetstream { store_dir: \"" + folder().resolve("store") + "\" }\n";
+    return "jetstream { store_dir: '" + folder().resolve("store") + "' }\n";
   }
 
   @Override

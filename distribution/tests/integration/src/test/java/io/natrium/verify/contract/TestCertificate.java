@@ -20,7 +20,7 @@ final class TestCertificate {
 
   /** The fields {@code cert_file} and {@code key_file}, with the files written to a folder. */
   static String fields(Path folder) {
-    return "cert_file: \"%s\", key_file: \"%s\""
+    return "cert_file: '%s', key_file: '%s'"
         .formatted(file(folder, CERTIFICATE), file(folder, "ec-key.pem"));
   }
 

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.function.ThrowingConsumer;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The commands of the documentation name flags, files, modules and profiles that exist. */
-@DisabledOnOs(OS.WINDOWS)
+@DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs sh")
 class ShellSnippetsTest {
   private static final String SERVER = "(?:\\S*/)?(?:nats-server|natrium)";
   private static final String SCRIPT = "distribution/\\S+\\.(?:sh|py)";

@@ -134,7 +134,7 @@ class FirstVerbTest {
   static void start() throws IOException {
     folder = Files.createTempDirectory("gate");
     for (Mode mode : Mode.values()) {
-      String unix = "plugins { unix-socket { path: \"" + socket(mode) + "\" } }\n";
+      String unix = "plugins { unix-socket { path: '" + socket(mode) + "' } }\n";
       String websocket = "websocket { listen: \"127.0.0.1:-1\", no_tls: true }\n";
       CLEAR.put(mode, start(mode.config + websocket + unix));
       ENCRYPTED.put(mode, start(mode.config + tls()));
@@ -146,7 +146,7 @@ class FirstVerbTest {
   }
 
   private static String tls() throws IOException {
-    return "tls { timeout: 30, cert_file: \"%s\", key_file: \"%s\" }\n"
+    return "tls { timeout: 30, cert_file: '%s', key_file: '%s' }\n"
         .formatted(resource("ec-cert.pem"), resource("ec-key.pem"));
   }
 

@@ -172,7 +172,7 @@ class LeavingTransportTest {
       }
     }
     String tls =
-        "tls { cert_file: \"%s\", key_file: \"%s\", timeout: 30 }\n"
+        "tls { cert_file: '%s', key_file: '%s', timeout: 30 }\n"
             .formatted(directory.resolve("ec-cert.pem"), directory.resolve("ec-key.pem"));
     try (NatsServer server = start(tls)) {
       replaceTransport(server);

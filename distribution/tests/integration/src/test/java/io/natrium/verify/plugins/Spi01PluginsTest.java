@@ -66,8 +66,8 @@ class Spi01PluginsTest {
         plugins {
           time-service { subject: clock, zone: "-03:00" }
           stamp { subjects: stamped }
-          file-auth { file: "%s" }
-          unix-socket { path: "%s" }
+          file-auth { file: '%s' }
+          unix-socket { path: '%s' }
         }
         """
             .formatted(Files.writeString(folder.resolve("users"), ALICE), socket);
@@ -194,9 +194,9 @@ class Spi01PluginsTest {
     return builder(
         """
         listen: "127.0.0.1:-1"
-        store_dir: "%1$s"
+        store_dir: '%1$s'
         authorization { timeout: 30 }
-        tls { cert_file: "%1$s/cert.pem", key_file: "%1$s/key.pem", ca_file: "%1$s/cert.pem", verify_and_map: true }
+        tls { cert_file: '%1$s/cert.pem', key_file: '%1$s/key.pem', ca_file: '%1$s/cert.pem', verify_and_map: true }
         accounts { SYS { users: [{ user: browser, allowed_connection_types: [WEBSOCKET] }] } }
         system_account: SYS
         """

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** {@code natrium bundle} of the packaged builds. Linking a runtime takes too long for here. */
 @EnabledIf("io.natrium.verify.process.EdgeBuildTest#isPackaged")
-@DisabledOnOs(OS.WINDOWS)
+@DisabledOnOs(value = OS.WINDOWS, disabledReason = "bundles are made and started by shell scripts")
 @Timeout(180)
 class BundleTest {
 

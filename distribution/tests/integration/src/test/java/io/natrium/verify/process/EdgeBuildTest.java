@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The packaged edge build, with its optional plugins moved into {@code lib}. */
 @EnabledIf("isPackaged")
-@DisabledOnOs(OS.WINDOWS)
+@DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs the start script and signals")
 @Timeout(120)
 class EdgeBuildTest {
 

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 @EnabledIf("io.natrium.verify.process.ServerUnderTest#isPackaged")
-@DisabledOnOs(OS.WINDOWS)
+@DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs the start script and signals")
 class ProgramTest {
   private static final String LOCAL = "127.0.0.1";
 

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** What clients may send to a server whose heap is smaller than all of it. */
 @EnabledIf("io.natrium.verify.process.ServerUnderTest#isPackaged")
-@DisabledOnOs(OS.WINDOWS)
+@DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs the start script")
 @Timeout(120)
 class SmallHeapTest {
 
@@ -92,7 +92,7 @@ class SmallHeapTest {
     Path config = folder.resolve("mqtt.conf");
     Files.writeString(
         config,
-        "server_name: small, jetstream { store_dir: \"%s\" }, mqtt { listen: \"127.0.0.1:-1\" }"
+        "server_name: small, jetstream { store_dir: '%s' }, mqtt { listen: \"127.0.0.1:-1\" }"
             .formatted(folder.resolve("store")));
     start("-c", config.toString());
     String listening = server.awaitLine("Listening for MQTT clients on ");

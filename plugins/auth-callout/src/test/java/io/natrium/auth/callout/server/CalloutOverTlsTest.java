@@ -67,9 +67,9 @@ class CalloutOverTlsTest {
     String tls =
         "tls { timeout: 30\n"
             + Authority.write(folder, "server", root.issue("server", "127.0.0.1"))
-            + "ca_file: \""
+            + "ca_file: '"
             + root.write(folder, "ca")
-            + "\"\n"
+            + "'\n"
             + verify
             + "\n}\n";
     server =

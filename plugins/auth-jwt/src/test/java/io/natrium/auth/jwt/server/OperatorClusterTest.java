@@ -106,8 +106,8 @@ class OperatorClusterTest {
   void shouldGetTokensFromOtherServers(String resolver, @TempDir Path first, @TempDir Path second)
       throws IOException {
     int port = ReservedPorts.next();
-    String full = "{ type: full, dir: \"" + first + "\" }";
-    String other = "{ " + resolver + ", dir: \"" + second + "\" }";
+    String full = "{ type: full, dir: '" + first + "' }";
+    String other = "{ " + resolver + ", dir: '" + second + "' }";
     TokenKey user = TokenKey.user();
     try (NatsServer one = start(full, listen(port), SYSTEM, EARLY);
         NatsServer two = start(other, routeTo(port), SYSTEM)) {

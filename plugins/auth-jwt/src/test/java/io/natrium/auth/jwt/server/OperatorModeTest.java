@@ -47,8 +47,8 @@ class OperatorModeTest {
                 listen: "127.0.0.1:-1"
                 operator: "%s"
                 authorization { timeout: 30 }
-                jetstream { store_dir: "%2$s/store" }
-                resolver { type: full, dir: "%s", allow_delete: true }
+                jetstream { store_dir: '%2$s/store' }
+                resolver { type: full, dir: '%s', allow_delete: true }
                 resolver_preload { %s: "%s" }
                 """
                     .formatted(

@@ -105,7 +105,7 @@ class CertificatesTest {
   void shouldAskForClientCertificatesFromAReloadOn() throws Exception {
     server = TlsServer.start(folder, tls(first, ""));
     shown();
-    String verifying = "verify: true\nca_file: \"" + folder.resolve("ca.pem") + '"';
+    String verifying = "verify: true\nca_file: '" + folder.resolve("ca.pem") + "'";
     server.reload(tls(first, verifying));
     try (TlsPeer none = TlsPeer.connect(server.port())) {
       none.line();
@@ -121,7 +121,7 @@ class CertificatesTest {
   void shouldCheckACertificateOnlyIfThereIsOneWhereItIsOptional() throws Exception {
     server =
         TlsServer.start(
-            folder, tls(first, "verify: optional\nca_file: \"" + folder.resolve("ca.pem") + '"'));
+            folder, tls(first, "verify: optional\nca_file: '" + folder.resolve("ca.pem") + "'"));
     SSLContext known = authority.client(authority.issue("client"));
     // By its name it is the one that the server trusts, else the client would keep its certificate.
     Authority foreign = Authority.create("authority");
@@ -160,9 +160,9 @@ class CertificatesTest {
   }
 
   private String pins(String... digests) {
-    return "verify: true\nca_file: \""
+    return "verify: true\nca_file: '"
         + folder.resolve("ca.pem")
-        + "\"\npinned_certs: [\""
+        + "'\npinned_certs: [\""
         + String.join("\", \"", digests)
         + "\"]";
   }
@@ -192,7 +192,7 @@ class CertificatesTest {
 
   @Test
   void shouldNotLetAnEndedCertificateBackByAFormerSession() throws Exception {
-    String verifying = "verify: true\nca_file: \"" + folder.resolve("ca.pem") + '"';
+    String verifying = "verify: true\nca_file: '" + folder.resolve("ca.pem") + "'";
     server = TlsServer.start(folder, tls(first, verifying));
     // The first handshake of a JVM may take longer than the certificate lasts.
     assertTrue(admits(authority.client(authority.issue("lasting"))));

@@ -69,16 +69,16 @@ class OcspPeerTest {
   private String tls(String inBlock) throws Exception {
     return "tls {\n"
         + Authority.write(folder, "server", authority.issue("server", "127.0.0.1"))
-        + "ca_file: \""
+        + "ca_file: '"
         + folder.resolve("ca.pem")
-        + "\"\nverify: true\ntimeout: 10\n"
+        + "'\nverify: true\ntimeout: 10\n"
         + inBlock
         + "\n}\n"
         + cache;
   }
 
   private void keeping(String options) {
-    cache = "ocsp_cache { local_store: \"" + folder.resolve("kept") + "\", " + options + " }\n";
+    cache = "ocsp_cache { local_store: '" + folder.resolve("kept") + "', " + options + " }\n";
   }
 
   private void start(String options) throws Exception {

@@ -68,9 +68,9 @@ class OcspStaplingTest {
   private String tls(Authority.Issued shown) throws IOException {
     return "tls {\n"
         + Authority.write(folder, "server", shown)
-        + "ca_file: \""
+        + "ca_file: '"
         + folder.resolve("ca.pem")
-        + "\"\ntimeout: 10\n}\n";
+        + "'\ntimeout: 10\n}\n";
   }
 
   private void start(String options, Authority.Issued shown) throws IOException {
@@ -272,7 +272,7 @@ class OcspStaplingTest {
   @Test
   void shouldKeepTheStatusInTheStore() throws Exception {
     Path store = folder.resolve("store");
-    String options = "ocsp { mode: always }\nstore_dir: \"" + store + '"';
+    String options = "ocsp { mode: always }\nstore_dir: '" + store + "'";
     start(options, own);
     byte[] shown = shown();
     server.close();
@@ -299,7 +299,7 @@ class OcspStaplingTest {
   void shouldNotStartWithAStoreThatIsNone() throws Exception {
     Path store = Files.createDirectory(folder.resolve("store"));
     Files.writeString(store.resolve("ocsp"), "in the way");
-    String refused = refusal("ocsp { mode: always }\nstore_dir: \"" + store + '"', own);
+    String refused = refusal("ocsp { mode: always }\nstore_dir: '" + store + "'", own);
     assertTrue(refused.contains("is not a directory"), refused);
   }
 

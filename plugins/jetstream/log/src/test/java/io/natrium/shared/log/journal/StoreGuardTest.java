@@ -15,6 +15,8 @@ import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -64,6 +66,9 @@ class StoreGuardTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"journal", FIRST, "LOCK", "KEYS"})
+  @DisabledOnOs(
+      value = OS.WINDOWS,
+      disabledReason = "Windows has no file keys, which tell a copy from its original")
   void noticesACopyBeforeTheNextFile(String part) throws IOException {
     journal.roll();
     Files.copy(Files.move(store.resolve(part), store.resolve("away")), store.resolve(part));

@@ -78,7 +78,7 @@ class StoreCommandTest {
   }
 
   private String printed() {
-    return printed.toString(UTF_8);
+    return printed.toString(UTF_8).replace(System.lineSeparator(), "\n");
   }
 
   @Test

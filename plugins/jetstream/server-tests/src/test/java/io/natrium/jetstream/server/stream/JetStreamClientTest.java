@@ -59,7 +59,7 @@ class JetStreamClientTest {
   void start() throws Exception {
     server =
         EmbeddedServer.start(
-            "port: -1\njetstream { store_dir: \"" + directory + "\" }\n",
+            "port: -1\njetstream { store_dir: '" + directory + "' }\n",
             builder -> builder.plugin("jetstream", new JetStreamPlugin()));
     client = Nats.connect(server.clientOptions().build());
   }

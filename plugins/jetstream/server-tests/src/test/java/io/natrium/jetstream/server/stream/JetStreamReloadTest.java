@@ -112,7 +112,7 @@ class JetStreamReloadTest {
   @ParameterizedTest
   @ValueSource(strings = {"file", "memory"})
   void shouldLoseNothingThatWasAcknowledged(String storage) throws Exception {
-    String config = "jetstream { store_dir: \"" + directory.resolve("store") + "\" }\n";
+    String config = "jetstream { store_dir: '" + directory.resolve("store") + "' }\n";
     try (NatsServer server =
             NatsServer.builder()
                 .configText(config)

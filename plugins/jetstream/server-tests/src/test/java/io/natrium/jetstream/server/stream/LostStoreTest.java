@@ -34,7 +34,7 @@ class LostStoreTest {
     store = folder.resolve("store");
     server =
         EmbeddedServer.start(
-            "jetstream { store_dir: \"" + store + "\" }\n",
+            "jetstream { store_dir: '" + store + "' }\n",
             builder -> builder.plugin("jetstream", new JetStreamPlugin()));
     client = Nats.connect(server.clientOptions().build());
   }

@@ -57,7 +57,7 @@ class MirrorTest {
 
   private EmbeddedServer start() throws Exception {
     return EmbeddedServer.start(
-        ACCOUNTS + "jetstream { domain: hub, store_dir: \"" + directory + "\" }\n",
+        ACCOUNTS + "jetstream { domain: hub, store_dir: '" + directory + "' }\n",
         builder -> builder.plugin("jetstream", new JetStreamPlugin()));
   }
 

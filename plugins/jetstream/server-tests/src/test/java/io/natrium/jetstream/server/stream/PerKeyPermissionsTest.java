@@ -36,7 +36,7 @@ class PerKeyPermissionsTest {
   private static final String CONFIG =
       """
       port: -1
-      jetstream { store_dir: "%s" }
+      jetstream { store_dir: '%s' }
       accounts { APP { jetstream { %s }, exports: [{ service: "$JS.API.>" }], users: [
         { user: admin, password: p }
         { user: alice, password: p,

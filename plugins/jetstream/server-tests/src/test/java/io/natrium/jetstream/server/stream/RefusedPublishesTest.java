@@ -64,7 +64,7 @@ class RefusedPublishesTest {
   static void start(@TempDir Path store) throws Exception {
     server =
         EmbeddedServer.start(
-            "jetstream { store_dir: \"" + store + "\" }",
+            "jetstream { store_dir: '" + store + "' }",
             builder ->
                 builder.plugin("jetstream", new JetStreamPlugin()).plugin("judge", new Judge()));
     client = Nats.connect(server.clientOptions().build());

@@ -29,7 +29,7 @@ class StoreDirectoryTest {
 
   private NatsServer server(Path store, String options) {
     return NatsServer.builder()
-        .configText("jetstream { store_dir: \"" + store + "\"\n" + options + " }\n")
+        .configText("jetstream { store_dir: '" + store + "'\n" + options + " }\n")
         .withoutListener()
         .plugin("jetstream", new JetStreamPlugin())
         .build();
@@ -93,7 +93,7 @@ class StoreDirectoryTest {
   void shouldExplainItsFailureToAClientWithoutClassNames() throws Exception {
     try (EmbeddedServer server =
         EmbeddedServer.start(
-            "jetstream { store_dir: \"" + folder + "\" }\n",
+            "jetstream { store_dir: '" + folder + "' }\n",
             builder -> builder.plugin("jetstream", new JetStreamPlugin()))) {
       Files.createFile(folder.resolve("jetstream/natrium"));
       Connection client = Nats.connect(server.clientOptions().build());

@@ -76,7 +76,7 @@ class StreamBackupTest {
   void aStreamComesBackWithItsConsumers() throws Exception {
     try (EmbeddedServer server =
             EmbeddedServer.start(
-                "port: -1\njetstream { store_dir: \"" + directory + "\" }\n",
+                "port: -1\njetstream { store_dir: '" + directory + "' }\n",
                 builder -> builder.plugin("jetstream", new JetStreamPlugin()));
         Connection client = Nats.connect(server.clientOptions().build())) {
       JetStreamManagement streams = client.jetStreamManagement();
@@ -116,7 +116,7 @@ class StreamBackupTest {
     try (LogLines log = new LogLines(directory);
         EmbeddedServer server =
             EmbeddedServer.start(
-                "port: -1\njetstream { store_dir: \"" + directory + "\" }\n",
+                "port: -1\njetstream { store_dir: '" + directory + "' }\n",
                 builder -> builder.plugin("jetstream", new JetStreamPlugin()));
         Connection client = Nats.connect(server.clientOptions().build())) {
       ask(client, "CREATE.S", "{\"name\":\"S\",\"subjects\":[\"s.>\"],\"max_msgs_per_subject\":1}");
