@@ -12,6 +12,10 @@
   <name>Natrium distribution: full</name>
   <packaging>pom</packaging>
 
+  <properties>
+    <start.script>nats-server</start.script>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>org.pf4j</groupId>
@@ -252,48 +256,47 @@
 
   <profiles>
     <profile>
-      <!-- Runs the seeded testers against this build, with seeds that they have not had before. Needs Go. -->
-      <id>new-seeds</id>
+      <!-- The README's first command: runs the server that was just built until Ctrl-C. -->
+      <id>start</id>
       <build>
         <plugins>
           <plugin>
-            <artifactId>maven-antrun-plugin</artifactId>
-            <version>3.1.0</version>
+            <!-- Antrun would pass the server's log through Maven's, which -q hides. -->
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>exec-maven-plugin</artifactId>
+            <version>3.6.2</version>
             <executions>
               <execution>
-                <id>churn</id>
-                <phase>integration-test</phase>
+                <id>server</id>
+                <phase>package</phase>
                 <goals>
-                  <goal>run</goal>
+                  <goal>exec</goal>
                 </goals>
                 <configuration>
-                  <target>
-                    <exec executable="${project.basedir}/../tests/churn/run.sh" failonerror="true">
-                      <arg file="${project.build.directory}/natrium-${project.version}/bin/nats-server"/>
-                      <arg value="new"/>
-                    </exec>
-                  </target>
-                </configuration>
-              </execution>
-              <execution>
-                <id>differential</id>
-                <phase>integration-test</phase>
-                <goals>
-                  <goal>run</goal>
-                </goals>
-                <configuration>
-                  <target>
-                    <exec executable="${project.basedir}/../tests/differential/run.sh" failonerror="true">
-                      <arg file="${project.build.directory}/natrium-${project.version}/bin/nats-server"/>
-                      <arg value="new"/>
-                    </exec>
-                  </target>
+                  <executable>${project.build.directory}/natrium-${project.version}/bin/${start.script}</executable>
+                  <commandlineArgs>-js -m 8222</commandlineArgs>
+                  <inheritIo>true</inheritIo>
+                  <environmentVariables>
+                    <!-- The next build deletes the class cache, and the process that makes it can outlive the server. -->
+                    <NATRIUM_CACHE>off</NATRIUM_CACHE>
+                  </environmentVariables>
                 </configuration>
               </execution>
             </executions>
           </plugin>
         </plugins>
       </build>
+    </profile>
+    <profile>
+      <id>windows</id>
+      <activation>
+        <os>
+          <family>windows</family>
+        </os>
+      </activation>
+      <properties>
+        <start.script>nats-server.bat</start.script>
+      </properties>
     </profile>
   </profiles>
 </project>

@@ -45,7 +45,8 @@ class DocumentedBuildsTest {
     assertEquals(
         List.of(),
         commands.stream()
-            .filter(line -> !line.contains(" -Dmaven.test.skip ") || !line.contains(" -pl "))
+            .filter(
+                line -> !line.matches(".* \"?-Dmaven.test.skip\"? .*") || !line.contains(" -pl "))
             .toList());
   }
 
