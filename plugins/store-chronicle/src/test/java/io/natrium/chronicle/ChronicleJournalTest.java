@@ -32,8 +32,13 @@ import net.openhft.chronicle.queue.impl.single.SingleChronicleQueueBuilder;
 import net.openhft.chronicle.queue.rollcycles.LegacyRollCycles;
 import net.openhft.chronicle.wire.DocumentContext;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
+@DisabledOnOs(
+    value = OS.WINDOWS,
+    disabledReason = "Windows neither deletes nor shortens a mapped file")
 class ChronicleJournalTest extends JournalContract {
 
   private final ChronicleJournals provider = new ChronicleJournals(Runnable::run);

@@ -15,6 +15,8 @@ import java.util.List;
 import java.util.concurrent.ExecutionException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 class DirectoryStoreTest extends ArchiveStoreContract {
@@ -37,6 +39,9 @@ class DirectoryStoreTest extends ArchiveStoreContract {
   }
 
   @Test
+  @DisabledOnOs(
+      value = OS.WINDOWS,
+      disabledReason = "Windows has no file keys, which tell a mount point from the mount")
   void refusesABareMountPointUntilTheVolumeIsBack() throws Exception {
     Path mount = Files.createDirectory(root.resolve("mount"));
     ArchiveStore store = stores.open("directory=" + mount);

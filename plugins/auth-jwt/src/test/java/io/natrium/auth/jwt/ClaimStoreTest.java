@@ -20,6 +20,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Directories as other releases, crashes and people leave them, and what peers are told. */
@@ -38,6 +40,9 @@ class ClaimStoreTest {
   }
 
   @Test
+  @DisabledOnOs(
+      value = OS.WINDOWS,
+      disabledReason = "Windows has no file keys, which tell a mount point from the mount")
   void refusesUpdatesUntilItsDirectoryIsBack() throws Exception {
     Path mount = folder.resolve("mount");
     Resolver server = new Resolver(full(mount, false), Map.of(), () -> now);

@@ -22,9 +22,14 @@ import net.openhft.chronicle.queue.impl.single.SingleChronicleQueueBuilder;
 import net.openhft.chronicle.queue.rollcycles.LegacyRollCycles;
 import net.openhft.chronicle.wire.DocumentContext;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A program with nothing but Chronicle Queue reads a store, as the manual shows. */
+@DisabledOnOs(
+    value = OS.WINDOWS,
+    disabledReason = "Windows neither deletes nor shortens a mapped file")
 class TailerTest {
   private static final int MESSAGES = 30_000;
 

@@ -16,6 +16,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The folder for streams is looked at when the server starts, not with the first stream. */
@@ -90,6 +92,7 @@ class StoreDirectoryTest {
   }
 
   @Test
+  @DisabledOnOs(value = OS.WINDOWS, disabledReason = "expects the words of a POSIX error")
   void shouldExplainItsFailureToAClientWithoutClassNames() throws Exception {
     try (EmbeddedServer server =
         EmbeddedServer.start(
