@@ -261,7 +261,10 @@
       <build>
         <plugins>
           <plugin>
-            <!-- Antrun would pass the server's log through Maven's, which -q hides. -->
+            <!--
+              Antrun would pass the server's log through Maven's, which -q hides. .mvn/jvm.config silences this
+              plugin's own log, whose stack trace would bury the server's reason for not starting.
+            -->
             <groupId>org.codehaus.mojo</groupId>
             <artifactId>exec-maven-plugin</artifactId>
             <version>3.6.2</version>
