@@ -16,6 +16,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The folder for streams is looked at when the server starts, not with the first stream. */
@@ -29,7 +31,7 @@ class StoreDirectoryTest {
 
   private NatsServer server(Path store, String options) {
     return NatsServer.builder()
-        .configText("jetstream { store_dir: \"" + store + "\"\n" + options + " }\n")
+        .configText("jetstream { store_dir: '" + store + "'\n" + options + " }\n")
         .withoutListener()
         .plugin("jetstream", new JetStreamPlugin())
         .build();
@@ -90,10 +92,11 @@ class StoreDirectoryTest {
   }
 
   @Test
+  @DisabledOnOs(value = OS.WINDOWS, disabledReason = "expects the words of a POSIX error")
   void shouldExplainItsFailureToAClientWithoutClassNames() throws Exception {
     try (EmbeddedServer server =
         EmbeddedServer.start(
-            "jetstream { store_dir: \"" + folder + "\" }\n",
+            "jetstream { store_dir: '" + folder + "' }\n",
             builder -> builder.plugin("jetstream", new JetStreamPlugin()))) {
       Files.createFile(folder.resolve("jetstream/natrium"));
       Connection client = Nats.connect(server.clientOptions().build());
