@@ -9,6 +9,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 class SandboxFolderTest {
@@ -22,6 +24,7 @@ class SandboxFolderTest {
   }
 
   @Test
+  @DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs symbolic links")
   void deletesOnlyWhatAKilledServerHasLeft() throws IOException {
     Path foreign = Files.createDirectories(parent.resolve("other").resolve("store"));
     Path link = Files.createSymbolicLink(parent.resolve("natrium-sandbox-1"), foreign.getParent());

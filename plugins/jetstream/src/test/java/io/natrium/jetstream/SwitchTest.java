@@ -32,7 +32,7 @@ class SwitchTest {
           OWN {}
         }
         system_account: OWN
-        jetstream { enabled: %s, store_dir: "%s" }
+        jetstream { enabled: %s, store_dir: '%s' }
         """
             .formatted(buyer, isOn, directory.resolve("store")));
   }

@@ -48,7 +48,7 @@ class ApiInAccountsTest {
         OWN { exports: [{ service: "$JS.API.>" }] }
       }
       system_account: OWN
-      jetstream { domain: HUB, store_dir: "%s" }
+      jetstream { domain: HUB, store_dir: '%s' }
       """;
 
   private static final Duration PATIENCE = Duration.ofSeconds(30);
@@ -127,7 +127,7 @@ class ApiInAccountsTest {
             ]
           }
         }
-        jetstream { store_dir: "%s" }
+        jetstream { store_dir: '%s' }
         """);
     ask("SELLER", "$JS.API.STREAM.CREATE.S", "{\"name\":\"S\"}");
     ask("SELLER", "S", "message");

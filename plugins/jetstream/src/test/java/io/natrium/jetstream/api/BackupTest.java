@@ -41,7 +41,7 @@ class BackupTest {
   void start() {
     server =
         NatsServer.builder()
-            .configText("jetstream { store_dir: \"%s\" }".formatted(directory))
+            .configText("jetstream { store_dir: '%s' }".formatted(directory))
             .withoutListener()
             .plugin("jetstream", new JetStreamPlugin())
             .build()

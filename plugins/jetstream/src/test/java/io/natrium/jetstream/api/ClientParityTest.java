@@ -46,7 +46,7 @@ class ClientParityTest {
           ]
         }
       }
-      jetstream { store_dir: "%s", %s }
+      jetstream { store_dir: '%s', %s }
       """;
 
   private static final String YEAR_ONE = "0001-01-01T00:00:00Z";

@@ -42,7 +42,7 @@ class RecordedApiTest {
   static void start() {
     server =
         NatsServer.builder()
-            .configText("jetstream { store_dir: \"" + directory + "\" }")
+            .configText("jetstream { store_dir: '" + directory + "' }")
             .withoutListener()
             .plugin("jetstream", new JetStreamPlugin())
             .build()
