@@ -119,9 +119,10 @@ public final class PinnedFiles implements AutoCloseable {
       for (FileChannel channel : open.values()) {
         channel.close();
       }
-      if (Files.exists(folder)) {
-        StoreBackup.clear(folder);
-      }
+    }
+    // Only now, because NFS, FUSE and Windows keep a deleted file in its folder while it is open.
+    if (Files.exists(folder)) {
+      StoreBackup.clear(folder);
     }
   }
 }
