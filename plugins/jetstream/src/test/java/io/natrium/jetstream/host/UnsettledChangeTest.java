@@ -11,6 +11,8 @@ import io.natrium.jetstream.cluster.Decision;
 import io.natrium.jetstream.config.ErrorCode;
 import io.natrium.jetstream.meta.MetaGroup;
 import io.natrium.jetstream.peer.Peer;
+import io.natrium.shared.raft.GroupStatus;
+import io.natrium.shared.raft.MemberState;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionException;
@@ -41,6 +43,15 @@ class UnsettledChangeTest {
 
   private void ask(Decision decision, SimulatedServer about) {
     world.await(run.operator.ask(metaLeader(), decision, Map.of("peer", about.name())));
+  }
+
+  /** The member of the process that runs under the name of a server. */
+  private GroupStatus status(SimulatedServer server) {
+    return run.cluster.server(server.name()).group().orElseThrow().status();
+  }
+
+  private long voters(SimulatedServer server) {
+    return status(server).members().stream().filter(GroupStatus.Member::isVoter).count();
   }
 
   private void retargetScaleDown() {
@@ -93,6 +104,34 @@ class UnsettledChangeTest {
     awaitSettled();
     run.check();
     assertEquals(2, run.orphans().size());
+  }
+
+  /** Each leader reaches one of the two new servers first, and needs the other one too. */
+  @Test
+  void choosesOneOfTwoRemovedServersThatHaveEachGoneOnAlone() {
+    start(5, 2);
+    SimulatedServer follower = followers.get(0);
+    run.stop(follower);
+    ask(Decision.REMOVE_SERVER, leader);
+    ask(Decision.REMOVE_SERVER, follower);
+    run.interrupt(run.awaitOtherVoters().orElseThrow());
+    world.await("the other to go on", () -> status(follower).state() == MemberState.LEADER);
+    run.stop(run.cluster.server(follower.name()));
+    String metaLeader = metaLeader().name();
+    String unreached =
+        run.operator.assignment().orElseThrow().target().peers().stream()
+            .map(SimulatedHost::named)
+            .filter(name -> !name.equals(metaLeader))
+            .findFirst()
+            .orElseThrow();
+    world.cuts.add(leader.name() + unreached);
+    for (SimulatedServer rival : List.of(leader, follower)) {
+      run.cluster.start(rival.name(), rival.store);
+      world.await("a second voter", () -> voters(rival) == 2);
+    }
+    assertEquals(status(leader).term(), status(follower).term());
+    world.cuts.clear();
+    run.check();
   }
 
   @Test

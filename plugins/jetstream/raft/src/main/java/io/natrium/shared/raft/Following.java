@@ -14,11 +14,31 @@ import org.jspecify.annotations.Nullable;
 /** What a member does with the messages of a leader. Owner: the shard. */
 @NullMarked
 final class Following {
+
+  /**
+   * A leader as its heartbeats show it.
+   *
+   * @param replicas how many members have a mark under it
+   */
+  private record Claim(String leader, int term, int replicas) {
+    static final Claim NONE = new Claim("", 0, 0);
+
+    /** Orders the leaders of one term, in the same way on every member. */
+    boolean outranks(Claim other) {
+      return replicas == other.replicas
+          ? leader.compareTo(other.leader) < 0
+          : replicas > other.replicas;
+    }
+  }
+
   private final Group group;
   private final GroupHost host;
   private final GroupLog log;
   private final FollowerCommit commit;
   private final Recency recency = new Recency();
+
+  /** The last leader that this member has accepted. It outlasts a restart of the engine. */
+  private Claim accepted = Claim.NONE;
 
   /** The latest one; it runs while the member is {@link MemberState#CATCHING_UP}. */
   private @Nullable CatchUp catchUp;
@@ -53,14 +73,11 @@ final class Following {
     if (annex.lineage() != null && annex.marks() != null) {
       group.recovery().checkAge(annex.lineage(), annex.marks());
     }
-    if (group.election().distrustsLeaders()) {
+    if (group.election().distrustsLeaders() || !accept(leader, append.term(), annex.marks())) {
       return;
     }
     String former = group.engine().leader();
     boolean isRival = append.term() == log.term() && !former.isEmpty() && !former.equals(leader);
-    if (isRival && group.election().isLoyalTo(former)) {
-      return; // two replicas have each gone on alone, and a catch-up needs one of them to the end
-    }
     group.heard(leader, append.everywhere());
     if (isRival) {
       // Voters have forgotten this term, and the library takes no second leader for it.
@@ -78,6 +95,27 @@ final class Following {
     } else if (group.recovery().isIn(annex.epoch()) || join(leader, append, annex.lineage())) {
       follow(leader, append, annex);
     }
+  }
+
+  /**
+   * Chooses between replicas that have each gone on alone and lead in the same term. All members
+   * must choose the same one, or each leader would wait for ever for those that the other has.
+   */
+  private boolean accept(String leader, int term, @Nullable Marks marks) {
+    boolean isSameTerm = term == accepted.term();
+    boolean isSameLeader = leader.equals(accepted.leader());
+    if (isSameTerm && isSameLeader && marks == null) {
+      return true;
+    }
+    Claim claim = new Claim(leader, term, marks == null ? 0 : marks.byPeer().size());
+    if (isSameTerm
+        && !isSameLeader
+        && group.election().isLoyalTo(accepted.leader())
+        && accepted.outranks(claim)) {
+      return false;
+    }
+    accepted = claim;
+    return true;
   }
 
   private boolean join(String leader, Append append, @Nullable Lineage lineage) {
