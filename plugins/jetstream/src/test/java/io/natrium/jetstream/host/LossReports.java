@@ -7,6 +7,7 @@ import io.natrium.shared.raft.Divergence;
 import io.natrium.shared.raft.UncleanElection;
 import java.util.HashSet;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -23,11 +24,20 @@ final class LossReports {
   /** The streams that reports have named; an empty name for the meta group. */
   private final Set<String> reported = new HashSet<>();
 
+  /** The servers that have reported a loss because all other voters were removed. */
+  private final Set<String> survivors = new HashSet<>();
+
   LossReports(SimulatedWorld world) {
     this.world = world;
   }
 
-  UncleanElection.Policy of(String server) {
+  /**
+   * The policy of a server.
+   *
+   * @param isLastVoter whether the operator has removed the servers of all other voters of the
+   *     stream, which gives up their messages whatever the option says
+   */
+  UncleanElection.Policy of(String server, BooleanSupplier isLastVoter) {
     return new UncleanElection.Policy() {
       @Override
       public boolean isAllowed() {
@@ -37,7 +47,9 @@ final class LossReports {
       @Override
       public void held(UncleanElection election) {
         add(Event.UNCLEAN_ELECTION, election.stream(), server + " reports " + election);
-        if (!allowsUncleanElection) {
+        if (election.stream().equals(SimulatedServer.STREAM) && isLastVoter.getAsBoolean()) {
+          survivors.add(server);
+        } else if (!allowsUncleanElection) {
           world.after(0, () -> fail("an unclean election although the option is off"));
         }
       }
@@ -63,7 +75,12 @@ final class LossReports {
     return reported.contains("");
   }
 
+  boolean hasOutlivedRemovedVoters(String server) {
+    return survivors.contains(server);
+  }
+
   void clear() {
+    survivors.clear();
     reported.clear();
   }
 }

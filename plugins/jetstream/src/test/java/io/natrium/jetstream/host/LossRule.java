@@ -175,9 +175,13 @@ final class LossRule {
     }
   }
 
-  /** Whether the operator has accepted a loss, by removing most of the servers of the stream. */
+  /**
+   * Whether the operator has accepted a loss, by removing most of the servers of the stream. One of
+   * two is enough if it may have been told to go on without the other.
+   */
   private boolean hasGivenUpMajority() {
-    return removed.size() - removedBefore.size() > fewestReplicas / 2;
+    return removed.size() - removedBefore.size() > fewestReplicas / 2
+        || dismissed.stream().anyMatch(reports::hasOutlivedRemovedVoters);
   }
 
   /** A stream that starts over has another creation time, and an orphan is listed. */

@@ -17,6 +17,7 @@ import io.natrium.jetstream.peer.Peer;
 import io.natrium.jetstream.replica.Replicas;
 import io.natrium.jetstream.shard.Shard;
 import io.natrium.jetstream.stream.AccountStreams;
+import io.natrium.shared.raft.GroupStatus;
 import io.natrium.shared.raft.LocalPeer;
 import io.natrium.shared.raft.SimulatedWorkers;
 import io.natrium.shared.raft.UncleanElection;
@@ -294,7 +295,18 @@ final class SimulatedHost extends ReplicaHost implements LocalAccounts {
 
   @Override
   UncleanElection.Policy uncleanElections() {
-    return reports.of(server.name());
+    return reports.of(server.name(), this::areOtherVotersRemoved);
+  }
+
+  private boolean areOtherVotersRemoved() {
+    List<String> others =
+        server.group().stream()
+            .flatMap(group -> group.status().members().stream())
+            .filter(GroupStatus.Member::isVoter)
+            .map(GroupStatus.Member::peer)
+            .filter(peer -> !peer.equals(cluster.peers().self()))
+            .toList();
+    return !others.isEmpty() && others.stream().allMatch(cluster.meta().state()::isRemoved);
   }
 
   @Override
