@@ -72,6 +72,8 @@ final class SimulatedStore {
   SimulatedStore(SimulatedWorld world) {
     this.world = world;
     probe = new LogProbe(world);
+    // A copy has two files for an adopted segment, whose deletions would overflow an endless room.
+    full(false);
     disk.onAdoption = () -> world.coverage.add(Event.SEGMENT_ADOPTED);
     directory = world.newDirectory();
     world.onClose(this::unlock);
