@@ -10,16 +10,15 @@ if [[ ${1:--} != -* ]]; then
   shift
 fi
 log=$(mktemp)
-last_seed=500
+batch=50
 
-# The simulation stops at its first failure. If that is another symptom than the expected one, the search goes on behind it.
+# The simulation prints a line for each failing seed. Batches end the search soon after the first one with the expected symptom.
 find_symptom() { # pattern maven-option...
-  local failed=0
-  while [ "$failed" -lt $last_seed ]; do
+  for first in $(seq 1 $batch 500); do
     mvn -B test -pl plugins/jetstream -am -Dsurefire.failIfNoSpecifiedTests=false -Dtest='ReplicationSimulationTest#losesNothing*' \
-      -Dnatrium.test.seed=$((failed + 1)) -Dnatrium.test.seeds=$((last_seed - failed)) "${@:2}" >"$log" 2>&1 && return 1
-    grep -m1 -oE "seed [0-9]+: .*($1).*" "$log" && return
-    failed=$(grep -m1 -oE '^seed [0-9]+' "$log" | cut -d' ' -f2) || return 1
+      -Dnatrium.test.seed="$first" -Dnatrium.test.seeds=$batch "${@:2}" >"$log" 2>&1 && continue
+    grep -m1 -E "^seed [0-9]+: .*($1)" "$log" && return
+    grep -qE '^seed [0-9]+: ' "$log" || return 1 # the build has failed
   done
   return 1
 }

@@ -7,21 +7,21 @@ class FewSeedsTest {
 
   @Test
   void replicatedStreamsLoseNothing() {
-    ReplicationSimulationTest.runAll(101, 2);
+    new Seeds(101, 2).run(ReplicationSimulationTest::replicate);
   }
 
   @Test
   void plannedChangesFailNoRequest() {
-    ReplicationSimulationTest.maintain(5);
+    Seeds.only(5).run(ReplicationSimulationTest::maintain);
   }
 
   @Test
   void impatientChangesDeleteNoLastCopy() {
-    ReplicationSimulationTest.hurry(21);
+    Seeds.only(21).run(ReplicationSimulationTest::hurry);
   }
 
   @Test
   void copiesDeleteNothingThatTheOwnerNeeds() {
-    OwnershipSimulationTest.runAll(41, 2);
+    new Seeds(41, 2).run(world -> new OwnershipSimulation(world).run());
   }
 }

@@ -9,48 +9,52 @@ import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Copies of a stream in one bucket. {@code -Dnatrium.test.seed} repeats a failure. */
+/** Copies of a stream in one bucket. {@link Seeds#orChosen} repeats a failure. */
 class OwnershipSimulationTest {
-  private static final int DEFAULT_SEEDS = 40;
+  private static final Seeds FIXED = new Seeds(1, 40);
+
+  private final Set<OwnershipSimulation.Step> steps =
+      EnumSet.noneOf(OwnershipSimulation.Step.class);
+  private long unowned;
 
   @Test
   void deletesNothingThatTheOwnerNeeds() {
-    runAll(
-        Long.getLong("natrium.test.seed", 1),
-        Integer.getInteger("natrium.test.seeds", DEFAULT_SEEDS));
+    Seeds seeds = FIXED.orChosen();
+    Coverage coverage = seeds.run(this::simulate);
+    if (seeds.equals(FIXED)) { // another range may miss a rare step by chance
+      assertCovered(seeds, coverage);
+    }
   }
 
   @Test
   void takesOverWithACopyFromBeforeTheFirstManifest() {
-    runAll(1447, 1);
+    Seeds.only(1447).run(this::simulate);
+  }
+
+  @Test
+  void keepsRoomOnACopyThatDeletesItsAdoptedSegments() {
+    Seeds.only(2136).run(this::simulate);
   }
 
   @Test
   @Tag("long")
   void passesTwoThousandSeeds() {
-    runAll(1, 2000);
+    Seeds seeds = new Seeds(1, 2000);
+    assertCovered(seeds, seeds.run(this::simulate));
   }
 
-  static void runAll(long first, int seeds) {
-    Set<OwnershipSimulation.Step> steps = EnumSet.noneOf(OwnershipSimulation.Step.class);
-    long deleted = 0;
-    long unowned = 0;
-    for (long seed = first; seed < first + seeds; seed++) {
-      SimulatedWorld world = new SimulatedWorld(seed);
-      try (world) {
-        OwnershipSimulation run = new OwnershipSimulation(world);
-        run.run();
-        steps.addAll(run.steps);
-        unowned += run.unowned;
-        deleted += world.coverage.count(Coverage.Event.OBJECT_DELETED);
-      } catch (Error | RuntimeException | IOException e) {
-        throw new AssertionError("seed " + seed + ": " + e + "\n" + world.history(), e);
-      }
-    }
-    if (seeds >= DEFAULT_SEEDS) {
-      assertEquals(EnumSet.allOf(OwnershipSimulation.Step.class), steps);
-      assertTrue(
-          deleted > seeds && unowned > seeds / 4, deleted + " deleted, " + unowned + " unowned");
-    }
+  private void simulate(SimulatedWorld world) throws IOException {
+    OwnershipSimulation run = new OwnershipSimulation(world);
+    run.run();
+    steps.addAll(run.steps);
+    unowned += run.unowned;
+  }
+
+  private void assertCovered(Seeds seeds, Coverage coverage) {
+    long deleted = coverage.count(Coverage.Event.OBJECT_DELETED);
+    assertEquals(EnumSet.allOf(OwnershipSimulation.Step.class), steps);
+    assertTrue(
+        deleted > seeds.count() && unowned > seeds.count() / 4,
+        deleted + " deleted, " + unowned + " unowned");
   }
 }

@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.natrium.jetstream.host.Coverage.Event;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Set;
-import java.util.function.Consumer;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -17,14 +17,15 @@ import org.slf4j.LoggerFactory;
 /**
  * Streams under random changes and faults of network, disk, bucket, process and membership, with
  * the real log, streams, consumers, archives and Raft library. Even seeds run the {@link
- * RecoveryScenario}. {@code -Dnatrium.test.seed} repeats a failure.
+ * RecoveryScenario}. {@link Seeds#orChosen} repeats a failure or runs another range.
  */
 class ReplicationSimulationTest {
 
   /** Enough to reach every {@link Event}. */
-  private static final int DEFAULT_SEEDS = 100;
+  private static final Seeds FIXED = new Seeds(1, 100);
 
-  private static final int IMPATIENT_SEEDS = 20;
+  /** The maintenance runs one seed for so many of the range. */
+  private static final int SEEDS_PER_MAINTENANCE = 25;
 
   private static final Set<Event> RARE =
       Set.of(
@@ -35,59 +36,44 @@ class ReplicationSimulationTest {
           Event.LOSS_REPORTED,
           Event.LOSS_WITHOUT_EVIDENCE);
 
-  private static final int SEEDS = Integer.getInteger("natrium.test.seeds", DEFAULT_SEEDS);
-  private static final long FIRST = Long.getLong("natrium.test.seed", 1);
-
   @Test
   void losesNothingAndAnswersEachRequestTruly() {
-    runAll(FIRST, SEEDS);
+    Seeds seeds = FIXED.orChosen();
+    Coverage coverage = runAll(seeds);
+    if (seeds.equals(FIXED)) { // another range may miss a rare event by chance
+      assertCovered(seeds, coverage);
+    }
   }
 
   @Test
   void failsNoRequestInPlannedChangesAndComesToRest() {
-    LongStream.range(FIRST, FIRST + Math.max(1, SEEDS / 25))
-        .forEach(ReplicationSimulationTest::maintain);
+    Seeds seeds = FIXED.orChosen();
+    new Seeds(seeds.first(), Math.max(1, seeds.count() / SEEDS_PER_MAINTENANCE))
+        .run(ReplicationSimulationTest::maintain);
   }
 
   @Test
   @Tag("long")
   void passesAHundredSeedsOfMaintenance() {
-    LongStream.rangeClosed(1, 100).forEach(ReplicationSimulationTest::maintain);
+    new Seeds(1, 100).run(ReplicationSimulationTest::maintain);
   }
 
   @Test
   void deletesNoLastCopyUnderAnImpatientOperator() {
-    LongStream.range(FIRST, FIRST + Integer.getInteger("natrium.test.seeds", IMPATIENT_SEEDS))
-        .forEach(ReplicationSimulationTest::hurry);
+    new Seeds(1, 20).orChosen().run(ReplicationSimulationTest::hurry);
   }
 
   @Test
   @Tag("long")
   void passesAThousandSeedsOfImpatience() {
-    LongStream.rangeClosed(1, 1000).forEach(ReplicationSimulationTest::hurry);
-  }
-
-  static void hurry(long seed) {
-    simulate(seed, world -> new ImpatienceScenario(world).run());
-  }
-
-  static void maintain(long seed) {
-    simulate(seed, world -> new MaintenanceScenario(world).run());
-  }
-
-  static void simulate(long seed, Consumer<SimulatedWorld> scenario) {
-    SimulatedWorld world = new SimulatedWorld(seed);
-    try (world) {
-      scenario.accept(world);
-    } catch (Error | RuntimeException | IOException e) {
-      throw new AssertionError("seed " + seed + ": " + e + "\n" + world.history(), e);
-    }
+    new Seeds(1, 1000).run(ReplicationSimulationTest::hurry);
   }
 
   @Test
   @Tag("long")
   void passesTwoThousandSeeds() {
-    runAll(1, 2000);
+    Seeds seeds = new Seeds(1, 2000);
+    assertCovered(seeds, runAll(seeds));
   }
 
   @ParameterizedTest
@@ -98,44 +84,69 @@ class ReplicationSimulationTest {
         723, // a paused leader wakes with a publish after its stream is deleted
         1397, // an ack reaches a paused leader and its successor
         1546, // a sole voter is empty, and its learner has diverged
-        1623 // a purge overtakes a get by time
+        1623, // a purge overtakes a get by time
+        2470 // a dismissed voter outlives a removed one, with unclean elections off
       })
   void passesRareRaces(long seed) {
-    runAll(seed, 1);
+    Seeds.only(seed).run(ReplicationSimulationTest::replicate);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      longs = {
+        5472 // two removed servers go on alone in the same term, and share the new servers
+      })
+  void passesRareRacesOfImpatience(long seed) {
+    Seeds.only(seed).run(ReplicationSimulationTest::hurry);
   }
 
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3})
   void repeatsTheRunOfASeed(long seed) {
-    assertEquals(run(seed).history(), run(seed).history());
+    assertEquals(history(seed), history(seed));
   }
 
-  static void runAll(long first, int seeds) {
-    Coverage coverage = new Coverage();
-    LongStream.range(first, first + seeds).forEach(seed -> coverage.addAll(run(seed).coverage));
+  static void replicate(SimulatedWorld world) throws IOException {
+    if (world.seed % 2 == 0) {
+      new RecoveryScenario(world).run();
+    } else {
+      new ReplicationSimulation(world).run();
+    }
+  }
+
+  static void maintain(SimulatedWorld world) {
+    new MaintenanceScenario(world).run();
+  }
+
+  static void hurry(SimulatedWorld world) {
+    new ImpatienceScenario(world).run();
+  }
+
+  private static Coverage runAll(Seeds seeds) {
+    Coverage coverage = seeds.run(ReplicationSimulationTest::replicate);
     LoggerFactory.getLogger(ReplicationSimulationTest.class)
-        .info("{} seeds have reached {}", seeds, coverage);
-    if (seeds >= DEFAULT_SEEDS) {
-      for (Event event : Event.values()) {
-        int least = seeds / (RARE.contains(event) ? 100 : 20);
-        assertTrue(coverage.count(event) >= least, "too little of " + event + ": " + coverage);
-      }
-      assertTrue(
-          coverage.count(Event.ID_STORED) > seeds * 10L, "too little was stored: " + coverage);
-    }
+        .info("{} seeds have reached {}", seeds.count(), coverage);
+    return coverage;
   }
 
-  private static SimulatedWorld run(long seed) {
-    SimulatedWorld world = new SimulatedWorld(seed);
-    try (world) {
-      if (seed % 2 == 0) {
-        new RecoveryScenario(world).run();
-      } else {
-        new ReplicationSimulation(world).run();
-      }
-      return world;
-    } catch (Error | RuntimeException | IOException e) {
-      throw new AssertionError("seed " + seed + ": " + e + "\n" + world.history(), e);
+  private static void assertCovered(Seeds seeds, Coverage coverage) {
+    for (Event event : Event.values()) {
+      int least = seeds.count() / (RARE.contains(event) ? 100 : 20);
+      assertTrue(coverage.count(event) >= least, "too little of " + event + ": " + coverage);
     }
+    assertTrue(
+        coverage.count(Event.ID_STORED) > seeds.count() * 10L,
+        "too little was stored: " + coverage);
+  }
+
+  private static String history(long seed) {
+    List<SimulatedWorld> worlds = new ArrayList<>();
+    Seeds.only(seed)
+        .run(
+            world -> {
+              worlds.add(world);
+              replicate(world);
+            });
+    return worlds.get(0).history();
   }
 }

@@ -5,6 +5,7 @@ import io.natrium.shared.raft.Simulator;
 /** What the simulated servers of one run share. Owner: the thread of the test. */
 final class SimulatedWorld extends Simulator {
 
+  final long seed;
   final Coverage coverage = new Coverage();
 
   /** How often a wall clock has stepped. */
@@ -14,5 +15,6 @@ final class SimulatedWorld extends Simulator {
 
   SimulatedWorld(long seed) {
     super(seed);
+    this.seed = seed;
   }
 }
