@@ -235,8 +235,7 @@ final class ImpatienceScenario {
     }
     if (reports.concernStream() || stream.created() != created) {
       assertTrue(
-          state.members().size() < cluster.servers().size(),
-          "a loss is reported although no server was removed");
+          operator.hasRemovedServer(state), "a loss is reported although no server was removed");
       return;
     }
     assertEquals(List.of(), acked.missingFrom(served), "lost in silence");

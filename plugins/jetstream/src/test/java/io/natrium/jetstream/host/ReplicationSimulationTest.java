@@ -94,6 +94,7 @@ class ReplicationSimulationTest {
   @ParameterizedTest
   @ValueSource(
       longs = {
+        3681, // a removed server joins again at once, because a clock was behind
         5472 // two removed servers go on alone in the same term, and share the new servers
       })
   void passesRareRacesOfImpatience(long seed) {

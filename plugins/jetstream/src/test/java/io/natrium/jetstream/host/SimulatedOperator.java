@@ -21,6 +21,7 @@ final class SimulatedOperator {
   private final SimulatedWorld world;
   private final SimulatedCluster cluster;
   private int removalsLeft;
+  private int confirmedRemovals;
 
   SimulatedOperator(SimulatedWorld world, SimulatedCluster cluster) {
     this.world = world;
@@ -99,7 +100,19 @@ final class SimulatedOperator {
         .host
         .cluster
         .ask(decision, arguments, through.host.environment().requestDeadline())
-        .thenRun(() -> world.note(what + " is decided"));
+        .thenRun(
+            () -> {
+              world.note(what + " is decided");
+              confirmedRemovals += decision == Decision.REMOVE_SERVER ? 1 : 0;
+            });
+  }
+
+  /**
+   * Whether a server has been removed. The state alone does not tell: the server may have joined
+   * again, because its ban ends early if the clock of the meta leader was behind.
+   */
+  boolean hasRemovedServer(MetaState state) {
+    return confirmedRemovals > 0 || state.members().size() < cluster.servers().size();
   }
 
   private CompletionStage<?> count(Event event, CompletionStage<?> decided) {
