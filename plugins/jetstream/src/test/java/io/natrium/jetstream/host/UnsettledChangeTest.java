@@ -135,6 +135,27 @@ class UnsettledChangeTest {
   }
 
   @Test
+  void replacesASoleVoterThatDivergesFromTheLeaderOfALaterTerm() {
+    start(5, 2);
+    SimulatedServer follower = followers.get(0);
+    run.stop(follower);
+    run.operator.scale(metaLeader(), 1);
+    run.interrupt(run.awaitOtherVoters().orElseThrow());
+    ask(Decision.REMOVE_SERVER, leader);
+    world.await("the other to go on", () -> status(follower).state() == MemberState.LEADER);
+    world.await(run.operator.scale(metaLeader(), 3));
+    run.stop(run.cluster.server(follower.name()));
+    for (int term = 3; term <= 4; term++) { // the other returns in term 3
+      run.stop(run.cluster.server(leader.name()));
+      run.cluster.start(leader.name(), leader.store);
+      world.pass(5 * SECOND);
+    }
+    assertEquals(3, voters(leader));
+    run.check();
+    assertEquals(1, world.coverage.count(Coverage.Event.UNCLEAN_ELECTION));
+  }
+
+  @Test
   void outlivesALeaderThatDiesWhileItsReplacementCatchesUp() {
     start(3, 2);
     SimulatedServer spare =

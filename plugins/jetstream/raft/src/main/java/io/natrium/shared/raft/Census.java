@@ -206,7 +206,10 @@ final class Census {
         : group.members();
   }
 
-  /** Whether every voter has just said that it has no leader. The methods below require that. */
+  /**
+   * Whether every voter has just said that it has no leader, and none leads from outside, as the
+   * leader of another history may. The methods below require that.
+   */
   boolean isComplete() {
     List<String> voters = members().voters();
     long oldest = host.now() - 2 * host.heartbeat();
@@ -214,7 +217,9 @@ final class Census {
         .entrySet()
         .removeIf(
             each -> each.getValue().probe().echo() < oldest || !voters.contains(each.getKey()));
-    return voters.contains(host.self()) && others.size() == voters.size() - 1;
+    return voters.contains(host.self())
+        && others.size() == voters.size() - 1
+        && group.election().recentLeader().map(voters::contains).orElse(true);
   }
 
   private Map<String, Report> all() {

@@ -3,6 +3,7 @@ package io.natrium.shared.raft;
 import io.natrium.shared.raft.PeerMessage.Ballot;
 import io.natrium.shared.raft.PeerMessage.Probe;
 import io.natrium.shared.raft.PeerMessage.Step;
+import java.util.Optional;
 
 /**
  * Decides which ballots pass between the library and the other members. It protects the leader's
@@ -99,6 +100,12 @@ final class Election {
   /** Whether a leader has been heard so recently that its lease may rest on this member. */
   boolean isLoyalTo(String leader) {
     return lastLeader.equals(leader) && host.now() < loyalUntil;
+  }
+
+  /** The leader that has been heard within the timeout, if any. */
+  Optional<String> recentLeader() {
+    return Optional.of(lastLeader)
+        .filter(leader -> !leader.isEmpty() && host.now() < heardAt + host.timeout());
   }
 
   /**

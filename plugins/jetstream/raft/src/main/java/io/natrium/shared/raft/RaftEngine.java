@@ -249,13 +249,21 @@ final class RaftEngine {
             group,
             half + host.random().nextLong(half),
             () -> {
-              if (!isClosed && !group.log().canLead() && leader().isEmpty() && isOnlyVoter()) {
+              if (!isClosed && !group.log().canLead() && isOnlyVoter()) {
                 schedule(task, delay, unit); // it would elect itself without a ballot
+                forgetSilentLeader();
               } else if (!isStale(task, term)) {
                 tasks.add(task);
                 drain();
               }
             });
+      }
+    }
+
+    /** Stands in for the library's timer while that is held back. */
+    private void forgetSilentLeader() {
+      if (!leader().isEmpty() && group.election().recentLeader().isEmpty()) {
+        group.restart();
       }
     }
 
