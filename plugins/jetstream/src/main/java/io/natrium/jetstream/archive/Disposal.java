@@ -159,7 +159,12 @@ final class Disposal {
    */
   private CompletableFuture<Boolean> announce(Folder folder, Listing all) {
     if (all.has(duty.lineage().manifest())) {
-      return completedFuture(true);
+      return announcedAt(folder, all)
+          .thenApply(
+              time -> {
+                deletedAt = Math.max(deletedAt, time);
+                return true;
+              });
     }
     deletedAt = server.now();
     duty = duty.deletedAt(server.date(), folder.terms().deleteAfter());
@@ -167,6 +172,18 @@ final class Disposal {
         .disposals()
         .note(duty)
         .thenCompose(noted -> folder.publish(duty, all, server.encryption()));
+  }
+
+  /** Another replica may have written the last manifest just now, at the end of a long outage. */
+  private CompletableFuture<Long> announcedAt(Folder folder, Listing all) {
+    return folder
+        .read(all, server.encryption())
+        .thenApply(last -> server.timeOfPast(last.unused().deleted()))
+        .exceptionally(
+            failure -> {
+              LOG.debug("The wait of the objects {} begins again", folder.prefix(), failure);
+              return server.now();
+            });
   }
 
   private List<String> objects(Listing all, Predicate<LedgerEntry> test) {

@@ -85,6 +85,30 @@ class ArchiveTimingTest {
     assertEquals(1, site.server.messages().size());
   }
 
+  /** The copy stands for a second replica: it has the same marks, and so the same last manifest. */
+  @Test
+  void countsTheWaitOfADeletedStreamFromTheManifestOfAnotherReplica() throws IOException {
+    trickle(1);
+    world.pass(10 * SECOND);
+    String prefix = site.prefix();
+    List<String> chunks = chunks();
+    world.bucket.unreliability = 100;
+    ArchiveSite copy = new ArchiveSite(world, "b", site.store.copy());
+    copy.start();
+    for (ArchiveSite replica : List.of(site, copy)) {
+      assertTrue(replica.succeeds(replica.server.streams.delete(STREAM)));
+      world.pass(SECOND);
+    }
+    world.pass(30 * SECOND);
+    world.bucket.unreliability = 0;
+    world.await("the last manifest", () -> world.bucket.manifest(prefix).orElseThrow().isDeleted());
+
+    world.pass(SimulatedBucket.DELETE_AFTER.toNanos() - SECOND / 2);
+
+    assertEquals(chunks, world.bucket.names(prefix + ChunkObject.NAME_START));
+    world.await("the deletion", () -> world.bucket.names(prefix).isEmpty());
+  }
+
   @Test
   void cancelsTheDeletionOfAStreamByACopyThatCannotBeRecognised() throws IOException {
     trickle(1);
