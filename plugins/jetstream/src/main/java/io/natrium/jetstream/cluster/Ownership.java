@@ -93,8 +93,12 @@ record Ownership(Node node) {
     // A learner looks like the store of a renamed server, but may lag. Only a removal accepts that
     // loss.
     boolean mayBeLearner = replica.group().isPresent() && stream.peers().contains(node.self());
+    // The voter of a learner may lead while its server still counts as offline.
+    boolean hasLeader =
+        replica.group().filter(group -> !group.status().leader().isEmpty()).isPresent();
     return origin.size() == 1
         && isOnlyReplica
+        && !hasLeader
         && mayBeRenamed(stream)
         && (!node.isMember(former) || !mayBeLearner && !stream.target().peers().contains(former));
   }

@@ -95,7 +95,9 @@ class ReplicationSimulationTest {
   @ValueSource(
       longs = {
         3681, // a removed server joins again at once, because a clock was behind
-        5472 // two removed servers go on alone in the same term, and share the new servers
+        5335, // a learner claims the stream while its removed voter leads
+        5472, // two removed servers go on alone in the same term, and share the new servers
+        6005 // a learner outlives its removed voter, which has more
       })
   void passesRareRacesOfImpatience(long seed) {
     Seeds.only(seed).run(ReplicationSimulationTest::hurry);

@@ -11,6 +11,7 @@ import io.natrium.jetstream.cluster.Decision;
 import io.natrium.jetstream.config.ErrorCode;
 import io.natrium.jetstream.meta.MetaGroup;
 import io.natrium.jetstream.peer.Peer;
+import io.natrium.shared.raft.ConsensusGroup;
 import io.natrium.shared.raft.GroupStatus;
 import io.natrium.shared.raft.MemberState;
 import java.util.List;
@@ -184,6 +185,24 @@ class UnsettledChangeTest {
     assertTrue(run.awaitOtherVoters().isPresent(), "the stream gets a group");
     run.interrupt(run.awaitOtherVoters().orElseThrow());
     world.pass(8 * SECOND);
+    run.check();
+  }
+
+  @Test
+  void reportsTheLossIfALearnerOutlivesItsRemovedVoter() {
+    start(4, 1);
+    run.reports.allowsUncleanElection = false;
+    run.operator.scale(metaLeader(), 2);
+    while (run.cluster.servers().stream()
+        .flatMap(server -> server.group().stream())
+        .map(ConsensusGroup::status)
+        .noneMatch(status -> status.state() == MemberState.FOLLOWER && !status.isCatchingUp())) {
+      world.pass(MILLISECOND / 10);
+    }
+    run.interrupt(leader);
+    ask(Decision.REMOVE_SERVER, leader);
+    awaitSettled();
+    assertEquals(1, world.coverage.count(Coverage.Event.UNCLEAN_ELECTION));
     run.check();
   }
 
