@@ -418,9 +418,11 @@ final class Reconciler {
 
   private CompletionStage<?> goOnAlone(Assignment stream, ConsensusGroup member) {
     if (stream.change().isEmpty()) {
-      return (isLearnerOfRemoved(member.status())
-              ? member.forceMembers(List.of(node.self()))
-              : member.goOnAlone())
+      return member
+          .goOnAlone(
+              voters(member.status()).stream()
+                  .filter(node.state()::isRemoved)
+                  .collect(Collectors.toSet()))
           .thenRun(
               () ->
                   LOG.warn(
@@ -439,12 +441,6 @@ final class Reconciler {
                     "it waits for the servers "
                         + awaited.stream().map(node::nameOf).toList()
                         + ", which may have further messages. Start them, or give those messages up with 'nats server cluster peer-remove'"));
-  }
-
-  /** The removal has accepted the loss of what this learner lacks, so no option refuses it. */
-  private boolean isLearnerOfRemoved(GroupStatus status) {
-    return voters(status).stream().allMatch(node.state()::isRemoved)
-        && status.members().stream().anyMatch(member -> member.peer().equals(node.self()));
   }
 
   /** The members of a group whose servers are not in the cluster. */

@@ -97,7 +97,8 @@ class ReplicationSimulationTest {
         3681, // a removed server joins again at once, because a clock was behind
         5335, // a learner claims the stream while its removed voter leads
         5472, // two removed servers go on alone in the same term, and share the new servers
-        6005 // a learner outlives its removed voter, which has more
+        6005, // a learner outlives its removed voter, which has more
+        7262 // the same, with a promotion that the learner has stored and not applied
       })
   void passesRareRacesOfImpatience(long seed) {
     Seeds.only(seed).run(ReplicationSimulationTest::hurry);

@@ -102,9 +102,11 @@ public interface ConsensusGroup {
    * Makes this server the only member, because its store names others that the stream no longer
    * has.
    *
+   * @param removed the servers that an operator has given up; if those are all other voters, no
+   *     option refuses the loss
    * @return fails with an IllegalStateException if that is an unclean election and those are off
    */
-  CompletionStage<Void> goOnAlone();
+  CompletionStage<Void> goOnAlone(Set<String> removed);
 
   /**
    * Makes this server the only member of a group whose other voters are offline, if it provably has

@@ -154,10 +154,10 @@ final class GroupHandle implements ConsensusGroup {
   }
 
   @Override
-  public CompletionStage<Void> goOnAlone() {
+  public CompletionStage<Void> goOnAlone(Set<String> removed) {
     return onShard(
         () -> {
-          group.recovery().goOnAlone();
+          group.recovery().goOnAlone(removed);
           return whenRunning();
         });
   }

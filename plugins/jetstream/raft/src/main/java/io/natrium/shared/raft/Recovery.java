@@ -305,14 +305,17 @@ final class Recovery {
   }
 
   /** See {@link ConsensusGroup#goOnAlone}. */
-  void goOnAlone() {
+  void goOnAlone(Set<String> removed) {
     Members members = group.members();
     // A sole voter commits without its learner, so only its own store under a new name has it all.
     // That store has the voter's vote for itself, and a learner's log may end before its addition.
     boolean isRenamed =
         members.voters().equals(List.of(log.vote())) && !members.all().contains(host.self());
     boolean isUnclean = !log.canLead() || !isRenamed;
-    if (isUnclean && !host.uncleanElections().isAllowed()) {
+    boolean isAccepted =
+        members.voters().stream()
+            .allMatch(peer -> peer.equals(host.self()) || removed.contains(peer));
+    if (isUnclean && !isAccepted && !host.uncleanElections().isAllowed()) {
       throw new IllegalStateException(REFUSAL);
     }
     force(List.of(host.self()), isUnclean);
