@@ -85,7 +85,8 @@ class ReplicationSimulationTest {
         1397, // an ack reaches a paused leader and its successor
         1546, // a sole voter is empty, and its learner has diverged
         1623, // a purge overtakes a get by time
-        2470 // a dismissed voter outlives a removed one, with unclean elections off
+        2470, // a dismissed voter outlives a removed one, with unclean elections off
+        8072 // a sole voter restarts before it has applied the removal of the other
       })
   void passesRareRaces(long seed) {
     Seeds.only(seed).run(ReplicationSimulationTest::replicate);

@@ -311,7 +311,8 @@ final class Recovery {
     // That store has the voter's vote for itself, and a learner's log may end before its addition.
     boolean isRenamed =
         members.voters().equals(List.of(log.vote())) && !members.all().contains(host.self());
-    boolean isUnclean = !log.canLead() || !isRenamed;
+    boolean hasAll = isRenamed || members.voters().equals(List.of(host.self()));
+    boolean isUnclean = !log.canLead() || !hasAll;
     boolean isAccepted =
         members.voters().stream()
             .allMatch(peer -> peer.equals(host.self()) || removed.contains(peer));
