@@ -419,7 +419,10 @@ final class Reconciler {
   private CompletionStage<?> goOnAlone(Assignment stream, ConsensusGroup member) {
     if (stream.change().isEmpty()) {
       return member
-          .goOnAlone()
+          .goOnAlone(
+              voters(member.status()).stream()
+                  .filter(node.state()::isRemoved)
+                  .collect(Collectors.toSet()))
           .thenRun(
               () ->
                   LOG.warn(
