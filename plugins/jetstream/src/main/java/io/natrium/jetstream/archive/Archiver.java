@@ -136,7 +136,15 @@ final class Archiver implements Upkeep {
     return policy.map(ArchivePolicy::archive).orElse("");
   }
 
-  /** The stream's objects in an archive. Before its first mark, each call draws another prefix. */
+  /** Whether the stream has written nothing to any archive, or nothing since it has left one. */
+  boolean isUnplaced() {
+    return catalog.lineage().archives().isEmpty() && catalog.chunks().isEmpty();
+  }
+
+  /**
+   * The stream's objects in an archive. While it {@link #isUnplaced}, each call draws another
+   * prefix: a copy of the store has the same stored one, and no archive ID that ties it to a place.
+   */
   Optional<Folder> folder(String archive) {
     Lineage lineage = catalog.lineage();
     return archive.isEmpty()
@@ -144,7 +152,7 @@ final class Archiver implements Upkeep {
         : Folder.open(
             server.buckets(),
             archive,
-            lineage.exists()
+            lineage.exists() && !isUnplaced()
                 ? lineage.prefix()
                 : Lineage.newPrefix(stream.account(), server.random()));
   }

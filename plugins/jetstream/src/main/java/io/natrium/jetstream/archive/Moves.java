@@ -32,7 +32,10 @@ final class Moves {
         && archiver.uploads().isIdle();
   }
 
-  /** Gives up all objects as a deleted stream does, and takes a new prefix for later ones. */
+  /**
+   * Gives up all objects as a deleted stream does. The new prefix only ends the former one; later
+   * objects get theirs from {@link Archiver#folder}.
+   */
   CompletableFuture<Void> leave() {
     Manifest last = Manifest.of(archiver.stream, List.of());
     // No later erasure would reach an abandoned upload of messages that are still local.
@@ -44,13 +47,26 @@ final class Moves {
             .toList();
     Disposals disposals = archiver.server.disposals();
     Optional<Manifest> duty = disposals.duty(last, last, entries);
-    Lineage fresh =
-        new Lineage(
-            Lineage.newPrefix(last.account(), archiver.server.random()), List.of(), 0, List.of());
+    String prefix = Lineage.newPrefix(last.account(), archiver.server.random());
     return archiver
         .onShard(duty.map(disposals::note).orElse(completedFuture(true)))
-        .thenCompose(noted -> archiver.commit(fresh))
+        .thenCompose(noted -> beginAt(prefix))
         .thenRun(() -> duty.ifPresent(it -> disposals.begin(it, 0)));
+  }
+
+  /**
+   * Gives a stream that has left an archive the prefix of its next folder. A mark does that only
+   * for a stream that has never had a prefix.
+   */
+  CompletableFuture<Void> enter(Folder folder) {
+    Lineage lineage = catalog.lineage();
+    return lineage.exists() && archiver.isUnplaced() && !lineage.prefix().equals(folder.prefix())
+        ? beginAt(folder.prefix())
+        : completedFuture(null);
+  }
+
+  private CompletableFuture<Void> beginAt(String prefix) {
+    return archiver.commit(new Lineage(prefix, List.of(), 0, List.of()));
   }
 
   /** Takes the name in the metadata if that is another name for the place of the objects. */

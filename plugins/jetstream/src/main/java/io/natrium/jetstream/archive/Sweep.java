@@ -9,7 +9,6 @@ import io.natrium.jetstream.cold.Buckets;
 import io.natrium.jetstream.cold.Catalog;
 import io.natrium.jetstream.cold.LedgerChange;
 import io.natrium.jetstream.cold.LedgerEntry;
-import io.natrium.jetstream.cold.Lineage;
 import io.natrium.jetstream.cold.Location;
 import io.natrium.jetstream.cold.Standing;
 import io.natrium.jetstream.stream.Stream;
@@ -187,17 +186,12 @@ final class Sweep {
    */
   private CompletableFuture<Void> takeOver(Findings found) {
     report.accept(Standing.UNKNOWN, "");
-    String newest = found.all().newest();
-    if (catalog.archive().isEmpty() && newest.isEmpty()) {
+    if (archiver.isUnplaced()) {
       return settle(found, "");
     }
     long mark = archiver.server.random().nextLong();
-    Lineage lineage = claim.lineage();
-    if (catalog.archive().isEmpty()) { // it was copied before the owner's first manifest
-      lineage = lineage.with(folder.prefix(), folder.archive(), mark);
-    }
     return archiver
-        .commit(lineage.takingOver(newest, mark))
+        .commit(claim.lineage().takingOver(found.all().newest(), mark))
         .thenCompose(
             done ->
                 settle(new Findings(found.all(), found.ids(), found.expected(), List.of()), ""));
@@ -213,6 +207,7 @@ final class Sweep {
             : folder.identify(found.ids(), archiver.server.random());
     return archiver
         .onShard(id)
+        .thenCompose(it -> archiver.moves().enter(folder).thenApply(entered -> it))
         .thenApply(it -> new Location(folder.archive(), it, manifest))
         .thenCompose(
             location ->

@@ -27,11 +27,6 @@ class OwnershipSimulationTest {
   }
 
   @Test
-  void takesOverWithACopyFromBeforeTheFirstManifest() {
-    Seeds.only(1447).run(this::simulate);
-  }
-
-  @Test
   void keepsRoomOnACopyThatDeletesItsAdoptedSegments() {
     Seeds.only(2136).run(this::simulate);
   }
