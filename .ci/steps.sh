@@ -18,8 +18,8 @@ release_steps() {
 }
 
 # A copy without build output and git history, as a user has it after unpacking the sources.
-enter_copy() {
-  copy=$(mktemp -d "${TMPDIR:-/tmp}/my sources.XXXX")
+enter_copy() { # name
+  copy=$(mktemp -d "${TMPDIR:-/tmp}/${1:-sources}.XXXX")
   trap 'rm -rf "$copy"' EXIT
   git ls-files -z --cached --others --exclude-standard | tar --null --ignore-failed-read -T - -cf - | tar -C "$copy" -xf -
   cd "$copy" || exit
@@ -70,9 +70,13 @@ run_step() { # step
       ;;
     readme:[0-9]*)
       need "jdk-$part" nats npm chromium
-      use_jdk "$part" && enter_copy && .ci/readme.sh && mvn -B -ntp verify
+      use_jdk "$part"
+      enter_copy "my sources"
+      .ci/readme.sh
+      [ "$part" != 21 ] || export JAVA_TOOL_OPTIONS=-XX:ActiveProcessorCount=16 # no test may assume two cores
+      mvn -B -ntp verify
       ;;
-    readme:*) need "$part" nats npm chromium && enter_copy && .ci/readme.sh "$part" ;;
+    readme:*) need "$part" nats npm chromium && enter_copy "my sources" && .ci/readme.sh "$part" ;;
     cases:*) run_cases standard release --share "$part" 3 ;;
     clients:*) need nats ip && CONF_JOBS=${CONF_JOBS:-3} "$tests/conformance/conformance-gate.sh" "$server" "$part" ;;
     upgrades:last) need nats openssl && "$tests/compatibility/run.sh" "$server" all "${releases[-1]}" ;;
