@@ -24,6 +24,7 @@ all_jobs() {
   sed '/^#/d; /^$/d' .ci/jobs.txt | while read -r name share minutes machines command; do
     parts=('')
     [[ $name != *:\* ]] || mapfile -t parts < <(parts_of "${name%:*}")
+    [ ${#parts[@]} -gt 0 ] || refuse "cannot list the parts of $name"
     for part in "${parts[@]}"; do
       echo "${name%\*}$part $((share * 100000 / minutes / ${#parts[@]})) $minutes ${machines/any/standard,device,pod,large,slow-disk} ${command//\$part/$part}"
     done
@@ -47,7 +48,7 @@ candidates() { # wanted...
 }
 
 search() { # minutes job...
-  local job minutes table end
+  local job minutes table start end unseeded='case|quick-case|planted|upgrade|jdk-25|cli-on-cluster|speed-since-first'
   if $is_listing && [[ ! ${1:-} =~ ^[0-9]+$ ]]; then set -- 1 "$@"; fi
   [[ ${1:-} =~ ^[1-9][0-9]{0,5}$ ]] || refuse "--search needs a number of minutes"
   for job in "${@:2}"; do
@@ -65,11 +66,15 @@ search() { # minutes job...
     return
   fi
   end=$((SECONDS + 60 * $1))
-  # Only jobs that usually end in time are drawn. A tool that cannot be had takes its job out of the draw.
+  # Only jobs that usually end in time are drawn.
   while read -r job minutes < <(awk -v left=$((end - SECONDS + 30)) -v seed="$SRANDOM" 'BEGIN { srand(seed % 2147483647) }
-      $3 * 60 <= left && rand() * (sum += $2) < $2 { drawn = $1 " " $3 } END { if (drawn) print drawn }' <<<"$table"); do
+      NF && $3 * 60 <= left && rand() * (sum += $2) < $2 { drawn = $1 " " $3 } END { if (drawn) print drawn }' <<<"$table"); do
+    start=$SECONDS
     start_job "$job=$((1000000 + SRANDOM % 999000000))" "$minutes"
-    [[ ${report[-1]} != "ci: not tried"* ]] || table=$(grep -v "^${job%@*}@" <<<"$table" || true)
+    # Nothing new comes of a job that takes no seed, lacks a tool or cannot even start.
+    if [[ $job =~ ^($unseeded)[:@] || ${report[-1]} == "ci: not tried"* || (${report[-1]} == "ci: FAILED"* && $((SECONDS - start)) -lt 5) ]]; then
+      table=$(awk -v job="$job" '$1 != job' <<<"$table")
+    fi
   done
 }
 

@@ -76,9 +76,9 @@ run_step() { # step
       [ "$part" != 21 ] || export JAVA_TOOL_OPTIONS=-XX:ActiveProcessorCount=16 # no test may assume two cores
       mvn -B -ntp verify
       ;;
-    readme:*) need "$part" nats npm chromium && enter_copy "my sources" && .ci/readme.sh "$part" ;;
+    readme:*) need "$part" nats npm chromium && use_jdk 17 && enter_copy "my sources" && .ci/readme.sh "$part" ;;
     cases:*) run_cases standard release --share "$part" 3 ;;
-    clients:*) need nats ip && CONF_JOBS=${CONF_JOBS:-3} "$tests/conformance/conformance-gate.sh" "$server" "$part" ;;
+    clients:*) need nats ip curl unzip && CONF_JOBS=${CONF_JOBS:-3} "$tests/conformance/conformance-gate.sh" "$server" "$part" ;;
     upgrades:last) need nats openssl && "$tests/compatibility/run.sh" "$server" all "${releases[-1]}" ;;
     upgrades:older) need nats openssl && "$tests/compatibility/run.sh" "$server" short "${releases[@]:0:${#releases[@]}-1}" ;;
     dashboard) need nats npm chromium && plugins/monitoring/src/test/browser/run.sh "$server" ;;

@@ -77,7 +77,7 @@ provide() { # tool...
       jetstream-controller) [ -z "${NATS_CHART:-}" ] || from_go "github.com/nats-io/nack/cmd/jetstream-controller@$nack_version" ;;
       KEYCLOAK_HOME)
         [ ! -d "${KEYCLOAK_HOME:-$tools/keycloak-$keycloak_version}" ] || continue
-        (cd "$tools" && mvn -B -q dependency:copy "-Dartifact=org.keycloak:keycloak-quarkus-dist:$keycloak_version:tar.gz" -DoutputDirectory=.)
+        (mkdir -p "$tools" && cd "$tools" && mvn -B -q dependency:copy "-Dartifact=org.keycloak:keycloak-quarkus-dist:$keycloak_version:tar.gz" -DoutputDirectory=.)
         tar -C "$tools" -xf "$tools/keycloak-quarkus-dist-$keycloak_version.tar.gz"
         ;;
     esac
