@@ -4,7 +4,7 @@ set -euo pipefail
 
 if [ $# -lt 2 ] || [ ! -f "$1" ] || [ ! -x "$1" ]; then
   echo "usage: $0 INSTALLATION/bin/nats-server LENGTH [-out DIRECTORY] [-rate N] [-cycle TIME] [-seed N] [-growth=false] [-jcmd PATH]" >&2
-  echo "LENGTH is like 90m. See distribution/docs/internals/testing.md." >&2
+  echo "LENGTH is like 90m. See README.md." >&2
   exit 2
 fi
 
