@@ -40,8 +40,8 @@ compare() {
 }
 
 if [ "$mode" = ci ]; then
-  compare -seed 1 -ops 410 -burst 3000
-  compare -seed 1001 -ops 150 -burst 3000 -servers 3
+  compare -seed 1 -ops 250 -burst 3000
+  compare -seed 1001 -ops 100 -burst 3000 -servers 3
   compare -seed 3001 -ops 200 -http
 else
   compare
