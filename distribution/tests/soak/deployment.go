@@ -30,7 +30,7 @@ leafnodes { listen: %s }
 plugins { store-s3 { archives {
   lasting { directory: %q, accounts: "*", chunk_size: 64KB, upload_delay: "2s", delete_after: "10s", sweep_interval: "30s" }
   cold %s
-  alias %[7]s
+  alias %[8]s
 } } }
 `
 
