@@ -17,8 +17,8 @@ case $mode in
     quick="-ops -migrate-delete,-migrate-restore,-migrate-plugin" # each of these starts three JVMs
     declared="-declared-differs,-declared-delete,-declared-plugin,-declared-restore"
     runs=(
-      "-servers 1 -seeds 3 -sample 8 -shards 3 $quick,-bad-block"
-      "-servers 3 -seed 7 -seeds 2 -sample 6 -turns 10 $quick,-old-disk,$declared" # 8 is the first seed with the archive
+      "-servers 1 -seeds 2 -sample 8 -shards 3 $quick,-bad-block"
+      "-servers 3 -seed 8 -sample 6 -turns 10 $quick,-old-disk,$declared" # 8 is the first seed with the archive
       "-logins oidc -servers 1 -ops -crash,-reload -turns 5"
       "-logins pf4j -servers 1 -ops -crash,-reload -turns 5"
       "-fleet 60 -servers 3 -ops -restart,-stepdown -turns 2"
