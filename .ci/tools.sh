@@ -40,6 +40,12 @@ unpack() ( # folder package
   rm "$2"_*.deb
 )
 
+# Up to Debian 12, promtool is part of the package prometheus.
+promtool_package() {
+  apt-get update -qq
+  if apt-cache show promtool >/dev/null 2>&1; then echo promtool; else echo prometheus; fi
+}
+
 from_go() { GOBIN=$tools/bin GOTOOLCHAIN=auto go install "$1"; }
 from_debian() { apt-get update -qq && DEBIAN_FRONTEND=noninteractive apt-get install -qq --no-install-recommends "$1" >/dev/null; }
 from_pypi() { python3 -m venv "$tools/$1" && "$tools/$1/bin/pip" install --quiet --disable-pip-version-check "${@:2}"; }
@@ -57,7 +63,8 @@ provide() { # tool...
       cc) from_debian build-essential ;;
       ip) from_debian iproute2 ;;
       rpmbuild) from_debian rpm ;;
-      prometheus | promtool | prometheus-alertmanager) unpack prometheus "$tool" ;;
+      prometheus | prometheus-alertmanager) unpack prometheus "$tool" ;;
+      promtool) unpack prometheus "$(promtool_package)" ;;
       nginx) unpack nginx nginx ;;
       jdk-*) jdk_home "${tool#jdk-}" >/dev/null 2>&1 || from_conda_forge "$tool" "openjdk=${tool#jdk-}" ;;
       go) from_conda_forge go go-nocgo ;;
