@@ -97,7 +97,7 @@
     <argLine>${tests.jit}</argLine>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
     <!-- The plugins of this build need the current SPI, which is Version.SPI of the kernel. -->
-    <plugin.requires>&gt;=1.3.0 &amp; &lt;1.4.0</plugin.requires>
+    <plugin.requires>&gt;=1.4.0 &amp; &lt;1.5.0</plugin.requires>
 
     <netty.version>4.2.22.Final</netty.version>
     <pf4j.version>3.16.1</pf4j.version>

@@ -1,6 +1,10 @@
 package io.natrium.spi.memory;
 
+import io.natrium.spi.Registration;
 import io.natrium.spi.Stable;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -24,7 +28,14 @@ public final class HeapMeter {
      * As {@link #TRANSIENT}, for several holders. Each checks the max for itself, so the limit of
      * the meter may be above the max.
      */
-    EACH
+    EACH,
+    /**
+     * They can be dropped at any time, which only costs speed. All caches share an eighth of the
+     * budget. They take no room from the other kinds: their limits fall as those grow.
+     *
+     * @since 1.4
+     */
+    CACHE
   }
 
   private static final int TIMES_FREE = 7;
@@ -36,6 +47,7 @@ public final class HeapMeter {
   private final HeapPool pool;
   private final AtomicLong used = new AtomicLong();
   private volatile long limit;
+  final List<Runnable> shrinkers = new CopyOnWriteArrayList<>();
 
   /** What was used when the pool was divided. Of the thread that divides it. */
   long counted;
@@ -90,6 +102,18 @@ public final class HeapMeter {
   /** Bytes up to the limit; negative above it. */
   public long free() {
     return limit - used.get();
+  }
+
+  /**
+   * Has a task run about once a second while more is counted than the limit allows, so that an idle
+   * cache gives way too. The task runs on a thread of the server, and must not block. It may run
+   * once more after the registration is closed.
+   *
+   * @since 1.4
+   */
+  public Registration onExcess(Runnable shrink) {
+    shrinkers.add(Objects.requireNonNull(shrink, "shrink"));
+    return () -> shrinkers.remove(shrink);
   }
 
   /**

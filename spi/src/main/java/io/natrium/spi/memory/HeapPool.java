@@ -29,6 +29,12 @@ final class HeapPool {
   /** What only the transient shares can use, so that messages flow on a full server. */
   private final long headroom;
 
+  /** For the caches together, while the other shares leave room. */
+  private final long mostCached;
+
+  /** What the caches keep beside full shares, so that a full server is not also a slow one. */
+  private final long leastCached;
+
   private final int stepShift;
   private final AtomicInteger changes = new AtomicInteger();
   private volatile HeapMeter[] meters = {};
@@ -37,12 +43,14 @@ final class HeapPool {
     this.total = total;
     lasting = Math.max(total / 16 * 7, (total - RESERVED) / 16 * 11);
     headroom = total / 16;
+    mostCached = total / 8;
+    leastCached = total / 32;
     stepShift = Long.SIZE - Long.numberOfLeadingZeros(total / STEPS);
   }
 
   /** For all shares together, beside their guaranteed parts. */
   long limit() {
-    return lasting + headroom;
+    return lasting + headroom + leastCached;
   }
 
   List<HeapMeter> meters() {
@@ -82,22 +90,43 @@ final class HeapPool {
   private void divide(HeapMeter[] all) {
     long used = 0;
     long usedLasting = 0;
+    long cached = 0;
+    long wanted = 0;
     for (HeapMeter meter : all) {
       long own = meter.used();
       meter.counted = own;
-      used += own;
-      usedLasting += meter.kind == HeapMeter.Kind.LASTING ? own : 0;
+      if (meter.kind == HeapMeter.Kind.CACHE) {
+        cached += own;
+        wanted += Math.min(meter.max(), mostCached);
+      } else {
+        used += own;
+        usedLasting += meter.kind == HeapMeter.Kind.LASTING ? own : 0;
+      }
     }
+    long forCaches = Math.max(leastCached, Math.min(mostCached, limit() - used));
     for (HeapMeter meter : all) {
-      long room = meter.counted + limit() - used;
-      long limit =
+      long room = meter.counted + lasting + headroom - used;
+      long guaranteed = meter.max() / GUARANTEED_PART;
+      meter.limit(
           switch (meter.kind) {
-            case LASTING ->
-                Math.min(meter.max(), Math.min(room, meter.counted + lasting - usedLasting));
-            case TRANSIENT -> Math.min(meter.max(), room);
-            case EACH -> room;
-          };
-      meter.limit(Math.max(limit, meter.max() / GUARANTEED_PART));
+            case LASTING -> {
+              long lastingRoom = Math.min(room, meter.counted + lasting - usedLasting);
+              yield Math.max(guaranteed, Math.min(meter.max(), lastingRoom));
+            }
+            case TRANSIENT -> Math.max(guaranteed, Math.min(meter.max(), room));
+            case EACH -> Math.max(guaranteed, room);
+            case CACHE -> cacheLimit(meter, forCaches, cached, wanted);
+          });
     }
+  }
+
+  /**
+   * A cache may have what the others leave, and at least its part in proportion to its max, so that
+   * the first one to fill up does not keep the others empty.
+   */
+  private long cacheLimit(HeapMeter cache, long forCaches, long cached, long wanted) {
+    long max = Math.min(cache.max(), mostCached);
+    long part = max == 0 ? 0 : (long) ((double) forCaches * max / wanted);
+    return Math.min(max, Math.max(part, cache.counted + forCaches - cached));
   }
 }

@@ -4,6 +4,7 @@ import io.natrium.spi.Preview;
 import io.natrium.spi.Registration;
 import io.natrium.spi.Stable;
 import io.natrium.spi.json.JsonOut;
+import io.natrium.spi.memory.HeapMeter.Kind;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -17,9 +18,9 @@ import org.jspecify.annotations.Nullable;
  * comes from here. Thread: any.
  *
  * <p>A plugin gets its own from {@code PluginExecutors.memory()}. It counts what clients can make
- * grow with a {@linkplain #meter(String, HeapMeter.Kind, long) meter}, and sizes a small cache as a
- * fraction of {@link #total}. How the budget is divided may change with a release. Stable since SPI
- * 1.3.
+ * grow with a {@linkplain #meter(String, HeapMeter.Kind, long) meter}, caches too. A fraction of
+ * {@link #total} is no bound for what exists once for each connection or account. How the budget is
+ * divided may change with a release. Stable since SPI 1.3.
  */
 @Stable
 public final class MemoryBudget implements Registration {
@@ -104,10 +105,30 @@ public final class MemoryBudget implements Registration {
     return owner != null;
   }
 
-  /** Writes the use and the limit of all shares together, and of each one that is in operation. */
+  private List<HeapMeter> own() {
+    return pool.meters().stream().filter(this::has).toList();
+  }
+
+  /**
+   * The {@linkplain HeapMeter#onExcess tasks} of its meters that are above their limits.
+   *
+   * @since 1.4
+   */
+  @Preview
+  public List<Runnable> dueShrinkers() {
+    return own().stream()
+        .filter(meter -> meter.free() < 0)
+        .flatMap(meter -> meter.shrinkers.stream())
+        .toList();
+  }
+
+  /**
+   * Writes the use and the limit of all shares together, the use by kind, and both for each share
+   * that is in operation.
+   */
   @Preview
   public void describe(JsonOut out) {
-    List<HeapMeter> own = pool.meters().stream().filter(this::has).toList();
+    List<HeapMeter> own = own();
     out.beginObject()
         .name("total")
         .value(total())
@@ -115,6 +136,15 @@ public final class MemoryBudget implements Registration {
         .value(used(own))
         .name("limit")
         .value(pool.limit());
+    long lasting = used(own.stream().filter(meter -> meter.kind == Kind.LASTING).toList());
+    long cache = used(own.stream().filter(meter -> meter.kind == Kind.CACHE).toList());
+    long passing =
+        used(
+            own.stream()
+                .filter(meter -> meter.kind == Kind.TRANSIENT || meter.kind == Kind.EACH)
+                .toList());
+    out.name("kinds").beginObject().name("lasting").value(lasting);
+    out.name("transient").value(passing).name("cache").value(cache).endObject();
     out.name("shares").beginObject();
     for (String name : own.stream().map(meter -> meter.name).distinct().sorted().toList()) {
       List<HeapMeter> some = own.stream().filter(meter -> meter.name.equals(name)).toList();

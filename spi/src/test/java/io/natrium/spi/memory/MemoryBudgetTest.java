@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.natrium.spi.Registration;
 import io.natrium.spi.memory.HeapMeter.Kind;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -65,6 +66,36 @@ class MemoryBudgetTest {
     assertFalse(rows.tryAdd(14 * MIB));
     assertTrue(rows.tryAdd(13 * MIB));
     assertEquals(16 * MIB, calls.limit());
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2, 20})
+  void shouldGiveAnyNumberOfCachesAnEighthTogether(int number) {
+    List<HeapMeter> caches = new ArrayList<>();
+    for (int i = 0; i < number; i++) {
+      caches.add(budget.scope().meter("rows", Kind.CACHE, budget.total()));
+    }
+    for (int round = 0; round < 3; round++) {
+      caches.forEach(cache -> cache.add(cache.free()));
+    }
+    assertEquals(32 * MIB, caches.stream().mapToLong(HeapMeter::used).sum(), 2.0 * MIB);
+    caches.forEach(cache -> assertTrue(cache.used() >= 32 * MIB / number - 1));
+  }
+
+  @Test
+  void shouldHaveCachesGiveWayToOtherShares() {
+    HeapMeter rows = budget.meter("rows", Kind.CACHE, 32 * MIB);
+    Runnable shrink = () -> rows.add(rows.free());
+    Registration registration = rows.onExcess(shrink);
+    assertEquals(32 * MIB, fill(rows));
+    assertEquals(List.of(), budget.dueShrinkers());
+
+    assertEquals(130 * MIB, fill(budget.meter(HeapShare.STREAMS)));
+    assertEquals(29 * MIB, fill(budget.meter(HeapShare.INPUT)));
+    assertEquals(8 * MIB, rows.limit());
+    assertEquals(List.of(shrink), budget.dueShrinkers());
+    registration.close();
+    assertEquals(List.of(), budget.dueShrinkers());
   }
 
   @Test
