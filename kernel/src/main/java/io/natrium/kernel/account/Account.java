@@ -1,12 +1,12 @@
 package io.natrium.kernel.account;
 
+import io.natrium.kernel.interest.MatchMemory;
 import io.natrium.kernel.interest.SubscriptionIndex;
 import io.natrium.spi.Registration;
 import io.natrium.spi.account.AccountImport;
 import io.natrium.spi.account.AccountLimits;
 import io.natrium.spi.account.AccountSpec;
 import io.natrium.spi.account.ReadLimit;
-import io.natrium.spi.memory.HeapCap;
 import io.natrium.spi.memory.HeapShare;
 import io.natrium.spi.memory.MemoryBudget;
 import java.time.Instant;
@@ -46,8 +46,9 @@ public final class Account {
       String name,
       Supplier<Map<String, Connected>> elsewhere,
       PublishHooks hooks,
-      MemoryBudget memory) {
-    index = new SubscriptionIndex(HeapCap.MATCH_CACHE.of(memory.total()));
+      MemoryBudget memory,
+      MatchMemory matches) {
+    index = new SubscriptionIndex(matches);
     replies = new PendingReplies(index, memory.meter(HeapShare.SERVICE_REPLIES));
     this.hooks = hooks;
     this.name = name;

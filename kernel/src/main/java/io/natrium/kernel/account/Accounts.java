@@ -1,10 +1,12 @@
 package io.natrium.kernel.account;
 
+import io.natrium.kernel.interest.MatchMemory;
 import io.natrium.shared.config.account.AccountOptions;
 import io.natrium.shared.config.account.ImportCheck;
 import io.natrium.spi.account.AccountImport;
 import io.natrium.spi.account.AccountSpec;
 import io.natrium.spi.auth.Grant;
+import io.natrium.spi.memory.HeapMeter;
 import io.natrium.spi.memory.MemoryBudget;
 import io.natrium.spi.subject.TransformException;
 import java.util.ArrayList;
@@ -37,6 +39,9 @@ public final class Accounts {
 
   private static final Logger LOG = LoggerFactory.getLogger(Accounts.class);
 
+  private static final int ACCOUNT_BYTES = 12 << 10;
+  private static final int RULE_BYTES = 1 << 10;
+
   private final ConcurrentMap<String, Account> byName = new ConcurrentHashMap<>();
 
   /** By account, which may come later, and server how many clients are connected there. */
@@ -46,6 +51,8 @@ public final class Accounts {
 
   private final PublishHooks hooks = new PublishHooks();
   private final MemoryBudget memory;
+  private final MatchMemory matches;
+  private final HeapMeter heap;
   private final Account global;
   private final List<Listener> listeners = new CopyOnWriteArrayList<>();
 
@@ -59,6 +66,8 @@ public final class Accounts {
 
   public Accounts(MemoryBudget memory) {
     this.memory = memory;
+    matches = new MatchMemory(memory);
+    heap = memory.meter("accounts", HeapMeter.Kind.LASTING, memory.total());
     global = specifyBuiltIn(Grant.GLOBAL_ACCOUNT);
     system = specifyBuiltIn(AccountOptions.DEFAULT_SYSTEM);
   }
@@ -67,15 +76,34 @@ public final class Accounts {
     Account account = instances.get(name);
     account.loaded(true);
     byName.put(name, account);
+    heap.add(weight(account.spec()));
     return account;
   }
 
   private Account create(String name) {
-    return new Account(name, () -> elsewhere.getOrDefault(name, Map.of()), hooks, memory);
+    return new Account(name, () -> elsewhere.getOrDefault(name, Map.of()), hooks, memory, matches);
   }
 
   public MemoryBudget memory() {
     return memory;
+  }
+
+  public MatchMemory matches() {
+    return matches;
+  }
+
+  /**
+   * Counts accounts and what exists for each. None is refused for memory, because its streams and
+   * its links need it; the other shares get less.
+   */
+  public HeapMeter heap() {
+    return heap;
+  }
+
+  /** Bytes of heap of a loaded account without its subscriptions, roughly. */
+  private static long weight(AccountSpec spec) {
+    long rules = (long) spec.imports().size() + spec.exports().size() + spec.mappings().size();
+    return ACCOUNT_BYTES + RULE_BYTES * rules + spec.token().token().length();
   }
 
   public PublishHooks hooks() {
@@ -240,6 +268,7 @@ public final class Accounts {
     Account gone = byName.remove(name);
     if (gone != null) {
       gone.loaded(false);
+      heap.add(-weight(gone.spec()));
       gone.replies().clear();
       noteImports(gone.spec(), false);
       listeners.forEach(listener -> listener.removed(gone));
@@ -254,7 +283,9 @@ public final class Accounts {
     } else {
       noteImports(account.spec(), false);
     }
+    long former = isNew ? 0 : weight(account.spec());
     account.specify(spec, MappingTable.of(spec.mappings(), cluster));
+    heap.add(weight(spec) - former);
     noteImports(spec, true);
     if (isNew) {
       account.loaded(true);

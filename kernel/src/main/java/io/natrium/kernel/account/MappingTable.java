@@ -95,7 +95,7 @@ public final class MappingTable {
 
   /** Maps the subject of a publish; null if it stays, {@link #DROPPED} if the message is lost. */
   public byte[] map(byte[] bytes, int offset, int length, ByteKey probe) {
-    Mapping mapping = literal.get(probe.at(bytes, offset, length));
+    Mapping mapping = probe.lookUp(literal, bytes, offset, length);
     if (mapping == null) {
       mapping = wildFor(bytes, offset, length);
     }

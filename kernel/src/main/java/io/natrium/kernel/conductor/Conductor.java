@@ -106,7 +106,6 @@ public final class Conductor {
   private final InterceptorRegistry interceptors;
   private final AccountControl accountControl;
   private final BlockPool blocks;
-  private final LoopContexts loops;
   private final AnswerThreads answers = new AnswerThreads();
   private final PluginHost plugins;
   private final KernelPort system;
@@ -116,6 +115,7 @@ public final class Conductor {
   private final CountDownLatch closed = new CountDownLatch(1);
   private final ClientListener listener;
   private final ClientProtocol protocol;
+  private final MemoryUpkeep upkeep;
   private final ServerSessions sessions;
   private final ServerLinks links;
   private final InProcessTransport inProcess;
@@ -131,7 +131,7 @@ public final class Conductor {
     connections = new Connections(memory);
     interceptors = new InterceptorRegistry(accounts);
     accountControl = new AccountControl(accounts, auth, connections, traffic, thread::execute);
-    loops = new LoopContexts(traffic, memory.total());
+    LoopContexts loops = new LoopContexts(traffic, memory.spares());
     this.configuration =
         new Configuration(
             setup.origin(),
@@ -159,6 +159,7 @@ public final class Conductor {
             answers,
             () -> current.identity().name(),
             this::events);
+    upkeep = new MemoryUpkeep(environment, thread);
     this.protocol = new ClientProtocol(environment, current::info);
     this.listener = new ClientListener(transports, protocol, connections, thread);
     pendingLogins.observe(listener::pause);
@@ -315,7 +316,7 @@ public final class Conductor {
 
   private void startPlugins() {
     accountControl.watchReplies(thread);
-    new MemoryUpkeep(blocks, loops, accounts, thread).begin();
+    upkeep.begin();
     KernelServices services =
         new KernelServices(
             current.identity(),

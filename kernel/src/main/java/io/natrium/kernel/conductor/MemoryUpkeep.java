@@ -2,45 +2,56 @@ package io.natrium.kernel.conductor;
 
 import io.natrium.kernel.account.Account;
 import io.natrium.kernel.account.Accounts;
-import io.natrium.kernel.outbound.BlockPool;
-import io.natrium.kernel.route.LoopContexts;
+import io.natrium.kernel.session.SessionEnvironment;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** Frees unused outbound blocks and match results. Runs on the conductor. */
+/** Frees what is unused, and shrinks caches whose room others need. Runs on the conductor. */
 final class MemoryUpkeep {
 
-  /** Seconds between two passes over everything; unfinished passes continue every second. */
+  private static final Logger LOG = LoggerFactory.getLogger(MemoryUpkeep.class);
+
+  /** Seconds between two passes over everything; what is urgent or unfinished has every second. */
   private static final int PERIOD = 5;
 
-  private final BlockPool blocks;
-  private final LoopContexts loops;
+  private final SessionEnvironment server;
   private final Accounts accounts;
   private final ConductorThread conductor;
   private int seconds;
 
-  MemoryUpkeep(BlockPool blocks, LoopContexts loops, Accounts accounts, ConductorThread conductor) {
-    this.blocks = blocks;
-    this.loops = loops;
-    this.accounts = accounts;
+  MemoryUpkeep(SessionEnvironment server, ConductorThread conductor) {
+    this.server = server;
+    this.accounts = server.accounts();
     this.conductor = conductor;
   }
 
   void begin() {
-    next();
-  }
-
-  private void next() {
-    int pause = loops.rememberMuch() ? 1 : PERIOD - seconds;
-    seconds = (seconds + pause) % PERIOD;
-    conductor.later(this::look, pause);
+    conductor.later(this::look, 1);
   }
 
   private void look() {
+    begin();
+    seconds = (seconds + 1) % PERIOD;
     boolean all = seconds == 0;
-    next();
+    accounts.memory().dueShrinkers().forEach(MemoryUpkeep::shrink);
+    accounts.matches().makeRoom();
     if (all) {
-      blocks.trim();
+      server.blocks().trim();
+      server.loops().spares().trim();
+      server.connections().permits().prune();
+      accounts.matches().dropUnused();
     }
-    loops.tidy(all, this::isCurrent);
+    if (all || server.loops().rememberMuch()) {
+      server.loops().tidy(all, this::isCurrent);
+    }
+  }
+
+  private static void shrink(Runnable shrinker) {
+    try {
+      shrinker.run();
+    } catch (RuntimeException | LinkageError failure) {
+      LOG.warn("A cache failed to shrink", failure);
+    }
   }
 
   private boolean isCurrent(Account account) {

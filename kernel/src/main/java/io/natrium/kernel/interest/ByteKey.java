@@ -3,6 +3,7 @@ package io.natrium.kernel.interest;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.util.Arrays;
+import java.util.Map;
 
 /**
  * A subject, token or sid as a map key. Immutable, except that the owner of a probe points it at
@@ -27,14 +28,19 @@ public final class ByteKey {
     return new ByteKey();
   }
 
-  /** Points the probe at borrowed bytes. */
-  public ByteKey at(byte[] from, int start, int count) {
-
+  private ByteKey at(byte[] from, int start, int count) {
     bytes = from;
     offset = start;
     length = count;
     hash = SubjectHash.of(from, start, count);
     return this;
+  }
+
+  /** The value of some bytes in a map, or null. The probe does not keep their array. */
+  public <V> V lookUp(Map<ByteKey, V> map, byte[] from, int start, int count) {
+    V value = map.get(at(from, start, count));
+    bytes = null;
+    return value;
   }
 
   @Override

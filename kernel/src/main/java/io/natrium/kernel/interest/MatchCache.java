@@ -4,7 +4,9 @@ import static io.natrium.kernel.subject.WellKnownSubjects.JS_ACK;
 
 import io.natrium.spi.link.LinkRole;
 import java.util.Arrays;
+import java.util.Objects;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * The match results of one loop for one account, so that a publish on a known subject costs a probe
@@ -24,8 +26,10 @@ public final class MatchCache {
   private final SubscriptionIndex index;
   private final LinkRole from;
   private final MatchCollector collector = new MatchCollector();
-  private final MatchTable subjects;
-  private final MatchTable replies;
+
+  // Null until there is something to remember, and again once the upkeep has dropped them.
+  private volatile MatchTable subjects;
+  private volatile MatchTable replies;
 
   /** Hashes of subjects that had a message lately, and no result. */
   private int[] latest;
@@ -41,9 +45,6 @@ public final class MatchCache {
   public MatchCache(SubscriptionIndex index, LinkRole from) {
     this.index = index;
     this.from = from;
-    long results = Long.highestOneBit(index.cacheBytes >>> 8);
-    this.subjects = new MatchTable(index, (int) Math.min(1 << 18, Math.max(1 << 13, results)));
-    this.replies = new MatchTable(index, LARGEST_OF_REPLIES);
   }
 
   /**
@@ -63,7 +64,7 @@ public final class MatchCache {
     int hash = SubjectHash.of(bytes, offset, length);
     boolean reply = isReply(bytes, offset, length);
     MatchTable table = reply ? replies : subjects;
-    MatchResult known = table.find(bytes, offset, length, hash);
+    MatchResult known = table == null ? null : table.find(bytes, offset, length, hash);
     if (known != null && known.holds(index)) {
       return known;
     }
@@ -73,7 +74,7 @@ public final class MatchCache {
         return alone;
       }
     }
-    MatchResult result = remember(table, bytes, offset, length, hash);
+    MatchResult result = remember(reply, bytes, offset, length, hash);
     expectsSink = reply ? expectsSink : result.run() != result;
     return result;
   }
@@ -84,8 +85,12 @@ public final class MatchCache {
     if (result.isLasting()) {
       return result;
     }
-    MatchTable table = isReply(bytes, offset, length) ? replies : subjects;
-    return remember(table, bytes, offset, length, SubjectHash.of(bytes, offset, length));
+    return remember(
+        isReply(bytes, offset, length),
+        bytes,
+        offset,
+        length,
+        SubjectHash.of(bytes, offset, length));
   }
 
   /**
@@ -160,10 +165,53 @@ public final class MatchCache {
     return takes ? entry.alone() : null;
   }
 
-  private MatchResult remember(MatchTable table, byte[] bytes, int offset, int length, int hash) {
+  private MatchResult remember(boolean reply, byte[] bytes, int offset, int length, int hash) {
     MatchResult result = MatchResult.of(index, bytes, offset, length, hash, collector, from, false);
-    table.put(result);
+    MatchTable table = reply ? replies : subjects;
+    if (table == null) {
+      table = open(reply);
+    }
+    if (table != null) {
+      table.put(result);
+    }
     return result;
+  }
+
+  private MatchTable open(boolean reply) {
+    long results = Long.highestOneBit(index.memory.max() >>> 9);
+    int largest = reply ? LARGEST_OF_REPLIES : (int) Math.min(1 << 18, Math.max(1 << 13, results));
+    MatchTable table = MatchTable.open(this, largest);
+    if (table != null) {
+      if (reply) {
+        replies = table;
+      } else {
+        subjects = table;
+      }
+      index.memory.enter(table);
+    }
+    return table;
+  }
+
+  /** Thread: any. */
+  void onDropped(MatchTable table) {
+    if (subjects == table) {
+      subjects = null;
+    } else if (replies == table) {
+      replies = null;
+    }
+  }
+
+  private Stream<MatchTable> tables() {
+    return Stream.of(subjects, replies).filter(Objects::nonNull);
+  }
+
+  /** Forgets all results. Thread: any. */
+  public void drop() {
+    tables().forEach(MatchTable::drop);
+  }
+
+  public boolean isEmpty() {
+    return subjects == null && replies == null;
   }
 
   /**
@@ -189,16 +237,15 @@ public final class MatchCache {
 
   /** Removes some results that are no longer valid, see {@link MatchTable#sweep}. */
   public void sweep() {
-    subjects.sweep();
-    replies.sweep();
+    tables().forEach(MatchTable::sweep);
   }
 
   /** True if one sweep does not cover the table. */
   public boolean isLarge() {
-    return subjects.isLarge();
+    return tables().anyMatch(MatchTable::isLarge);
   }
 
   int room() {
-    return subjects.room() + replies.room();
+    return tables().mapToInt(MatchTable::room).sum();
   }
 }

@@ -9,7 +9,12 @@ import java.util.function.Predicate;
 /** Gathers the subscriptions of one match. Owned by one loop and used again. */
 final class MatchCollector {
 
-  private SubscriptionEntry[] entries = new SubscriptionEntry[32];
+  private static final int FEW = 4;
+
+  /** There is a collector for each loop and account, so a long list is not kept. */
+  private static final int KEPT = 1 << 7;
+
+  private SubscriptionEntry[] entries = new SubscriptionEntry[FEW];
   private int count;
   private boolean returned;
 
@@ -140,8 +145,8 @@ final class MatchCollector {
   void clear() {
     Arrays.fill(entries, 0, count, null);
     count = 0;
-    if (entries.length > 1 << 16) {
-      entries = new SubscriptionEntry[32];
+    if (entries.length > KEPT) {
+      entries = new SubscriptionEntry[FEW];
     }
   }
 }

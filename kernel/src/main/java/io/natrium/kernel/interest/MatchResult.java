@@ -24,6 +24,7 @@ public final class MatchResult {
   static final SubjectRule[] NO_RULES = {};
 
   private static final byte[] VERB = {'H', 'M', 'S', 'G', ' '};
+  private static final int LIGHT = 1 << 10;
   private static final Target[] NOBODY = {};
   private static final QueueGroup[] NO_GROUPS = {};
 
@@ -55,6 +56,7 @@ public final class MatchResult {
   private final boolean headersEverywhere;
   private final boolean reachesGateway;
   private final MatchResult run;
+  private final int weight;
 
   private MatchResult(
       byte[] subject,
@@ -97,6 +99,7 @@ public final class MatchResult {
     boolean isLoneSink = isLasting() && plain.length == 1 && sinks.length == 1;
     MatchResult shared = isLoneSink ? sinks[0].entry().alone() : null;
     this.run = shared == null ? this : shared;
+    this.weight = weigh();
   }
 
   /**
@@ -153,15 +156,36 @@ public final class MatchResult {
         rules);
   }
 
-  /** Bytes of heap that it takes, roughly: each receiver has the subject in its head. */
-  long weight() {
-    long receivers = plain.length;
+  /** Bytes of heap that it takes, roughly. */
+  public int weight() {
+    return weight;
+  }
+
+  /** Whether each of many idle connections may keep such a result without counting it. */
+  public boolean isLight() {
+    return weight <= LIGHT;
+  }
+
+  private int weigh() {
+    long bytes = 112 + (keyOffset == 0 ? weigh(key) : 0) + (wires == plain ? 0 : 40) + weigh(plain);
     for (QueueGroup group : named) {
       for (QueueGroup part = group; part != null; part = part.fallback()) {
-        receivers += part.members().length;
+        bytes += 96 + weigh(part.members());
       }
     }
-    return 128 + keyLength + receivers * (72L + keyLength);
+    return (int) Math.min(Integer.MAX_VALUE, bytes);
+  }
+
+  private static long weigh(Target[] targets) {
+    long bytes = 0;
+    for (Target target : targets) {
+      bytes += 28 + weigh(target.head()) + weigh(target.bare()) + weigh(target.subject());
+    }
+    return bytes;
+  }
+
+  private static int weigh(byte[] array) {
+    return array == null ? 0 : 20 + array.length;
   }
 
   /** Another server or a stream gets a message once, however many of its subjects match. */

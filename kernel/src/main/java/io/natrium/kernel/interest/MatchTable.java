@@ -1,17 +1,23 @@
 package io.natrium.kernel.interest;
 
-import java.util.Arrays;
-
 /**
  * An open hash table of results by subject. It grows up to a bound, and then replaces results.
- * Owned by one loop.
+ * Owned by one loop; any thread may {@link #drop} it.
  *
  * <p>The hashes have an array of their own, because with many subjects memory takes the time: eight
  * hashes are one cache line, and a result is touched only where it is the right one.
  */
 final class MatchTable {
 
-  private static final int SMALLEST = 64;
+  private static final int SMALLEST = 16;
+
+  /** Bytes of the table without its places, and of each place. */
+  private static final int BASE = 160;
+
+  private static final int PLACE = 8;
+
+  /** The most bytes that are counted ahead of their use. */
+  private static final int STEP = 1 << 16;
 
   /** How many places are looked at for one subject. */
   private static final int REACH = 8;
@@ -20,6 +26,7 @@ final class MatchTable {
   private static final int SWEPT_AT_ONCE = 1 << 13;
 
   private final SubscriptionIndex index;
+  private final MatchCache owner;
   private final int largest;
   private MatchResult[] results = new MatchResult[SMALLEST];
   private int[] hashes = new int[SMALLEST];
@@ -28,14 +35,31 @@ final class MatchTable {
   private int victim;
   private int swept;
 
-  /** An empty table of {@code largest} results at most, a power of two. */
-  MatchTable(SubscriptionIndex index, int largest) {
-    this.index = index;
+  /** The bytes that the budget knows of; changed under the lock. */
+  private volatile long counted;
+
+  private boolean isDropped; // guarded by the lock
+
+  /** Not synchronized: a wrong value only drops the table, or keeps it a little longer. */
+  private boolean isUsed = true;
+
+  private MatchTable(MatchCache owner, int largest) {
+    this.index = owner.index();
+    this.owner = owner;
     this.largest = largest;
+    counted = BASE + SMALLEST * PLACE;
+  }
+
+  /** An empty table of {@code largest} results at most, a power of two; null without memory. */
+  static MatchTable open(MatchCache owner, int largest) {
+    return owner.index().memory.take(BASE + SMALLEST * PLACE)
+        ? new MatchTable(owner, largest)
+        : null;
   }
 
   /** The result for a subject, which may be invalid; null if there is none. */
   MatchResult find(byte[] subject, int offset, int length, int hash) {
+    isUsed = true;
     int mask = hashes.length - 1;
     for (int i = 0; i < REACH; i++) {
       int place = (hash + i) & mask;
@@ -49,20 +73,20 @@ final class MatchTable {
     return null;
   }
 
+  /** Remembers a result if there is memory for it. */
   void put(MatchResult result) {
-    // Clients choose the length of subjects and the number of receivers, so a count is no bound.
-    if (bytes > index.cacheLimit()) {
-      Arrays.fill(results, null);
-      move(SMALLEST);
-    }
-    if (count > results.length / 2 && results.length < largest) {
+    if (count > results.length / 2 && results.length < largest && fits(results.length * PLACE)) {
       grow();
     }
-    set(result);
+    int place = placeFor(result.hash());
+    MatchResult former = results[place];
+    if (fits(result.weight() - (former == null ? 0 : former.weight()))) {
+      set(place, result);
+    }
   }
 
-  private void set(MatchResult result) {
-    int hash = result.hash();
+  /** The place of the same hash, else a free one, else any. */
+  private int placeFor(int hash) {
     int mask = results.length - 1;
     int free = -1;
     for (int i = 0; i < REACH; i++) {
@@ -70,20 +94,66 @@ final class MatchTable {
       if (results[place] == null) {
         free = free < 0 ? place : free;
       } else if (hashes[place] == hash) {
-        bytes += result.weight() - results[place].weight();
-        results[place] = result;
-        return;
+        return place;
       }
     }
-    if (free < 0) {
-      free = (hash + (victim++ & (REACH - 1))) & mask;
-      bytes -= results[free].weight();
-    } else {
+    return free >= 0 ? free : (hash + (victim++ & (REACH - 1))) & mask;
+  }
+
+  private void set(int place, MatchResult result) {
+    if (results[place] == null) {
       count++;
+    } else {
+      bytes -= results[place].weight();
     }
     bytes += result.weight();
-    results[free] = result;
-    hashes[free] = hash;
+    results[place] = result;
+    hashes[place] = result.hash();
+  }
+
+  private long size() {
+    return BASE + (long) results.length * PLACE + bytes;
+  }
+
+  private boolean fits(long more) {
+    long needed = size() + more;
+    return needed <= counted || recount(needed + Math.min(STEP, needed / 4));
+  }
+
+  private synchronized boolean recount(long wanted) {
+    if (isDropped || (wanted > counted && !index.memory.take(wanted - counted))) {
+      return false;
+    }
+    if (wanted < counted) {
+      index.memory.give(counted - wanted);
+    }
+    counted = wanted;
+    return true;
+  }
+
+  /** Thread: any. */
+  long counted() {
+    return counted;
+  }
+
+  /** Thread: the upkeep's. */
+  void dropIfUnused() {
+    if (isUsed) {
+      isUsed = false;
+    } else {
+      drop();
+    }
+  }
+
+  /** Gives its memory back. The owner may still finish a match with it. Thread: any. */
+  synchronized void drop() {
+    if (!isDropped) {
+      isDropped = true;
+      owner.onDropped(this);
+      index.memory.leave(this);
+      index.memory.give(counted);
+      counted = 0;
+    }
   }
 
   /** Removes invalid results, or doubles the table if few are. */
@@ -108,7 +178,7 @@ final class MatchTable {
     swept = 0;
     for (MatchResult result : former) {
       if (result != null) {
-        set(result);
+        set(placeFor(result.hash()), result);
       }
     }
   }
@@ -132,6 +202,9 @@ final class MatchTable {
       int enough = Math.max(SMALLEST, Integer.highestOneBit(Math.max(1, count)) * 4);
       if (enough <= results.length / 4) {
         move(enough);
+      }
+      if (counted > 2 * size()) {
+        recount(size());
       }
     }
   }

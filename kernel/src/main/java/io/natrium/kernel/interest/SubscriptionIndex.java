@@ -13,7 +13,6 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.Consumer;
-import java.util.function.IntSupplier;
 
 /**
  * The subscriptions of one account by subject.
@@ -54,22 +53,11 @@ public final class SubscriptionIndex {
   private InterestObserver observer = (entry, members) -> {};
   private final SubjectWatches watches = new SubjectWatches();
 
-  /** Bytes of each cache of its matches. */
-  final long cacheBytes;
+  /** For the caches of its matches. */
+  final MatchMemory memory;
 
-  private volatile IntSupplier cacheSharers = () -> 1;
-
-  public SubscriptionIndex(long cacheBytes) {
-    this.cacheBytes = cacheBytes;
-  }
-
-  /** Sets among how many accounts the bytes of one cache are divided. Thread: any. */
-  public void shareCacheAmong(IntSupplier accounts) {
-    cacheSharers = accounts;
-  }
-
-  long cacheLimit() {
-    return cacheBytes / Math.max(1, cacheSharers.getAsInt());
+  public SubscriptionIndex(MatchMemory memory) {
+    this.memory = memory;
   }
 
   /** Shows an observer all subscriptions, then each change. */

@@ -1,12 +1,10 @@
 package io.natrium.kernel.link;
 
-import io.natrium.kernel.interest.RecentInterest;
 import io.natrium.kernel.interest.SubscriptionEntry;
 import io.natrium.kernel.interest.SubscriptionIndex;
 import io.natrium.spi.link.LinkRole;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
@@ -27,9 +25,9 @@ final class GatewayReplies {
   private final List<Signpost> signposts = new CopyOnWriteArrayList<>();
   private final PassingInterest waysBack;
 
-  GatewayReplies(Supplier<byte[]> ownPrefix, ScheduledExecutorService timers) {
+  GatewayReplies(Supplier<byte[]> ownPrefix, PassingInterest waysBack) {
     this.ownPrefix = ownPrefix;
-    this.waysBack = new PassingInterest(timers, RecentInterest.NANOS);
+    this.waysBack = waysBack;
   }
 
   /** Makes the prefix of this server. */

@@ -33,7 +33,7 @@ final class LeafAccount implements LinkAccount {
   /** Null if the other server may publish everything. */
   private final LeafGuard guard;
 
-  private final Publication mapped = new Publication();
+  private final Publication mapped;
   private final ByteKey probe = ByteKey.probe();
   private final SubscriptionBudget.Share heap;
   private Shadows shadows;
@@ -42,6 +42,7 @@ final class LeafAccount implements LinkAccount {
   LeafAccount(Session session, LinkSession link, LeafTerms terms) {
     this.session = session;
     this.link = link;
+    mapped = new Publication(link.context().memory());
     heap = link.heap();
     shadows = new Shadows(heap);
     this.solicited = terms.solicited();
@@ -131,10 +132,7 @@ final class LeafAccount implements LinkAccount {
         null,
         message);
     // The other server knows no queue groups of the new subject.
-    PublishResult result =
-        linked.publish(mapped.message(), origin, queues.isEmpty() ? null : queues, receivers);
-    mapped.letGo();
-    return result;
+    return linked.publish(mapped.message(), origin, queues.isEmpty() ? null : queues, receivers);
   }
 
   @Override

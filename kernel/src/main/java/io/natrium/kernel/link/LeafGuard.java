@@ -26,6 +26,7 @@ import org.slf4j.LoggerFactory;
 final class LeafGuard {
 
   private static final Logger LOG = LoggerFactory.getLogger(LeafGuard.class);
+  private static final int KEPT = 1 << 9;
   private static final byte[] SERVICE_REPLY = "_R_.".getBytes(US_ASCII);
   private static final byte[] GATEWAY_REPLY = "_GR_.".getBytes(US_ASCII);
 
@@ -36,10 +37,9 @@ final class LeafGuard {
   private int verdict;
   private boolean warned;
 
-  /** Holds the shown subject if the user may not publish to it; null otherwise. */
-  private byte[] shown;
+  /** Begins with the shown subject if the user may not publish to it; else its length is 0. */
+  private byte[] shown = {};
 
-  private int shownOffset;
   private int shownLength;
 
   LeafGuard(Session session, boolean checksStreamSubjects) {
@@ -87,10 +87,15 @@ final class LeafGuard {
     byte[] buffer = message.buffer();
     int end = message.replyOffset() + message.replyLength();
     int start = behindPrefixes(buffer, message.replyOffset(), end);
-    shownOffset = StreamDelivery.separator(buffer, start, end) + 1;
+    int shownOffset = StreamDelivery.separator(buffer, start, end) + 1;
     shownLength = end - shownOffset;
     boolean permitted = shownOffset == 0 || permissions.allows(buffer, shownOffset, shownLength);
-    shown = permitted ? null : buffer;
+    if (permitted) {
+      shownLength = 0;
+    } else {
+      shown = shown.length < shownLength || shown.length > KEPT ? new byte[shownLength] : shown;
+      System.arraycopy(buffer, shownOffset, shown, 0, shownLength);
+    }
     if (permitted || !checksStreamSubjects) {
       return true;
     }
@@ -124,7 +129,7 @@ final class LeafGuard {
 
   /** Who may get the message that was judged last; null for all subscribers. */
   Predicate<SubscriptionEntry> receivers() {
-    return passesAsReply() || shown != null ? limited : null;
+    return passesAsReply() || shownLength > 0 ? limited : null;
   }
 
   /** A subscriber of the shown subject would take the message for one that was published there. */
@@ -134,7 +139,7 @@ final class LeafGuard {
         begins(subject, 0, subject.length, SERVICE_REPLY)
             || begins(subject, 0, subject.length, GATEWAY_REPLY);
     return (awaitsReplies || !passesAsReply())
-        && (shown == null || !Subjects.matches(subject, shown, shownOffset, shownLength));
+        && (shownLength == 0 || !Subjects.matches(subject, shown, 0, shownLength));
   }
 
   /** Each further server may take one gateway prefix off. */

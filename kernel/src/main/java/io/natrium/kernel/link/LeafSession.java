@@ -45,6 +45,17 @@ final class LeafSession implements LeafPort {
     this.ledger = ledger;
     this.session = session;
     this.link = link;
+    session.input().onGivenUp(this::giveUp);
+  }
+
+  private void giveUp() {
+    if (!session.isClosing()) {
+      LOG.warn(
+          "{} - an unfinished message is given up: there is no memory for all that peers have"
+              + " begun to send",
+          session.label());
+      session.close(CloseReason.STALE_CONNECTION);
+    }
   }
 
   @Override
@@ -127,6 +138,10 @@ final class LeafSession implements LeafPort {
 
   @Override
   public LinkAccount establish(LeafTerms terms, InterestListener listener) {
+    if (!terms.solicited() && !link.hasRoomAsLeafNode()) {
+      session.sendLastError("maximum connections exceeded");
+      session.close(CloseReason.MAX_CONNECTIONS_EXCEEDED);
+    }
     LeafAccount account = new LeafAccount(session, link, terms);
     LeafOrigin origin = LeafOrigin.of(terms.cluster(), terms.identity());
     feed =

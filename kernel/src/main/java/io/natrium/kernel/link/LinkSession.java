@@ -8,11 +8,13 @@ import io.natrium.kernel.interest.QueueFallback;
 import io.natrium.kernel.interest.SubscriptionBudget;
 import io.natrium.kernel.interest.SubscriptionEntry;
 import io.natrium.kernel.interest.SubscriptionOwner;
+import io.natrium.kernel.memory.Charge;
 import io.natrium.kernel.options.WriteTimeout;
 import io.natrium.kernel.outbound.OutboundBuffer;
 import io.natrium.kernel.route.LoopContext;
 import io.natrium.kernel.route.Publication;
 import io.natrium.kernel.session.FlightEvents;
+import io.natrium.kernel.session.InputShare;
 import io.natrium.kernel.session.SessionEnvironment;
 import io.natrium.kernel.session.SessionLimits;
 import io.natrium.kernel.session.WriteDeadline;
@@ -58,7 +60,9 @@ final class LinkSession implements LinkPort, SubscriptionOwner, WriteDeadline.Pe
   private final OutboundBuffer outbound;
   private final WriteDeadline writeDeadline;
   private final LoopContext context;
-  private final Publication publication = new Publication();
+  private final Charge own;
+  private final Charge input;
+  private final Publication publication;
   private final Publication row = new Publication();
   private final LinkedAccounts accounts;
   private final LinkSenders senders;
@@ -100,6 +104,9 @@ final class LinkSession implements LinkPort, SubscriptionOwner, WriteDeadline.Pe
     this.outbound.attach(channel, writeDeadline::watch);
     this.outbound.headers(true);
     this.context = environment.loops().of(channel.loop());
+    this.publication = new Publication(context.memory());
+    this.own = links.budget().link();
+    this.input = links.budget().input();
     this.accounts = new LinkedAccounts(this, links, environment.accounts(), channel.loop());
   }
 
@@ -173,6 +180,7 @@ final class LinkSession implements LinkPort, SubscriptionOwner, WriteDeadline.Pe
   @Override
   public void introduce(String server, boolean traces) {
     peer = new TracePeer(kind(), id, server, "", traces);
+    own.set(LinkBudget.LINK_BYTES); // until here, the protocol counts it as a handshake
     links.introduced(this);
   }
 
@@ -354,10 +362,24 @@ final class LinkSession implements LinkPort, SubscriptionOwner, WriteDeadline.Pe
     return outbound;
   }
 
+  /** Whether there is memory for this link as one more leaf node. */
+  boolean hasRoomAsLeafNode() {
+    own.set(LinkBudget.LINK_BYTES);
+    return links.budget().admitsLeafNode();
+  }
+
+  @Override
+  public void hold(int held, int whole) {
+    if (leaf != null && !leaf.isSolicited()) {
+      leaf.session().input().hold(held, whole);
+    } else {
+      input.set(held > InputShare.FREE ? Math.max(held, whole) : 0);
+    }
+  }
+
   @Override
   public void endBatch() {
     context.fanOut().endBatch();
-    publication.rewind();
     flushCounts();
   }
 
@@ -396,6 +418,8 @@ final class LinkSession implements LinkPort, SubscriptionOwner, WriteDeadline.Pe
     outbound.close(); // from here on it takes no messages, whatever the indexes still say
     accounts.end();
     heap.close();
+    own.end();
+    input.end();
     outbound.release();
     links.ended(this);
   }

@@ -376,7 +376,7 @@ final class LinkedAccount implements LinkAccount, Publisher {
       left -= fanOut.route(this, match, row, left, stride);
     }
     fanOut.endRun();
-    row.letGo();
+    row.clear();
   }
 
   Collection<SubscriptionEntry> entries() {

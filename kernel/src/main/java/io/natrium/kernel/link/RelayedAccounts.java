@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 final class RelayedAccounts {
 
-  /** Bytes of an empty account with its match caches. */
+  /** Bytes of an empty account. */
   private static final int ACCOUNT_BYTES = 8 << 10;
 
   private record Relayed(Account account, int links) {}
@@ -59,7 +59,7 @@ final class RelayedAccounts {
       return null;
     }
     Account account = accounts.instance(name);
-    account.index().shareCacheAmong(() -> account.isLoaded() ? 1 : byName.size());
+    accounts.heap().add(ACCOUNT_BYTES);
     byName.put(name, new Relayed(account, 1));
     ledger.relay(account);
     return account;
@@ -71,6 +71,7 @@ final class RelayedAccounts {
       byName.put(name, new Relayed(known.account(), known.links() - 1));
     } else {
       byName.remove(name);
+      accounts.heap().add(-ACCOUNT_BYTES);
       ledger.stopRelaying(known.account());
     }
   }

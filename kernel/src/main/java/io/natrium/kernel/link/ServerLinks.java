@@ -2,6 +2,7 @@ package io.natrium.kernel.link;
 
 import io.natrium.kernel.account.Account;
 import io.natrium.kernel.account.Accounts;
+import io.natrium.kernel.interest.RecentInterest;
 import io.natrium.kernel.outbound.OutboundBuffer;
 import io.natrium.kernel.permission.SenderRules;
 import io.natrium.kernel.session.Session;
@@ -14,6 +15,7 @@ import io.natrium.spi.link.LinkPort;
 import io.natrium.spi.link.LinkRole;
 import io.natrium.spi.link.LinkSpec;
 import io.natrium.spi.link.Links;
+import io.natrium.spi.memory.MemoryBudget;
 import io.natrium.spi.transport.StreamChannel;
 import java.util.Map;
 import java.util.Optional;
@@ -35,6 +37,7 @@ public final class ServerLinks {
   private final LostInterest lostInterest;
   private final RelayedAccounts relayed;
   private final PeerLookups lookups;
+  private final LinkBudget budget;
   private final SenderAnnouncements senders;
   private final Set<LinkSession> withoutReadLimits = ConcurrentHashMap.newKeySet();
   private final AtomicBoolean hasGateways = new AtomicBoolean();
@@ -55,10 +58,13 @@ public final class ServerLinks {
       ScheduledExecutorService background,
       Advertisements advertisements,
       Supplier<String> serverId) {
+    MemoryBudget memory = environment.accounts().memory();
+    this.budget = new LinkBudget(memory);
     this.gatewayReplies =
         new GatewayReplies(
-            () -> ReplyPrefix.of(advertisements.current().cluster(), serverId.get()), background);
-    this.timings = new PassingInterest(background, ResponderTiming.NANOS);
+            () -> ReplyPrefix.of(advertisements.current().cluster(), serverId.get()),
+            new PassingInterest(background, RecentInterest.NANOS, memory));
+    this.timings = new PassingInterest(background, ResponderTiming.NANOS, memory);
     this.environment = environment;
     this.advertisements = advertisements;
     this.senders = new SenderAnnouncements(environment);
@@ -115,6 +121,10 @@ public final class ServerLinks {
 
   void introduced(LinkSession link) {
     senders.add(link);
+  }
+
+  LinkBudget budget() {
+    return budget;
   }
 
   RelayedAccounts relayed() {

@@ -64,5 +64,6 @@ final class StreamDelivery {
     shown.headers(message.headerOffset(), message.headerLength());
     shown.payload(message.payloadOffset(), message.payloadLength());
     publication.add(deliverTo, shown);
+    shown.wrap(deliverTo); // an idle link must not keep the array of the message
   }
 }

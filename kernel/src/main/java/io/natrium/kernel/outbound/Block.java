@@ -5,6 +5,9 @@ import java.nio.ByteBuffer;
 /** Direct memory that one outbound buffer fills. Guarded by the lock of that buffer. */
 final class Block {
 
+  /** The size class of a small block on the heap, which the pool does not count. */
+  static final int ON_HEAP = -2;
+
   final ByteBuffer data;
 
   /** The transport's view; only the owning loop moves its position and limit. */

@@ -10,10 +10,10 @@ import java.util.function.IntFunction;
  *
  * <p>The pool counts what is lent out. Over the budget the connections that hold most are closed,
  * see {@link #overBudget}; that takes a moment, so the pool lends half as much again meanwhile and
- * then refuses, and whoever it refuses is a slow consumer too. Small blocks it lends up to nearly
- * twice the budget, so that a connection with little to send does not suffer for the others. What
- * it holds, lent out or not, stays within that as well. Long before the budget is reached
- * publishers wait for receivers with less pending, and blocks become smaller.
+ * then refuses, and whoever it refuses is a slow consumer too. To a connection with little pending
+ * it lends up to nearly twice the budget, and beyond that from the heap, so that it never suffers
+ * for the others. What it holds, lent out or not, stays within that as well. Long before the budget
+ * is reached publishers wait for receivers with less pending, and blocks become smaller.
  *
  * <p>Blocks that come back wait for use; those that nobody needed from one {@link #trim} to the
  * next are freed by it.
@@ -21,7 +21,8 @@ import java.util.function.IntFunction;
 public final class BlockPool {
 
   private static final int[] SIZES = {1 << 10, 1 << 12, 1 << 16, 1 << 18};
-  private static final int SMALL = 1 << 12;
+  static final int SMALL = 1 << 12;
+  private static final int LEAST_ON_HEAP = 1 << 8;
   private static final int[] KEPT = {4096, 2048, 1024, 256};
 
   static final int LARGEST = SIZES.length - 1;
@@ -106,14 +107,25 @@ public final class BlockPool {
 
   /**
    * Takes a block of a size class, or a larger one for {@code least} bytes; null without memory.
+   *
+   * @param pending bytes that the connection has in blocks already
    */
-  Block take(int sizeClass, int least) {
+  Block take(int sizeClass, int least, long pending) {
+    boolean isModest = pending + least <= SMALL;
+    Block block = take(sizeClass, least, isModest);
+    if (block == null && isModest) { // the JVM's direct memory has other users too
+      block = new Block(ByteBuffer.allocate(Math.max(least, LEAST_ON_HEAP)), Block.ON_HEAP);
+    }
+    return block;
+  }
+
+  private Block take(int sizeClass, int least, boolean isModest) {
     int wanted = Math.min(sizeClass, largest());
     while (wanted < SIZES.length && SIZES[wanted] < least) {
       wanted++;
     }
     int capacity = wanted == SIZES.length ? least : SIZES[wanted];
-    long most = capacity <= SMALL ? mostHeld() : budget + budget / 2;
+    long most = isModest && capacity <= SMALL ? mostHeld() : budget + budget / 2;
     long nowLent = lent.addAndGet(capacity);
     if (nowLent > most) {
       lent.addAndGet(-capacity);
@@ -180,6 +192,9 @@ public final class BlockPool {
   }
 
   void give(Block block) {
+    if (block.sizeClass == Block.ON_HEAP) {
+      return;
+    }
     follow(lent.addAndGet(-block.data.capacity()));
     block.reset();
     if (block.sizeClass < 0 || !shelves[block.sizeClass].give(block)) {
@@ -189,6 +204,9 @@ public final class BlockPool {
 
   /** Forgets a block that may still be read; the collector frees it. */
   void lose(Block block) {
+    if (block.sizeClass == Block.ON_HEAP) {
+      return;
+    }
     follow(lent.addAndGet(-block.data.capacity()));
     held.addAndGet(-block.data.capacity());
   }

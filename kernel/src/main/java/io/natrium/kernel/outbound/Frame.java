@@ -34,6 +34,12 @@ public final class Frame {
     body = bodyLength;
   }
 
+  /** Points at nothing. */
+  public void clear() {
+    head = null;
+    tail = null;
+  }
+
   /** Moves on to a tail of the same form, so many bytes behind. */
   public void advance(int bytes) {
     tailOffset += bytes;

@@ -1,6 +1,7 @@
 package io.natrium.kernel.outbound;
 
 import java.util.Arrays;
+import java.util.function.IntFunction;
 
 /**
  * Messages of one read to the same receivers, kept as ranges of the publisher's bytes until the run
@@ -10,14 +11,14 @@ public final class MessageRun {
 
   private static final int MOST_ENCODED = 1 << 18;
 
-  private byte[] source = new byte[0];
+  private byte[] source;
   private int[] offsets = new int[64];
   private int[] lengths = new int[64];
   private int[] bodies = new int[64];
   private int count;
   private int bytes;
   private int bodyBytes;
-  private byte[] encoded = new byte[1 << 12];
+  private byte[] encoded;
   private int encodedLength;
 
   public void begin(byte[] array) {
@@ -25,6 +26,12 @@ public final class MessageRun {
     count = 0;
     bytes = 0;
     bodyBytes = 0;
+  }
+
+  /** Points at nothing. */
+  public void clear() {
+    source = null;
+    encoded = null;
   }
 
   /** Adds messages of one form by the first tail; {@code body} counts headers and payload. */
@@ -46,15 +53,19 @@ public final class MessageRun {
     bodyBytes += body * times;
   }
 
-  /** Writes the frames for all receivers with one head; false if they are too long. */
-  public boolean encode(byte[] head, int headOffset) {
+  /**
+   * Writes the frames for all receivers with one head; false if they are too long.
+   *
+   * @param memory gives an array of at least a length, which is valid until {@link #clear}
+   */
+  public boolean encode(byte[] head, int headOffset, IntFunction<byte[]> memory) {
     int headLength = head.length - headOffset;
     long total = (long) headLength * count + bytes;
     if (total > MOST_ENCODED) {
       return false;
     }
-    if (encoded.length < total) {
-      encoded = new byte[(int) Math.min(MOST_ENCODED, Math.max(total, encoded.length * 2L))];
+    if (encoded == null || encoded.length < total) {
+      encoded = memory.apply((int) Math.min(MOST_ENCODED, 2 * total));
     }
     int at = 0;
     for (int i = 0; i < count; i++) {

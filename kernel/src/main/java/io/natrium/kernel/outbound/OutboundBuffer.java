@@ -232,7 +232,7 @@ public final class OutboundBuffer implements Outbound, Backlog {
     }
     if (closed) {
       // The pool refused: what was put last is cut short, and nothing may follow it.
-      pending = stored();
+      pending = stored(Long.MAX_VALUE);
       result |= OVERFLOW;
     } else if (pending > maxPending) {
       closed = true;
@@ -276,9 +276,10 @@ public final class OutboundBuffer implements Outbound, Backlog {
     return pool.patience() / 2;
   }
 
-  private long stored() {
+  /** The bytes in blocks; it stops counting above {@code enough}. */
+  private long stored(long enough) {
     long bytes = 0;
-    for (Block block = first; block != null; block = block.next) {
+    for (Block block = first; block != null && bytes <= enough; block = block.next) {
       bytes += block.filled - block.released;
     }
     return bytes;
@@ -312,7 +313,7 @@ public final class OutboundBuffer implements Outbound, Backlog {
     if (last != null && sizeClass < BlockPool.LARGEST) {
       sizeClass++;
     }
-    Block block = pool.take(sizeClass, Math.min(length, 1 << 16));
+    Block block = pool.take(sizeClass, Math.min(length, 1 << 16), stored(BlockPool.SMALL));
     if (block == null) {
       return null;
     }

@@ -2,6 +2,7 @@ package io.natrium.kernel.permission;
 
 import io.natrium.kernel.interest.ByteKey;
 import java.util.Arrays;
+import java.util.function.BooleanSupplier;
 
 /**
  * Judges the publishes of one connection. Verdicts on recent subjects are kept in a small table, so
@@ -17,8 +18,11 @@ public final class PublishGuard {
 
   public static final int DENIED = 2;
 
-  private static final int SLOTS = 64;
-  private static final int LONGEST = 256;
+  /** Bytes of heap with a table of usual subjects, roughly. */
+  static final int BYTES = 1 << 10;
+
+  private static final int SLOTS = 16;
+  private static final int LONGEST = 96;
 
   private final Rights rights;
   private final ReplyPermits permits;
@@ -27,14 +31,14 @@ public final class PublishGuard {
   private final int[] lengths = new int[SLOTS];
   private final boolean[] verdicts = new boolean[SLOTS];
 
-  private PublishGuard(Rights rights) {
+  private PublishGuard(Rights rights, PermitBudget budget, BooleanSupplier isClosed) {
     this.rights = rights;
-    this.permits = rights.responses() == null ? null : new ReplyPermits(rights);
+    this.permits = rights.responses() == null ? null : new ReplyPermits(rights, budget, isClosed);
   }
 
   /** The guard of a connection, null if it may publish everything. */
-  public static PublishGuard of(Rights rights) {
-    return rights.restrictsPublish() ? new PublishGuard(rights) : null;
+  public static PublishGuard of(Rights rights, PermitBudget budget, BooleanSupplier isClosed) {
+    return rights.restrictsPublish() ? new PublishGuard(rights, budget, isClosed) : null;
   }
 
   /** The allowed replies, null if there is no rule for them. */

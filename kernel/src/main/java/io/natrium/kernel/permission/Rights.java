@@ -13,7 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Compiled permissions; denied subjects win. Immutable, shared by the connections of a user. */
+/** Compiled permissions; denied subjects win. Immutable. */
 public final class Rights {
 
   public static final Rights ALL =
@@ -55,6 +55,15 @@ public final class Rights {
 
   public static Rights of(Permissions permissions) {
     return new Rights(permissions);
+  }
+
+  /** Bytes of heap that a connection with these rights takes for them, roughly. */
+  public long weight() {
+    return SubjectTree.weight(publishAllow)
+        + SubjectTree.weight(publishDeny)
+        + SubjectTree.weight(subscribeAllow)
+        + SubjectTree.weight(subscribeDeny)
+        + (restrictsPublish() ? PublishGuard.BYTES : 0);
   }
 
   /** True if some publish is denied. */

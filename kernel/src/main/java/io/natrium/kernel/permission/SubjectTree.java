@@ -7,10 +7,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.natrium.kernel.interest.ByteKey;
 import io.natrium.spi.subject.Subjects;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 
 /**
  * A set of patterns as a tree of tokens. A pattern covers a wildcard subject if it covers all that
@@ -19,6 +22,7 @@ import java.util.Map;
  */
 final class SubjectTree {
 
+  private static final int NODE_BYTES = 250;
   private static final Node NO_NODE = new Node();
 
   private static final class Node {
@@ -68,6 +72,21 @@ final class SubjectTree {
   }
 
   private final Node root = new Node();
+
+  /** Bytes of heap that a tree takes, roughly; 0 for null. */
+  static long weight(SubjectTree tree) {
+    long bytes = 0;
+    Deque<Node> left = new ArrayDeque<>(tree == null ? List.of() : List.of(tree.root));
+    while (!left.isEmpty()) {
+      Node node = left.pop();
+      bytes += NODE_BYTES;
+      left.addAll(node.children.values());
+      if (node.any != null) {
+        left.add(node.any);
+      }
+    }
+    return bytes;
+  }
 
   /** Makes a tree of patterns; a queue group may follow each behind a blank. */
   static SubjectTree of(List<String> patterns) {
@@ -129,7 +148,7 @@ final class SubjectTree {
     }
     int tokenEnd = tokenEnd(bytes, start, end);
     boolean last = tokenEnd == end;
-    Node literal = node.children.get(probe.at(bytes, start, tokenEnd - start));
+    Node literal = probe.lookUp(node.children, bytes, start, tokenEnd - start);
     if (literal != null
         && (last ? literal.here : matches(literal, bytes, tokenEnd + 1, end, probe))) {
       return true;
@@ -169,7 +188,9 @@ final class SubjectTree {
     if (tokenEnd == end && open) {
       return; // what ends in > is covered by what does so too
     }
-    Node literal = node.children.getOrDefault(probe.at(bytes, start, tokenEnd - start), NO_NODE);
+    Node literal =
+        Objects.requireNonNullElse(
+            probe.lookUp(node.children, bytes, start, tokenEnd - start), NO_NODE);
     Node any = node.any == null ? NO_NODE : node.any;
     if (tokenEnd == end) {
       found.add(literal.here, literal.hereQueues);

@@ -1,9 +1,8 @@
 package io.natrium.kernel.protocol;
 
-import io.natrium.kernel.route.SpareArrays;
 import io.natrium.kernel.session.InputShare;
+import io.natrium.spi.memory.SpareArrays;
 import io.natrium.spi.transport.ReadTarget;
-import java.util.Arrays;
 
 /**
  * Keeps an unfinished frame until the rest arrives. Bounded by the parser's limits; holds nothing
@@ -69,8 +68,10 @@ final class CarryOver implements ReadTarget {
     if (wanted > SMALL && !share.reserve(Math.max(wanted, expected), total > SMALL)) {
       wanted = total; // which is here; the rest may have to wait in the socket
     }
-    byte[] spare = length == 0 ? spares.take(wanted, 2 * Math.max(wanted, expected)) : null;
-    bytes = spare == null ? Arrays.copyOf(bytes, wanted) : spare;
+    byte[] larger = spares.take(wanted);
+    System.arraycopy(bytes, 0, larger, 0, length);
+    spares.give(bytes);
+    bytes = larger;
     if (bytes.length > InputShare.FREE) {
       share.carries(bytes.length);
     }

@@ -75,7 +75,7 @@ final class ClientConnection implements StreamHandler {
     session.binding().onAuthorizationChanged(this::lookAgain);
     authentication = new Authentication(session, environment.auth());
     session.input().onGivenUp(this::giveUp);
-    carry = new CarryOver(session.spares(), session.input(), this::onFilled);
+    carry = new CarryOver(environment.loops().spares(), session.input(), this::onFilled);
     trace = new ClientTrace(session);
     subscriptions = new ClientSubscriptions(this, session, trace);
     publishing = new ClientPublishing(this, session, options, trace);
@@ -220,8 +220,6 @@ final class ClientConnection implements StreamHandler {
     session.endRun();
     carry.drop(used);
     if (carry.isEmpty()) {
-      parser.letGo();
-      publishing.letGo();
       carry.trim();
     }
   }
@@ -246,6 +244,7 @@ final class ClientConnection implements StreamHandler {
 
   private void finishBatch() {
     publishing.endBatch(active);
+    parser.endBatch();
     active = false;
   }
 

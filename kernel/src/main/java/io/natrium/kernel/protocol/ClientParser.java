@@ -80,8 +80,14 @@ final class ClientParser {
     return at + connection.publishing().publishAgain(known, publication, count) * frame;
   }
 
-  void letGo() {
-    publication.letGo();
+  /**
+   * Drops what an idle client must not keep: the bytes of its read, and a long list of receivers.
+   */
+  void endBatch() {
+    publication.clear();
+    if (known.isKnown() && !known.match().isLight()) {
+      known.forget();
+    }
   }
 
   void forget() {

@@ -47,10 +47,6 @@ final class ClientPublishing implements PublishPipeline.Peer {
     return pipeline.holdsMessages();
   }
 
-  void letGo() {
-    pipeline.letGo();
-  }
-
   void endBatch(boolean active) {
     pipeline.endBatch(active);
   }

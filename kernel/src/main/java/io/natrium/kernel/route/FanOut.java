@@ -24,8 +24,8 @@ import io.natrium.kernel.trace.MessageTrace;
 import io.natrium.spi.account.ReadLimit;
 import io.natrium.spi.link.LinkRole;
 import io.natrium.spi.session.Message;
-import java.util.Arrays;
 import java.util.List;
+import java.util.function.IntFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -59,18 +59,20 @@ public final class FanOut {
   private final Publication[] rooms = new Publication[MOST_IMPORTS];
   private final TracedDelivery traced;
   private final MessageRun run = new MessageRun();
-  private final FrameWriter frames = new FrameWriter();
-  private final SinkCalls sinks = new SinkCalls();
+  private final BatchMemory memory;
+  private final IntFunction<byte[]> runMemory;
+  private final int longestRun;
+  private final FrameWriter frames;
+  private final SinkCalls sinks;
+  private final Flushes flushes;
   private final SingleDelivery single = new SingleDelivery(this);
-  private final FrameRow row = new FrameRow();
+  private final FrameRow row;
   private final QueueRow queueRow = new QueueRow(this);
   private SinkRun runSinks;
   private SinkRun spareSinks;
   private MatchResult runMatch;
   private Publisher runPublisher;
   private boolean runHeaders;
-  private OutboundBuffer[] touched = new OutboundBuffer[64];
-  private int touchedCount;
   private int random = (int) System.nanoTime() | 1;
   private int importDepth;
   private Backlog behind;
@@ -80,7 +82,15 @@ public final class FanOut {
   /** Whether deliveries are shown in the log; looked up once a batch. */
   private boolean logged = LOG.isTraceEnabled();
 
-  FanOut(Traffic traffic, LoopContext context) {
+  FanOut(Traffic traffic, LoopContext context, LoopContext.Owner owner) {
+    memory = context.memory();
+    BatchMemory.Borrower ofRun = run::clear;
+    runMemory = least -> memory.lend(least, ofRun);
+    longestRun = owner.longestRun;
+    frames = new FrameWriter(memory);
+    row = new FrameRow(memory);
+    sinks = new SinkCalls(memory, owner.receivers);
+    flushes = new Flushes(owner.receivers);
     this.traffic = traffic;
     this.sent = new SentCounts(traffic);
     this.origins = new OriginGuard(traffic);
@@ -169,6 +179,7 @@ public final class FanOut {
         && headers == runHeaders
         && publisher == runPublisher
         && source == run.source()
+        && run.count() < longestRun
         && !alone) {
       return true;
     }
@@ -179,7 +190,7 @@ public final class FanOut {
     if (match.sinks().length > 0) {
       runSinks = spareSinks == null ? new SinkRun() : spareSinks;
       spareSinks = null;
-      runSinks.clear();
+      runSinks.begin(source);
     }
     runMatch = match.run();
     runPublisher = publisher;
@@ -272,14 +283,14 @@ public final class FanOut {
           lone,
           publisher,
           headers,
-          small && run.encode(lone.head(headers), lone.headOffset(headers)));
+          small && run.encode(lone.head(headers), lone.headOffset(headers), runMemory));
       return;
     }
     byte[] encodedHead = null;
     for (Target target : match.wires()) {
       byte[] head = target.head(headers);
       if (small && head != encodedHead) {
-        encodedHead = run.encode(head, target.headOffset(headers)) ? head : null;
+        encodedHead = run.encode(head, target.headOffset(headers), runMemory) ? head : null;
       }
       endRun(target, publisher, headers, head == encodedHead);
     }
@@ -432,14 +443,17 @@ public final class FanOut {
       }
     }
     if (rooms[depth] == null) {
-      rooms[depth] = new Publication();
+      rooms[depth] = new Publication(memory);
     }
     imports[depth] = route;
     importDepth = depth + 1;
+    memory.pin();
     rooms[depth].inherit(publication);
     try {
       return route.cross(this, publisher, publication.message(), rooms[depth]);
     } finally {
+      memory.unpin();
+      rooms[depth].clear();
       imports[depth] = null;
       importDepth = depth;
     }
@@ -555,19 +569,34 @@ public final class FanOut {
       behind = entry.outbound();
       stalled |= (bits & STALLED) != 0;
     }
-    if ((bits & OVERFLOW) != 0) {
-      entry.owner().onOverflow(entry.outbound());
-    }
-    if ((bits & EXHAUSTED) != 0) {
-      entry.owner().onExhausted(entry);
+    memory.pin();
+    try {
+      if ((bits & OVERFLOW) != 0) {
+        entry.owner().onOverflow(entry.outbound());
+      }
+      if ((bits & EXHAUSTED) != 0) {
+        entry.owner().onExhausted(entry);
+      }
+    } finally {
+      memory.unpin();
     }
   }
 
   public void touch(OutboundBuffer outbound) {
-    if (touchedCount == touched.length) {
-      touched = Arrays.copyOf(touched, touchedCount * 2);
+    flushes.add(outbound);
+  }
+
+  /** Ends the run and takes back the memory of the batch, unless a message is still under way. */
+  public void freeMemory() {
+    endRun();
+    if (!memory.isPinned() && runMatch == null && row.isEmpty()) {
+      memory.takeBack();
+      run.clear();
+      frames.clear();
+      if (spareSinks != null) {
+        spareSinks.clear();
+      }
     }
-    touched[touchedCount++] = outbound;
   }
 
   /**
@@ -575,13 +604,9 @@ public final class FanOut {
    * receiver that the publisher should wait for, or null.
    */
   public Backlog endBatch() {
-    endRun();
+    freeMemory();
     Backlog slowSink = sinks.endBatch();
-    for (int i = 0; i < touchedCount; i++) {
-      touched[i].requestFlush();
-      touched[i] = null;
-    }
-    touchedCount = 0;
+    flushes.request();
     sent.flush();
     logged = LOG.isTraceEnabled();
     Backlog waitFor = behind == null ? slowSink : behind;

@@ -14,22 +14,35 @@ import java.util.Arrays;
  * by: written one behind the other, and appended to the receiver's buffer together. Owned by the
  * owner of the fan-out.
  */
-final class FrameRow {
+final class FrameRow implements BatchMemory.Borrower {
 
   private static final byte[] VERB = {'H', 'M', 'S', 'G', ' '};
   private static final int LARGEST = 1 << 16;
   private static final int SMALLEST = 1 << 11;
+  private static final int MOST_FRAMES = 1 << 8;
+  private static final byte[] NONE = {};
 
   /** What the sizes, blanks and line ends of a frame take. */
   private static final int LINES = 48;
 
   private final Frame single = new Frame();
-  private byte[] frames = {};
+  private final BatchMemory memory;
+  private byte[] frames = NONE;
   private int[] ends = new int[16];
   private int length;
   private int count;
   private int bodyBytes;
   private Target target;
+
+  FrameRow(BatchMemory memory) {
+    this.memory = memory;
+  }
+
+  @Override
+  public void onTakenBack() {
+    frames = NONE;
+    single.clear();
+  }
 
   /** The only receiver of a message if it can be part of a row, else null. */
   static Target receiver(MatchResult match, Message message) {
@@ -49,7 +62,7 @@ final class FrameRow {
 
   /** Whether a row has frames for others than a receiver, or no room for another one. */
   boolean isOver(Target receiver) {
-    return count > 0 && (receiver != target || length > LARGEST / 2);
+    return count > 0 && (receiver != target || length > LARGEST / 2 || count == MOST_FRAMES);
   }
 
   /**
@@ -67,7 +80,9 @@ final class FrameRow {
       return false;
     }
     if (frames.length - length < most) {
-      frames = Arrays.copyOf(frames, Math.max(SMALLEST, 2 * (length + most)));
+      byte[] more = memory.lend(Math.min(LARGEST, Math.max(SMALLEST, 4 * (length + most))), this);
+      System.arraycopy(frames, 0, more, 0, length);
+      frames = more;
     }
     if (count == 0) {
       target = receiver;

@@ -12,7 +12,7 @@ import io.natrium.spi.wire.Wire;
  * Makes the frame of a message for one receiver, from its ready head and the publisher's own bytes
  * where possible. Owned by the owner of the fan-out; valid until the next frame.
  */
-final class FrameWriter {
+final class FrameWriter implements BatchMemory.Borrower {
 
   private static final byte[] VERB = {'H', 'M', 'S', 'G', ' '};
 
@@ -23,9 +23,26 @@ final class FrameWriter {
 
   private final Frame frame = new Frame();
   private RecentInterest recent;
-  private byte[] tail = new byte[256];
-  private byte[] head = new byte[256];
+  private final BatchMemory memory;
+  private byte[] tail = NOTHING;
+  private byte[] head = NOTHING;
   private byte[] group = NOTHING;
+
+  FrameWriter(BatchMemory memory) {
+    this.memory = memory;
+  }
+
+  @Override
+  public void onTakenBack() {
+    tail = NOTHING;
+    head = NOTHING;
+    group = NOTHING;
+  }
+
+  /** Forgets the last frame, which points into the publisher's bytes. */
+  void clear() {
+    frame.clear();
+  }
 
   /**
    * The frame for a receiver, without the headers if its client takes none.
@@ -74,7 +91,7 @@ final class FrameWriter {
     int length = 0;
     if (queue != null) {
       length = queue.length + 1;
-      group = group.length < length ? new byte[length * 2] : group;
+      group = group.length < length ? memory.lend(length * 2, this) : group;
       System.arraycopy(queue, 0, group, 0, queue.length);
       group[queue.length] = ' ';
     }
@@ -168,7 +185,7 @@ final class FrameWriter {
             + message.subjectLength()
             + 2;
     if (head.length < most) {
-      head = new byte[most * 2];
+      head = memory.lend(most * 2, this);
     }
     int at = 0;
     int verb = 0;
@@ -208,7 +225,7 @@ final class FrameWriter {
   private int writeHead(Publication publication, byte[] sid) {
     int length = VERB.length + publication.shownLength() + sid.length + 2;
     if (head.length < length) {
-      head = new byte[length * 2];
+      head = memory.lend(length * 2, this);
     }
     System.arraycopy(VERB, 0, head, 0, VERB.length);
     int at = VERB.length + publication.copyShown(head, VERB.length);
@@ -220,7 +237,7 @@ final class FrameWriter {
 
   private void room(int most) {
     if (tail.length < most) {
-      tail = new byte[Math.max(most, tail.length * 2)];
+      tail = memory.lend(Math.max(most, tail.length * 2), this);
     }
   }
 

@@ -5,6 +5,7 @@ import io.natrium.kernel.account.Traffic;
 import io.natrium.kernel.interest.MatchCache;
 import io.natrium.kernel.outbound.Backlog;
 import io.natrium.spi.link.LinkRole;
+import io.natrium.spi.memory.SpareArrays;
 import java.util.EnumMap;
 import java.util.IdentityHashMap;
 import java.util.Map;
@@ -13,24 +14,43 @@ import java.util.function.Predicate;
 /** The fan-out and match caches of one loop, or of one internal client, which owns them. */
 public final class LoopContext {
 
+  /** Who has a context. That decides how long its lists may grow. */
+  public enum Owner {
+    /** There are few loops, so each may keep long lists. */
+    LOOP(1 << 10, 1 << 14),
+    /** There may be several publishers inside the server for each account. */
+    PUBLISHER(1 << 6, 1 << 8);
+
+    /** A run ends when it has so many messages. */
+    final int longestRun;
+
+    /** So many receivers are noted for the end of a batch. */
+    final int receivers;
+
+    Owner(int longestRun, int receivers) {
+      this.longestRun = longestRun;
+      this.receivers = receivers;
+    }
+  }
+
   private final FanOut fanOut;
-  private final SpareArrays spares;
-  private final Map<Account, MatchCache> caches = new IdentityHashMap<>();
+  private final BatchMemory memory;
+  private final Map<Account, MatchCache> caches = new IdentityHashMap<>(2);
   private final Map<LinkRole, Map<Account, MatchCache>> linkCaches = new EnumMap<>(LinkRole.class);
   private volatile boolean remembersMuch;
   private volatile Predicate<Account> asked;
 
-  public LoopContext(Traffic traffic, long heap) {
-    spares = new SpareArrays(heap);
-    fanOut = new FanOut(traffic, this);
+  public LoopContext(Traffic traffic, SpareArrays spares, Owner owner) {
+    memory = new BatchMemory(spares);
+    fanOut = new FanOut(traffic, this, owner);
   }
 
   public FanOut fanOut() {
     return fanOut;
   }
 
-  public SpareArrays spares() {
-    return spares;
+  public BatchMemory memory() {
+    return memory;
   }
 
   public MatchCache cache(Account account) {
@@ -48,7 +68,10 @@ public final class LoopContext {
     return cache;
   }
 
-  /** Removes the caches of former accounts and invalid results, in well under a millisecond. */
+  /**
+   * Removes the caches of former and unused accounts, and invalid results, in well under a
+   * millisecond.
+   */
   void tidy(Predicate<Account> current) {
     boolean much = tidy(caches, current);
     for (Map<Account, MatchCache> byAccount : linkCaches.values()) {
@@ -58,7 +81,13 @@ public final class LoopContext {
   }
 
   private static boolean tidy(Map<Account, MatchCache> caches, Predicate<Account> current) {
-    caches.keySet().removeIf(current.negate());
+    // Clients keep the cache of their account, and later ones should get the same.
+    caches
+        .entrySet()
+        .removeIf(
+            each ->
+                !current.test(each.getKey())
+                    || (each.getValue().isEmpty() && !each.getKey().isInUse()));
     boolean much = false;
     for (MatchCache cache : caches.values()) {
       cache.sweep();

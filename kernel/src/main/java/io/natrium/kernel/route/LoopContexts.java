@@ -2,6 +2,7 @@ package io.natrium.kernel.route;
 
 import io.natrium.kernel.account.Account;
 import io.natrium.kernel.account.Traffic;
+import io.natrium.spi.memory.SpareArrays;
 import io.natrium.spi.transport.IoLoop;
 import java.util.Collections;
 import java.util.IdentityHashMap;
@@ -19,22 +20,27 @@ public final class LoopContexts {
   private static final Logger LOG = LoggerFactory.getLogger(LoopContexts.class);
 
   private final Traffic traffic;
-  private final long heap;
+  private final SpareArrays spares;
   private final Map<IoLoop, LoopContext> byLoop = new WeakHashMap<>();
   private final Set<LoopContext> inside = Collections.newSetFromMap(new WeakHashMap<>());
 
-  public LoopContexts(Traffic traffic, long heap) {
-    this.heap = heap;
+  public LoopContexts(Traffic traffic, SpareArrays spares) {
+    this.spares = spares;
     this.traffic = traffic;
   }
 
+  public SpareArrays spares() {
+    return spares;
+  }
+
   public synchronized LoopContext of(IoLoop loop) {
-    return byLoop.computeIfAbsent(loop, key -> new LoopContext(traffic, heap));
+    return byLoop.computeIfAbsent(
+        loop, key -> new LoopContext(traffic, spares, LoopContext.Owner.LOOP));
   }
 
   /** A context for a publisher inside the server, which has no loop. */
   public synchronized LoopContext inside() {
-    LoopContext context = new LoopContext(traffic, heap);
+    LoopContext context = new LoopContext(traffic, spares, LoopContext.Owner.PUBLISHER);
     inside.add(context);
     return context;
   }

@@ -13,10 +13,12 @@ import java.util.Arrays;
  *
  * <p>A flyweight owned by one publisher; borrowed by everything that it is passed to.
  */
-public final class Publication {
+public final class Publication implements BatchMemory.Borrower {
 
   private static final byte[] NONE = {};
-  private static final int KEPT = 1 << 16;
+
+  /** Bytes of copies that lie one behind the other, and so can form a run. */
+  private static final int LONGEST_ROW = 1 << 16;
 
   /** Bytes of the sizes and line ends. */
   private static final int LINES = 32;
@@ -31,6 +33,22 @@ public final class Publication {
   private int used;
   private byte[] replyPrefix = NONE;
   private Origin origin = Origin.SENDER;
+
+  /** Null for one that allocates its copies. */
+  private final BatchMemory memory;
+
+  /** The bytes to borrow, going by the last batch. */
+  private int expected;
+
+  /** Makes one that is used once, or only points at the bytes of others. */
+  public Publication() {
+    this(null);
+  }
+
+  /** Makes one whose copies last until the end of the batch. */
+  public Publication(BatchMemory memory) {
+    this.memory = memory;
+  }
 
   public Message message() {
     return message;
@@ -201,10 +219,11 @@ public final class Publication {
         + LINES;
   }
 
-  /** Uses the memory from its beginning again, and more of it if it was short. */
+  /** Uses the memory from its beginning again, or more of it if it was short. */
   public void rewind() {
-    if (used > own.length / 2 && own.length < KEPT) {
-      own = new byte[Math.min(KEPT, own.length * 4)];
+    if (own.length < LONGEST_ROW) {
+      expected = Math.min(LONGEST_ROW, own.length * 4);
+      own = NONE;
     }
     used = 0;
   }
@@ -228,19 +247,27 @@ public final class Publication {
         from);
   }
 
-  /** Drops the message and, if it is large, its memory. */
-  public void letGo() {
-    message.wrap(NONE);
-    if (own.length > KEPT) {
+  /** Points at nothing. */
+  public void clear() {
+    message.wrap(NONE).subject(0, 0).payload(0, 0);
+    shown = NONE;
+    shownLength = 0;
+  }
+
+  @Override
+  public void onTakenBack() {
+    if (own != NONE) {
+      expected = Math.min(LONGEST_ROW, Math.max(2 * used, expected / 2));
       own = NONE;
       used = 0;
     }
+    clear();
   }
 
   /** The offset from which so many bytes are free. */
   private int room(int most) {
-    if (own.length - used < most || (own.length > KEPT && used + most < KEPT)) {
-      own = new byte[most];
+    if (own.length - used < most) {
+      own = memory == null ? new byte[most] : memory.lend(Math.max(most, expected), this);
       used = 0;
     }
     return used;

@@ -51,5 +51,6 @@ final class QueueRow {
       }
       frame.advance(stride);
     }
+    frame.clear();
   }
 }

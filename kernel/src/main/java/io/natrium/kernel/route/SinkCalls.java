@@ -27,8 +27,16 @@ final class SinkCalls {
     "$SYS.".getBytes(US_ASCII), JS_API, JS_ACK, JS_FLOW_CONTROL, JS_CLUSTER
   };
 
+  private final BatchMemory memory;
+  private final int kept;
   private MessageSink[] reached = new MessageSink[4];
   private int count;
+
+  /** Makes one that keeps room for so many sinks between batches. */
+  SinkCalls(BatchMemory memory, int kept) {
+    this.memory = memory;
+    this.kept = kept;
+  }
 
   void pass(Target target, Publication publication) {
     boolean renames = publication.isReaddressed() && !isService(target.entry());
@@ -74,6 +82,7 @@ final class SinkCalls {
       replies.delivered(message.buffer(), message.replyOffset(), message.replyLength());
     }
     Message shown = target.subject() == null ? message : renamed(message, target.subject());
+    memory.pin();
     try {
       if (inRow && sink instanceof MeteredSink metered) {
         metered.pass(shown);
@@ -82,6 +91,8 @@ final class SinkCalls {
       }
     } catch (RuntimeException | Error failure) {
       LOG.error("The sink of subscription \"{}\" failed", target.entry().subject(), failure);
+    } finally {
+      memory.unpin();
     }
   }
 
@@ -110,6 +121,9 @@ final class SinkCalls {
       }
     }
     count = 0;
+    if (reached.length > kept) {
+      reached = new MessageSink[kept];
+    }
     return behind;
   }
 }

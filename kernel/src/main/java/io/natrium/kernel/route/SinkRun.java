@@ -8,18 +8,28 @@ import java.util.Arrays;
 /** The messages of a run for its sinks. Owned like the fan-out; the bytes are the publisher's. */
 final class SinkRun {
 
-  private Message[] first = new Message[0];
-  private int[] times = new int[0];
-  private int[] strides = new int[0];
+  private static final byte[] NONE = {};
+
+  /** The offset and length of four ranges, the number of messages and their stride. */
+  private static final int FIELDS = 10;
+
   private final Message message = new Message();
-  private int entries;
+  private int[] entries = new int[4 * FIELDS];
+  private int end;
   private int count;
   private long bodyBytes;
 
-  void clear() {
-    entries = 0;
+  /** Begins a run whose messages lie in an array. */
+  void begin(byte[] source) {
+    message.wrap(source);
+    end = 0;
     count = 0;
     bodyBytes = 0;
+  }
+
+  /** Points at nothing. */
+  void clear() {
+    message.wrap(NONE);
   }
 
   int count() {
@@ -32,20 +42,21 @@ final class SinkRun {
 
   /** Adds messages of one form; the stride is the distance from each to the next. */
   void add(Message from, int many, int stride) {
-    if (entries == first.length) {
-      int room = Math.max(16, entries * 2);
-      first = Arrays.copyOf(first, room);
-      times = Arrays.copyOf(times, room);
-      strides = Arrays.copyOf(strides, room);
+    if (end == entries.length) {
+      entries = Arrays.copyOf(entries, end * 2);
     }
-    if (first[entries] == null) {
-      first[entries] = new Message();
-    }
-    copy(from, first[entries]);
-    times[entries] = many;
-    strides[entries++] = stride;
+    put(from.subjectOffset(), from.subjectLength());
+    put(from.replyOffset(), from.replyLength());
+    put(from.headerOffset(), from.headerLength());
+    put(from.payloadOffset(), from.payloadLength());
+    put(many, stride);
     count += many;
     bodyBytes += (long) many * (from.headerLength() + from.payloadLength());
+  }
+
+  private void put(int first, int second) {
+    entries[end++] = first;
+    entries[end++] = second;
   }
 
   void deliver(SinkCalls calls, Target sink, int most) {
@@ -61,21 +72,19 @@ final class SinkRun {
   }
 
   private void passAll(SinkCalls calls, Target sink, int most) {
+    byte[] source = message.buffer();
     int left = most;
-    for (int i = 0; i < entries && left > 0; i++) {
-      copy(first[i], message);
-      for (int n = Math.min(left, times[i]); n > 0; n--) {
+    for (int at = 0; at < end && left > 0; at += FIELDS) {
+      message.wrap(source).subject(entries[at], entries[at + 1]);
+      message.reply(entries[at + 2], entries[at + 3]);
+      message.headers(entries[at + 4], entries[at + 5]);
+      message.payload(entries[at + 6], entries[at + 7]);
+      for (int n = Math.min(left, entries[at + 8]); n > 0; n--) {
         calls.pass(sink, message, true);
-        Publication.advance(message, strides[i]);
+        Publication.advance(message, entries[at + 9]);
         left--;
       }
     }
-  }
-
-  private static void copy(Message from, Message to) {
-    to.wrap(from.buffer()).subject(from.subjectOffset(), from.subjectLength());
-    to.reply(from.replyOffset(), from.replyLength());
-    to.headers(from.headerOffset(), from.headerLength());
-    to.payload(from.payloadOffset(), from.payloadLength());
+    message.wrap(source); // for the next sink, also if this one has pointed it elsewhere
   }
 }

@@ -84,7 +84,8 @@ public final class ServiceBinder {
 
   public ServiceBinder(Accounts accounts, Traffic traffic) {
     this.accounts = accounts;
-    this.context = new LoopContext(traffic, accounts.memory().total());
+    this.context =
+        new LoopContext(traffic, accounts.memory().spares(), LoopContext.Owner.PUBLISHER);
   }
 
   /** Adds a service that accounts use without importing it, from the next binding on. */

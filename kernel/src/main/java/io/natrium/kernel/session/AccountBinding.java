@@ -2,6 +2,9 @@ package io.natrium.kernel.session;
 
 import io.natrium.kernel.account.Account;
 import io.natrium.kernel.interest.MatchCache;
+import io.natrium.kernel.memory.Charge;
+import io.natrium.kernel.permission.PermitBudget;
+import io.natrium.kernel.permission.PublishGuard;
 import io.natrium.kernel.route.LoopContext;
 import io.natrium.spi.Registration;
 import io.natrium.spi.auth.AuthDecision;
@@ -28,6 +31,7 @@ public final class AccountBinding {
   private final LoopContext context;
   private final SessionSubscriptions subscriptions;
   private final PendingLogin pendingLogin;
+  private final Charge heap;
   private volatile Account account;
   private MatchCache cache;
   private Counts joined;
@@ -41,6 +45,7 @@ public final class AccountBinding {
     this.environment = session.environment();
     this.context = context;
     this.subscriptions = subscriptions;
+    this.heap = new Charge(environment.connections().logins());
     this.pendingLogin = new PendingLogin(environment.pendingLogins());
   }
 
@@ -91,7 +96,11 @@ public final class AccountBinding {
   }
 
   private void apply(Grant grant, Account granted) {
-    session.authorization().grant(grant, granted.limits());
+    PermitBudget permits = environment.connections().permits();
+    Authorization login = session.authorization();
+    login.grant(
+        grant, granted.limits(), rights -> PublishGuard.of(rights, permits, session::isClosing));
+    heap.set(login.weight(session.channel().tls()));
     expiry.close();
     Optional<Instant> end = grant.expires();
     expiry =
@@ -248,6 +257,7 @@ public final class AccountBinding {
 
   void end(CloseReason reason) {
     pendingLogin.leave();
+    heap.end();
     leave();
     if (account != null
         && (reason == CloseReason.SLOW_CONSUMER_PENDING_BYTES

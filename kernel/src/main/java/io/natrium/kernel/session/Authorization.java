@@ -19,12 +19,15 @@ import java.time.format.DateTimeFormatter;
 import java.util.Arrays;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.Function;
 
 /**
  * Who a client is and what it may do. Written by its loop; volatile fields are read by any thread.
  */
 public final class Authorization {
 
+  private static final int TLS_BYTES = 2 << 10;
+  private static final int CERTIFICATE_BYTES = 1 << 10;
   private static final Grant NOBODY = new Grant(Grant.GLOBAL_ACCOUNT, "");
   static final String MASKED = "[REDACTED]";
 
@@ -42,12 +45,28 @@ public final class Authorization {
 
   private record Named(Grant grant, byte[] lines) {}
 
-  void grant(Grant newGrant, AccountLimits limits) {
+  void grant(Grant newGrant, AccountLimits limits, Function<Rights, PublishGuard> guards) {
     grantedUser = masked(newGrant.user());
     grant = newGrant;
     accountLimits = limits;
     rights = newGrant.permissions().map(Rights::of).orElse(Rights.ALL);
-    guard = PublishGuard.of(rights);
+    guard = guards.apply(rights);
+  }
+
+  /** Bytes of heap that the login takes beside those of any connection, roughly. */
+  long weight(Optional<TlsInfo> encryption) {
+    Credentials shown = request == null ? Credentials.NONE : request.credentials();
+    return rights.weight()
+        + shown.user().length()
+        + shown.password().length()
+        + shown.token().length()
+        + shown.jwt().length()
+        + client.name().length()
+        + client.language().length()
+        + client.version().length()
+        + encryption
+            .map(agreed -> TLS_BYTES + CERTIFICATE_BYTES * agreed.peerCertificates().size())
+            .orElse(0);
   }
 
   /** The grant that authentication returned. Thread: any. */

@@ -1,6 +1,9 @@
 package io.natrium.kernel.session;
 
 import io.natrium.spi.auth.ClientDescription;
+import io.natrium.spi.memory.HeapCap;
+import io.natrium.spi.memory.HeapMeter;
+import io.natrium.spi.memory.MemoryBudget;
 import io.natrium.spi.system.ConnectionSnapshot;
 import io.natrium.spi.system.ConnectionSnapshot.Subscribed;
 import java.util.ArrayDeque;
@@ -10,13 +13,13 @@ import java.util.List;
 public final class ClosedConnections {
 
   private final ArrayDeque<ConnectionSnapshot> latest = new ArrayDeque<>();
-  private final long maxBytes;
+  private final HeapMeter heap;
   private int most;
-  private long bytes;
 
-  /** Remembers no more than fit into so many bytes of heap. */
-  ClosedConnections(long maxBytes) {
-    this.maxBytes = maxBytes;
+  ClosedConnections(MemoryBudget memory) {
+    long max = HeapCap.CLOSED_CONNECTIONS.of(memory.total());
+    heap = memory.meter("closed_connections", HeapMeter.Kind.CACHE, max);
+    heap.onExcess(this::trim);
   }
 
   /** Bytes of heap that a snapshot takes, roughly. Clients choose the texts. */
@@ -38,9 +41,9 @@ public final class ClosedConnections {
     return weight;
   }
 
-  private void trim() {
-    while (latest.size() > most || bytes > maxBytes) {
-      bytes -= weight(latest.removeFirst());
+  private synchronized void trim() {
+    while (latest.size() > most || (heap.free() < 0 && !latest.isEmpty())) {
+      heap.add(-weight(latest.removeFirst()));
     }
   }
 
@@ -55,7 +58,7 @@ public final class ClosedConnections {
       return;
     }
     latest.addLast(closed);
-    bytes += weight(closed);
+    heap.add(weight(closed));
     trim();
   }
 

@@ -2,7 +2,8 @@ package io.natrium.kernel.session;
 
 import io.natrium.kernel.account.Account;
 import io.natrium.kernel.interest.SubscriptionBudget;
-import io.natrium.spi.memory.HeapCap;
+import io.natrium.kernel.memory.Shortage;
+import io.natrium.kernel.permission.PermitBudget;
 import io.natrium.spi.memory.HeapMeter;
 import io.natrium.spi.memory.HeapShare;
 import io.natrium.spi.memory.MemoryBudget;
@@ -40,18 +41,36 @@ public final class Connections {
   private final LongAdder staleConnections = new LongAdder();
   private final AtomicBoolean shedding = new AtomicBoolean();
   private final HeapMeter heap;
+  private final Shortage shortage;
+  private final HeapMeter logins;
+  private final PermitBudget permits;
   private final ClosedConnections closed;
   private final SubscriptionBudget subscriptions;
 
   public Connections(MemoryBudget memory) {
     heap = memory.meter(HeapShare.CONNECTIONS);
-    closed = new ClosedConnections(HeapCap.CLOSED_CONNECTIONS.of(memory.total()));
+    closed = new ClosedConnections(memory);
+    shortage = new Shortage("connections", heap);
+    logins = memory.meter("logins", HeapMeter.Kind.LASTING, memory.total());
+    permits = new PermitBudget(memory);
     subscriptions = new SubscriptionBudget(memory);
   }
 
   /** The heap for the subscriptions of all connections and links. */
   public SubscriptionBudget subscriptions() {
     return subscriptions;
+  }
+
+  /**
+   * Counts credentials, permissions and TLS sessions. They refuse nobody themselves, but leave less
+   * room for further connections.
+   */
+  HeapMeter logins() {
+    return logins;
+  }
+
+  public PermitBudget permits() {
+    return permits;
   }
 
   /** The next number of a connection, of clients and other servers alike. */
@@ -62,7 +81,7 @@ public final class Connections {
   /** Adds a session; false if the server is full. */
   boolean enter(Session session, int most) {
     total.increment();
-    if (most < 0 || open.incrementAndGet() > most || !heap.tryAdd(HEAP_PER_CONNECTION)) {
+    if (most < 0 || open.incrementAndGet() > most || !takeHeap()) {
       if (most >= 0) {
         open.decrementAndGet();
       }
@@ -70,6 +89,14 @@ public final class Connections {
     }
     byId.put(session.id(), session);
     return true;
+  }
+
+  private boolean takeHeap() {
+    boolean taken = heap.tryAdd(HEAP_PER_CONNECTION);
+    if (!taken) {
+      shortage.warn("new clients are refused");
+    }
+    return taken;
   }
 
   void enterLeafNode(Session session) {

@@ -32,6 +32,7 @@ public final class InputShare {
   private long carried;
   private long heldBack;
   private long judged;
+  private boolean isBetweenFrames;
   private boolean entered;
   private boolean ended;
   private volatile long used;
@@ -114,6 +115,29 @@ public final class InputShare {
     use();
   }
 
+  /**
+   * Sets what a plugin's protocol keeps of a frame, 0 for nothing, and the length that the frame
+   * will have. The peer's reads pause while there is no room for a large one.
+   */
+  public void hold(int held, int whole) {
+    received((int) Math.max(0, held - carried));
+    isBetweenFrames = held == 0;
+    carries(held);
+    if (held > 0 && whole > InputBudget.SMALL) {
+      reserve(whole, true);
+    }
+    freeIfIdle();
+  }
+
+  /** A frame can end before its first bytes were many enough to count, or before its turn. */
+  private void freeIfIdle() {
+    if (isBetweenFrames && used == 0 && promised > 0) {
+      long free = promised;
+      promised = 0;
+      budget.free(free);
+    }
+  }
+
   /** Adds the bytes of messages that wait for a verdict; negative to remove them. */
   public void judges(long more) {
     judged += more;
@@ -168,7 +192,9 @@ public final class InputShare {
     ended = true;
     carried = 0;
     heldBack = 0;
+    isBetweenFrames = true;
     use();
+    freeIfIdle();
     if (wanted.getAndSet(0) > 0) {
       budget.waits(-1);
     }
@@ -229,6 +255,7 @@ public final class InputShare {
       budget.free(more);
     } else {
       promise(more);
+      freeIfIdle();
       session.resume();
     }
   }

@@ -8,6 +8,7 @@ import io.natrium.kernel.account.PendingReplies;
 import io.natrium.kernel.interest.ByteKey;
 import io.natrium.kernel.interest.MatchCache;
 import io.natrium.kernel.interest.MatchResult;
+import io.natrium.kernel.memory.Charge;
 import io.natrium.kernel.outbound.Backlog;
 import io.natrium.kernel.outbound.OutboundBuffer;
 import io.natrium.kernel.route.FanOut;
@@ -32,6 +33,12 @@ import java.util.function.Function;
  */
 final class InternalPublisher implements MessagePublisher, Publisher {
 
+  /** Bytes of heap of an idle one with its context, roughly. */
+  private static final int BYTES = 4 << 10;
+
+  /** A larger message gains nothing from a run, and a thread may fill many publishers at once. */
+  private static final int LARGEST_HELD = 1 << 14;
+
   private final Accounts accounts;
   private final Account account;
   private final OutboundBuffer gate;
@@ -40,7 +47,8 @@ final class InternalPublisher implements MessagePublisher, Publisher {
   private final MappedSubjects mapped;
   private final Function<Message, Origin> origins;
   private final boolean keepsSenders;
-  private final Publication publication = new Publication();
+  private final Publication publication;
+  private final Charge heap;
   private final ByteKey probe = ByteKey.probe();
   private byte[] latest;
   private MatchResult latestMatch;
@@ -65,7 +73,10 @@ final class InternalPublisher implements MessagePublisher, Publisher {
     this.gate = gate;
     this.context = context;
     this.cache = context.cache(account);
-    this.mapped = peer == null ? null : new MappedSubjects();
+    this.mapped = peer == null ? null : new MappedSubjects(context.memory());
+    this.publication = new Publication(context.memory());
+    this.heap = new Charge(accounts.heap());
+    heap.set(BYTES);
   }
 
   @Override
@@ -127,7 +138,9 @@ final class InternalPublisher implements MessagePublisher, Publisher {
     boolean delivered = !match.isEmpty() && fanOut.route(this, match, routed);
     // A consumer goes on behind a withheld message, as it does if another server withholds it.
     delivered |= fanOut.withheld() != withheld;
-    if (routed != publication) {
+    if (copy.payloadLength() > LARGEST_HELD) {
+      fanOut.freeMemory();
+    } else if (routed != publication) {
       fanOut.endRun();
     }
     return delivered ? PublishResult.DELIVERED : PublishResult.NO_INTEREST;
@@ -220,7 +233,6 @@ final class InternalPublisher implements MessagePublisher, Publisher {
     behind = context.endBatch();
     latest = null;
     latestMatch = null;
-    publication.rewind();
     return behind == null;
   }
 
@@ -237,5 +249,7 @@ final class InternalPublisher implements MessagePublisher, Publisher {
   @Override
   public void close() {
     closed = true;
+    heap.end();
+    cache.drop();
   }
 }

@@ -158,7 +158,8 @@ final class InternalSession implements LocalClient, SubscriptionOwner {
 
   @Override
   public Subscription subscribe(String subject, String queue, Executor executor, MessageSink sink) {
-    return enter(subject, queue, new QueueSink(subject, executor, sink));
+    return enter(
+        subject, queue, new QueueSink(subject, executor, sink, environment.accounts().memory()));
   }
 
   private synchronized SubscriptionEntry enter(String subject, String queue, MessageSink sink) {
@@ -216,6 +217,9 @@ final class InternalSession implements LocalClient, SubscriptionOwner {
 
   private void remove(Subscription subscription, Consumer<SubscriptionEntry> end) {
     if (subscription instanceof SubscriptionEntry entry && subscriptions.remove(entry)) {
+      if (entry.sink() instanceof QueueSink queue) {
+        queue.end();
+      }
       end.accept(entry);
       account.index().remove(entry);
       synchronized (shadows) {

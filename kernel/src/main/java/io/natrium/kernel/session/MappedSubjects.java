@@ -3,6 +3,7 @@ package io.natrium.kernel.session;
 import io.natrium.kernel.account.Account;
 import io.natrium.kernel.account.MappingTable;
 import io.natrium.kernel.interest.ByteKey;
+import io.natrium.kernel.route.BatchMemory;
 import io.natrium.kernel.route.Publication;
 import io.natrium.spi.session.Message;
 import java.util.Arrays;
@@ -10,12 +11,11 @@ import java.util.Arrays;
 /** Applies the subject mappings of an account to publishes. Owned by one publisher. */
 public final class MappedSubjects {
 
-  private final Publication renamed = new Publication();
+  private final Publication renamed;
   private final ByteKey probe = ByteKey.probe();
 
-  /** Forgets the last message, see {@link Publication#letGo}. */
-  public void letGo() {
-    renamed.letGo();
+  MappedSubjects(BatchMemory memory) {
+    renamed = new Publication(memory);
   }
 
   /** The publication itself, or one that is valid until the next call. */

@@ -58,7 +58,7 @@ final class ProtocolSession implements ClientSession, PeerInput, PublishPipeline
   private final boolean byCertificate;
   private final SessionListener listener;
   private final Session session;
-  private final Publication publication = new Publication();
+  private final Publication publication;
   private final PublishPipeline pipeline;
   private final WireSink wire;
   private final PeerRights rights;
@@ -76,6 +76,7 @@ final class ProtocolSession implements ClientSession, PeerInput, PublishPipeline
     this.byCertificate = spec.byCertificate();
     this.listener = spec.listener();
     this.session.binding().onAuthorizationChanged(this::tellGrant);
+    this.publication = new Publication(session.batchMemory());
     this.pipeline = new PublishPipeline(session, this);
     this.wire = new BufferWire(session);
     this.rights = new SessionRights(session);
@@ -211,10 +212,7 @@ final class ProtocolSession implements ClientSession, PeerInput, PublishPipeline
 
   @Override
   public void hold(int held, int whole) {
-    session.input().carries(held);
-    if (held > 0 && whole > InputBudget.SMALL) {
-      session.input().reserve(whole, true);
-    }
+    session.input().hold(held, whole);
   }
 
   @Override
@@ -323,7 +321,6 @@ final class ProtocolSession implements ClientSession, PeerInput, PublishPipeline
     pipeline.endBatch(false);
     routed = null;
     refusal = "";
-    publication.rewind();
   }
 
   @Override
@@ -393,7 +390,7 @@ final class ProtocolSession implements ClientSession, PeerInput, PublishPipeline
           session.account() != null
               && (stamp.covers(bare)
                   || stamp.covers(Message.of(mapped(bare.subject()), null, null, new byte[0])));
-      return isCovered && stamp.obstacle(bare).isEmpty() ? stamp.of(bare).message().copy() : bare;
+      return isCovered && stamp.obstacle(bare).isEmpty() ? stamp.copyOf(bare) : bare;
     }
 
     @Override

@@ -10,6 +10,7 @@ import io.natrium.kernel.permission.LimitedReads;
 import io.natrium.kernel.permission.PublishGuard;
 import io.natrium.kernel.permission.ReservedSubjects;
 import io.natrium.kernel.permission.SenderRules;
+import io.natrium.kernel.route.BatchMemory;
 import io.natrium.kernel.route.Publication;
 import io.natrium.kernel.subject.Origin;
 import io.natrium.kernel.trace.MessageTrace;
@@ -64,7 +65,8 @@ public final class PublishPipeline {
   private final Session session;
   private final Peer peer;
   private final TracedPublishes traces;
-  private final MappedSubjects mapped = new MappedSubjects();
+  private final BatchMemory memory;
+  private final MappedSubjects mapped;
   private final InterceptedPublishes held;
   private final PublishHooks hooks;
   private ClientLimit limit;
@@ -77,12 +79,23 @@ public final class PublishPipeline {
     this.session = session;
     this.peer = peer;
     this.hooks = session.environment().accounts().hooks();
+    this.memory = session.batchMemory();
+    this.mapped = new MappedSubjects(memory);
     this.traces = new TracedPublishes(session);
     this.held = new InterceptedPublishes(session, this, peer);
   }
 
   /** Checks and routes a message, or holds a copy of it for interceptors. */
   public PublishResult publish(Publication given) {
+    memory.pin(); // the peer's protocol or a limiter may end a batch
+    try {
+      return traceAndPublish(given);
+    } finally {
+      memory.unpin();
+    }
+  }
+
+  private PublishResult traceAndPublish(Publication given) {
     count(given.message(), 1);
     receivers = null;
     boolean verifies = hooks.senders().isOn();
@@ -390,11 +403,6 @@ public final class PublishPipeline {
     return message.headerLength() + message.payloadLength();
   }
 
-  /** Frees the last message, which may be large. */
-  public void letGo() {
-    mapped.letGo();
-  }
-
   /** Traces the error of a publish that is too long; only its beginning may have arrived. */
   public void refuseTooLong(Publication publication, int size) {
     traces.refuse(publication, size, "maximum payload exceeded");
@@ -403,9 +411,7 @@ public final class PublishPipeline {
   /** Ends the batch of a read; active if the client sent more than answers to pings. */
   public void endBatch(boolean active) {
     session.endBatch(messages, bytes, active || messages > 0);
-    if (stamp != null) {
-      stamp.letGo();
-    }
+    receivers = null;
     messages = 0;
     bytes = 0;
   }

@@ -1,6 +1,9 @@
 package io.natrium.kernel.session;
 
+import io.natrium.kernel.memory.Charge;
 import io.natrium.kernel.outbound.Backlog;
+import io.natrium.spi.memory.HeapMeter;
+import io.natrium.spi.memory.MemoryBudget;
 import io.natrium.spi.session.Message;
 import io.natrium.spi.session.MessageSink;
 import java.util.ArrayDeque;
@@ -20,16 +23,24 @@ import org.slf4j.LoggerFactory;
 final class QueueSink implements MessageSink, Backlog {
 
   private static final Logger LOG = LoggerFactory.getLogger(QueueSink.class);
-  private static final long PAUSE_AT = 4 << 20;
+  private static final long LONGEST_WITHOUT_PAUSE = 4 << 20;
   private static final long MOST_WAITING = 64 << 20;
 
   /** What a queued message takes beside its bytes. */
   private static final int OVERHEAD = 128;
 
+  /** An empty queue does not keep the array of a longer one. */
+  private static final int KEPT_PLACES = 1 << 7;
+
   private final String subject;
   private final Executor executor;
   private final MessageSink sink;
-  private final ArrayDeque<Message> waiting = new ArrayDeque<>();
+  private final HeapMeter all;
+  private final Charge heap;
+  private final long pauseAt;
+  private final Object lock = new Object();
+  private ArrayDeque<Message> waiting = new ArrayDeque<>();
+  private int longest;
   private final List<Runnable> publishers = new ArrayList<>(0);
   private long bytes;
   private boolean draining;
@@ -39,7 +50,10 @@ final class QueueSink implements MessageSink, Backlog {
   /** How many of the waiting messages have their turn. One task is queued for all the others. */
   private int due;
 
-  QueueSink(String subject, Executor executor, MessageSink sink) {
+  QueueSink(String subject, Executor executor, MessageSink sink, MemoryBudget memory) {
+    all = memory.meter("service_queues", HeapMeter.Kind.TRANSIENT, memory.total() / 4);
+    heap = new Charge(all);
+    pauseAt = Math.min(LONGEST_WITHOUT_PAUSE, all.max() / 16);
     this.subject = subject;
     this.executor = executor;
     this.sink = sink;
@@ -47,16 +61,18 @@ final class QueueSink implements MessageSink, Backlog {
 
   @Override
   public void onMessage(Message message) {
-    synchronized (waiting) {
+    synchronized (lock) {
       long size = size(message);
-      if (bytes > 0 && bytes + size > MOST_WAITING) {
+      if (bytes > 0 && !hasRoomFor(size)) {
         if (dropped++ == 0) {
           LOG.warn("The service on \"{}\" is behind; its newest messages are dropped", subject);
         }
         return;
       }
       bytes += size;
+      heap.set(bytes);
       waiting.add(message.copy());
+      longest = Math.max(longest, waiting.size());
       if (waiting.size() > due + 1) {
         return;
       }
@@ -64,13 +80,23 @@ final class QueueSink implements MessageSink, Backlog {
     try {
       executor.execute(this::drain);
     } catch (RejectedExecutionException refused) {
-      synchronized (waiting) {
+      synchronized (lock) {
         if (refusals++ == 0) {
           LOG.debug("The executor of the service on \"{}\" is full or has ended", subject, refused);
         }
         due = waiting.size(); // for the running task, or that of the next message
       }
     }
+  }
+
+  /** When the queues together are full, the longest loses messages first. */
+  private boolean hasRoomFor(long more) {
+    return bytes + more <= MOST_WAITING && HeapMeter.isFair(bytes + more, all.free() - more);
+  }
+
+  /** Counts nothing any more, because the executor may never run again. */
+  void end() {
+    heap.end();
   }
 
   private static long size(Message message) {
@@ -83,34 +109,34 @@ final class QueueSink implements MessageSink, Backlog {
 
   @Override
   public boolean onBatchEnd() {
-    synchronized (waiting) {
-      return bytes <= PAUSE_AT;
+    synchronized (lock) {
+      return bytes <= pauseAt;
     }
   }
 
   @Override
   public boolean await(Runnable resume) {
-    synchronized (waiting) {
-      return bytes > PAUSE_AT / 2 && publishers.add(resume);
+    synchronized (lock) {
+      return bytes > pauseAt / 2 && publishers.add(resume);
     }
   }
 
   @Override
   public void forget(Runnable resume) {
-    synchronized (waiting) {
+    synchronized (lock) {
       publishers.remove(resume);
     }
   }
 
   @Override
   public boolean stalled() {
-    synchronized (waiting) {
-      return bytes > MOST_WAITING / 2;
+    synchronized (lock) {
+      return bytes > 0 && !hasRoomFor(bytes);
     }
   }
 
   private void drain() {
-    synchronized (waiting) {
+    synchronized (lock) {
       due = waiting.size();
       if (draining) {
         return; // in a pool, or further up this stack
@@ -132,10 +158,14 @@ final class QueueSink implements MessageSink, Backlog {
     List<Runnable> resumed = List.of();
     Message message;
     long lost = 0;
-    synchronized (waiting) {
+    synchronized (lock) {
       if (waiting.isEmpty()) {
         lost = dropped;
         dropped = 0;
+        if (longest > KEPT_PLACES) {
+          waiting = new ArrayDeque<>();
+          longest = 0;
+        }
       }
       message = due == 0 ? null : waiting.remove();
       if (message == null) {
@@ -143,8 +173,9 @@ final class QueueSink implements MessageSink, Backlog {
       } else {
         due--;
         bytes -= size(message);
+        heap.set(bytes);
       }
-      if (!publishers.isEmpty() && bytes <= PAUSE_AT / 2) {
+      if (!publishers.isEmpty() && bytes <= pauseAt / 2) {
         resumed = List.copyOf(publishers);
         publishers.clear();
       }

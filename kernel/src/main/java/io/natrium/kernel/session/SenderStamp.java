@@ -6,6 +6,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.natrium.kernel.account.Account;
 import io.natrium.kernel.interest.ByteKey;
 import io.natrium.kernel.permission.SenderRules;
+import io.natrium.kernel.route.BatchMemory;
 import io.natrium.kernel.route.Publication;
 import io.natrium.spi.session.Message;
 import io.natrium.spi.session.SenderHeaders;
@@ -15,24 +16,24 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Adds a client's {@link SenderHeaders} to its messages, which must claim none themselves. Owned by
- * the client's loop; allocates only when the login changes or its memory grows.
+ * the client's loop; allocates only when the login changes.
  */
 @NullMarked
-final class SenderStamp {
+final class SenderStamp implements BatchMemory.Borrower {
 
   private static final byte[] VERSION = "NATS/1.0".getBytes(ISO_8859_1);
   private static final byte[] FIRST_LINE = "NATS/1.0\r\n".getBytes(ISO_8859_1);
   private static final byte[] NONE = {};
   private static final int LINE_END = 2;
-  private static final int MAX_KEPT = 4096;
 
   private final Session session;
   private final ByteKey probe = ByteKey.probe();
-  private final Publication stamped = new Publication();
+  private final Publication stamped;
   private byte[] block = NONE;
 
   SenderStamp(Session session) {
     this.session = session;
+    stamped = new Publication(session.batchMemory());
   }
 
   /** The end of a header block that names an account and a user; that is empty for none. */
@@ -121,18 +122,11 @@ final class SenderStamp {
    * where no line can continue it.
    */
   Publication of(Message message) {
-    byte[] lines = session.authorization().senderLines();
     int length = headerLength(message);
-    int kept = length - lines.length;
     if (block.length < length) {
-      block = new byte[length];
+      block = session.batchMemory().lend(2 * length, this);
     }
-    if (message.headerLength() == 0) {
-      System.arraycopy(FIRST_LINE, 0, block, 0, kept);
-    } else {
-      System.arraycopy(message.buffer(), message.headerOffset(), block, 0, kept);
-    }
-    System.arraycopy(lines, 0, block, kept, lines.length);
+    writeBlock(message, block);
     // Copies lie one behind the other, so that receivers get them in runs.
     if (!stamped.fits(null, message, message.replyLength() + length - message.headerLength())) {
       session.endRun();
@@ -142,12 +136,28 @@ final class SenderStamp {
     return stamped;
   }
 
-  /** Frees the copies, once their receivers have them. */
-  void letGo() {
-    stamped.rewind();
-    stamped.letGo();
-    if (block.length > MAX_KEPT) {
-      block = NONE;
+  /** A message of its own with the sender, likewise. Thread: any, for a stamp of its own. */
+  Message copyOf(Message message) {
+    byte[] headers = new byte[headerLength(message)];
+    writeBlock(message, headers);
+    Publication copy = new Publication();
+    copy.add(message, headers, headers.length);
+    return copy.message();
+  }
+
+  private void writeBlock(Message message, byte[] into) {
+    byte[] lines = session.authorization().senderLines();
+    int kept = headerLength(message) - lines.length;
+    if (message.headerLength() == 0) {
+      System.arraycopy(FIRST_LINE, 0, into, 0, kept);
+    } else {
+      System.arraycopy(message.buffer(), message.headerOffset(), into, 0, kept);
     }
+    System.arraycopy(lines, 0, into, kept, lines.length);
+  }
+
+  @Override
+  public void onTakenBack() {
+    block = NONE;
   }
 }

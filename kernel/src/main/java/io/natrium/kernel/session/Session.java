@@ -10,11 +10,11 @@ import io.natrium.kernel.interest.SubscriptionEntry;
 import io.natrium.kernel.interest.SubscriptionOwner;
 import io.natrium.kernel.outbound.Backlog;
 import io.natrium.kernel.outbound.OutboundBuffer;
+import io.natrium.kernel.route.BatchMemory;
 import io.natrium.kernel.route.FanOut;
 import io.natrium.kernel.route.LoopContext;
 import io.natrium.kernel.route.Publication;
 import io.natrium.kernel.route.Publisher;
-import io.natrium.kernel.route.SpareArrays;
 import io.natrium.kernel.trace.MessageTrace;
 import io.natrium.kernel.trace.PeerKind;
 import io.natrium.kernel.trace.TracePeer;
@@ -207,9 +207,9 @@ public final class Session implements SubscriptionOwner, Publisher {
     context.fanOut().endBatch();
   }
 
-  /** Memory of the loop for frames that come in parts. */
-  public SpareArrays spares() {
-    return context.spares();
+  /** Memory of the loop for copies of messages. */
+  BatchMemory batchMemory() {
+    return context.memory();
   }
 
   /** The memory for the client's unfinished input. */

@@ -79,7 +79,10 @@ record LiveAccount(SessionEnvironment environment, Account account) implements A
   @Override
   public boolean hasInterest(String subject) {
     byte[] bytes = subject.getBytes(UTF_8);
-    return !new MatchCache(account.index()).match(bytes, 0, bytes.length).isEmpty();
+    MatchCache once = new MatchCache(account.index());
+    boolean found = !once.match(bytes, 0, bytes.length).isEmpty();
+    once.drop();
+    return found;
   }
 
   @Override

@@ -11,7 +11,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.natrium.kernel.outbound.BlockPool;
 import io.natrium.kernel.outbound.OutboundBuffer;
 import io.natrium.spi.link.LinkRole;
-import io.natrium.spi.memory.HeapCap;
 import io.natrium.spi.memory.MemoryBudget;
 import io.natrium.spi.subject.Subjects;
 import java.util.ArrayList;
@@ -27,7 +26,7 @@ class MatchCacheTest {
   private static final int STEPS = 60_000;
 
   private final SubscriptionIndex index =
-      new SubscriptionIndex(HeapCap.MATCH_CACHE.of(MemoryBudget.ofJvm().total()));
+      new SubscriptionIndex(new MatchMemory(MemoryBudget.of(1L << 30)));
   private final MatchCache cache = new MatchCache(index);
   private final OutboundBuffer outbound = new OutboundBuffer(new BlockPool(1 << 20), 1 << 20);
   private final Random random = new Random(20261125);
@@ -54,6 +53,7 @@ class MatchCacheTest {
 
   @Test
   void shouldForgetSubjectsWhoseReceiversHaveGone() {
+    match("first".getBytes(US_ASCII));
     int smallest = cache.room();
     List<SubscriptionEntry> present = new ArrayList<>();
     for (int i = 0; i < 3_000; i++) {

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.natrium.kernel.outbound.BlockPool;
 import io.natrium.kernel.outbound.OutboundBuffer;
-import io.natrium.spi.memory.HeapCap;
 import io.natrium.spi.memory.MemoryBudget;
 import io.natrium.spi.subject.Subjects;
 import java.util.ArrayList;
@@ -20,7 +19,7 @@ class SubjectWatchTest {
   private static final List<String> SUBJECTS = List.of("a", "ab", "a.b", "a.c", "a.b.c", "b.b");
 
   private final SubscriptionIndex index =
-      new SubscriptionIndex(HeapCap.MATCH_CACHE.of(MemoryBudget.ofJvm().total()));
+      new SubscriptionIndex(new MatchMemory(MemoryBudget.of(1L << 30)));
   private final OutboundBuffer outbound = new OutboundBuffer(new BlockPool(0), Long.MAX_VALUE);
   private final Random random = new Random(20261217);
 

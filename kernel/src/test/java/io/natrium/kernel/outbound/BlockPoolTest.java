@@ -1,6 +1,7 @@
 package io.natrium.kernel.outbound;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertSame;
@@ -23,7 +24,9 @@ class BlockPoolTest {
 
   private List<Block> takeAll(int least) {
     List<Block> taken = new ArrayList<>();
-    for (Block block = pool.take(0, least); block != null; block = pool.take(0, least)) {
+    for (Block block = pool.take(0, least, 0);
+        block != null && block.data.isDirect();
+        block = pool.take(0, least, 0)) {
       taken.add(block);
     }
     return taken;
@@ -31,16 +34,16 @@ class BlockPoolTest {
 
   @Test
   void shouldLendABlockAgain() {
-    Block block = pool.take(0, 1);
+    Block block = pool.take(0, 1, 0);
     pool.give(block);
     assertEquals(0, pool.lent());
     assertEquals(KIB, pool.held());
-    assertSame(block, pool.take(0, 1));
+    assertSame(block, pool.take(0, 1, 0));
   }
 
   @Test
   void shouldFreeWhatNobodyNeededFromOneTrimToTheNext() {
-    List<Block> blocks = List.of(pool.take(2, 1), pool.take(2, 1), pool.take(2, 1));
+    List<Block> blocks = List.of(pool.take(2, 1, 0), pool.take(2, 1, 0), pool.take(2, 1, 0));
     assertEquals(0, pool.trim());
     blocks.forEach(pool::give);
     assertEquals(0, pool.trim(), "they were needed a moment ago");
@@ -51,14 +54,14 @@ class BlockPoolTest {
 
   @Test
   void shouldKeepWhatALoadNeedsAgainAndAgain() {
-    Block first = pool.take(2, 1);
-    Block second = pool.take(2, 1);
-    Block third = pool.take(2, 1);
+    Block first = pool.take(2, 1, 0);
+    Block second = pool.take(2, 1, 0);
+    Block third = pool.take(2, 1, 0);
     List.of(first, second, third).forEach(pool::give);
     pool.trim();
-    pool.give(pool.take(2, 1));
-    Block again = pool.take(2, 1);
-    Block other = pool.take(2, 1);
+    pool.give(pool.take(2, 1, 0));
+    Block again = pool.take(2, 1, 0);
+    Block other = pool.take(2, 1, 0);
     pool.give(other);
     pool.give(again);
     assertEquals(64 * KIB, pool.trim(), "two at a time were needed");
@@ -67,7 +70,7 @@ class BlockPoolTest {
 
   @Test
   void shouldNotFreeWhatIsLent() {
-    Block block = pool.take(3, 1);
+    Block block = pool.take(3, 1, 0);
     pool.trim();
     pool.trim();
     block.data.put(0, (byte) 1);
@@ -80,17 +83,44 @@ class BlockPoolTest {
     List<Block> taken = takeAll(64 * KIB);
     assertEquals(BUDGET * 3 / 2, pool.lent());
     assertTrue(pool.overBudget());
-    assertNotNull(pool.take(0, 1), "but a connection with little to send gets its block");
+    assertTrue(
+        pool.take(0, 1, 0).data.isDirect(), "but a connection with little to send gets its block");
     taken.forEach(pool::give);
     assertEquals(KIB, pool.lent());
   }
 
   @Test
-  void shouldRefuseAnythingAtNearlyTwiceTheBudget() {
+  void shouldLendNoDirectMemoryBeyondNearlyTwiceTheBudget() {
     takeAll(1);
     assertEquals(MOST, pool.lent());
     assertEquals(MOST, pool.held());
-    assertNull(pool.take(0, 1));
+    assertNull(pool.take(0, 1, 4 * KIB));
+    Block forPong = pool.take(0, 6, 0);
+    assertFalse(forPong.data.isDirect());
+    pool.give(forPong);
+    assertEquals(MOST, pool.lent());
+  }
+
+  @Test
+  void shouldKeepTheReserveFromConnectionsWithMuchPending() {
+    OutboundBuffer slow = new OutboundBuffer(pool, Long.MAX_VALUE);
+    byte[] message = new byte[100];
+    int bits = 0;
+    while ((bits & OutboundBuffer.OVERFLOW) == 0) {
+      bits = slow.append(message, 0, message.length);
+    }
+    assertEquals(BUDGET * 3 / 2, pool.lent(), 4 * KIB);
+    assertTrue(pool.take(0, 6, 0).data.isDirect());
+  }
+
+  @Test
+  void shouldBoundWhatOneConnectionGetsOfTheHeap() {
+    OutboundBuffer deaf = new OutboundBuffer(new BlockPool(0), Long.MAX_VALUE);
+    int bits = 0;
+    while ((bits & OutboundBuffer.OVERFLOW) == 0) {
+      bits = deaf.append(new byte[6], 0, 6);
+    }
+    assertEquals(4 * KIB, deaf.pending(), 256);
   }
 
   @Test
@@ -106,15 +136,15 @@ class BlockPoolTest {
     List<Block> taken = new ArrayList<>();
     assertEquals(1 << 20, pool.patience());
     while (pool.lent() <= BUDGET / 4) {
-      taken.add(pool.take(2, 1));
+      taken.add(pool.take(2, 1, 0));
     }
     assertEquals(64 * KIB, pool.patience());
-    assertEquals(64 * KIB, pool.take(3, 1).data.capacity(), "blocks become smaller");
+    assertEquals(64 * KIB, pool.take(3, 1, 0).data.capacity(), "blocks become smaller");
     while (pool.lent() <= BUDGET / 2) {
-      taken.add(pool.take(2, 1));
+      taken.add(pool.take(2, 1, 0));
     }
     assertEquals(4 * KIB, pool.patience());
-    assertEquals(4 * KIB, pool.take(3, 1).data.capacity());
+    assertEquals(4 * KIB, pool.take(3, 1, 0).data.capacity());
     taken.forEach(pool::give);
     assertEquals(1 << 20, pool.patience());
   }
@@ -136,19 +166,19 @@ class BlockPoolTest {
             });
     List<Block> taken = new ArrayList<>();
     for (int i = 0; i < 10; i++) {
-      taken.add(poor.take(0, 1));
+      taken.add(poor.take(0, 1, 0));
     }
     for (int i = 0; i < 100; i++) {
-      assertNull(poor.take(0, 1));
+      assertNull(poor.take(0, 1, 4 * KIB));
     }
     assertEquals(1, refusals[0]);
     assertEquals(10 * KIB, poor.lent(), "what was refused is not counted");
     assertEquals(10 * KIB, poor.held());
     poor.give(taken.get(0));
-    assertNotNull(poor.take(0, 1), "what it has it lends");
+    assertNotNull(poor.take(0, 1, 4 * KIB), "what it has it lends");
     left[0] = 1;
     poor.trim();
-    assertNotNull(poor.take(0, 1), "after a while it asks again");
+    assertNotNull(poor.take(0, 1, 4 * KIB), "after a while it asks again");
   }
 
   @Test
@@ -165,8 +195,8 @@ class BlockPoolTest {
               left[0] -= capacity;
               return ByteBuffer.allocateDirect(capacity);
             });
-    poor.give(poor.take(3, 1));
-    assertNotNull(poor.take(0, 1));
+    poor.give(poor.take(3, 1, 0));
+    assertNotNull(poor.take(0, 1, 4 * KIB));
     assertEquals(KIB, poor.held());
   }
 }

@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import io.natrium.spi.auth.Permissions;
 import io.natrium.spi.auth.ResponseRule;
 import io.natrium.spi.auth.SubjectRules;
+import io.natrium.spi.memory.HeapMeter;
+import io.natrium.spi.memory.MemoryBudget;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -14,8 +16,18 @@ import org.junit.jupiter.api.Test;
 
 class PublishGuardTest {
 
-  private static PublishGuard guard(ResponseRule responses, String... allow) {
-    return PublishGuard.of(
+  private final MemoryBudget memory = MemoryBudget.of(32 << 20);
+  private final PermitBudget permits = new PermitBudget(memory);
+  private final HeapMeter counted =
+      memory.meter("reply_permits", HeapMeter.Kind.TRANSIENT, 8 << 20);
+  private boolean isClosed;
+
+  private PublishGuard guardOf(Rights rights) {
+    return PublishGuard.of(rights, permits, () -> isClosed);
+  }
+
+  private PublishGuard guard(ResponseRule responses, String... allow) {
+    return guardOf(
         Rights.of(
             new Permissions(
                 Optional.of(new SubjectRules(Optional.of(List.of(allow)), List.of())),
@@ -35,7 +47,7 @@ class PublishGuardTest {
 
   @Test
   void shouldNotGuardWhoMayPublishEverything() {
-    assertNull(PublishGuard.of(Rights.ALL));
+    assertNull(guardOf(Rights.ALL));
   }
 
   @Test
@@ -46,7 +58,7 @@ class PublishGuardTest {
     assertEquals(PublishGuard.ALLOWED, judge(guard, "bar.>"));
     assertEquals(PublishGuard.DENIED, judge(guard, ">"));
     PublishGuard refusing =
-        PublishGuard.of(
+        guardOf(
             Rights.of(
                 new Permissions(
                     Optional.of(new SubjectRules(Optional.empty(), List.of("foo.*"))),
@@ -89,6 +101,34 @@ class PublishGuardTest {
     deliver(guard, "inbox.1");
     assertEquals(0, guard.permits().size());
     assertEquals(PublishGuard.ALLOWED, judge(guard, "inbox.1"));
+  }
+
+  @Test
+  void shouldRefusePermitsToTheClientWithTheMostAndFreeThemAtItsEnd() {
+    ResponseRule forever = new ResponseRule(-1, Duration.ofNanos(-1));
+    PublishGuard silent = guard(forever);
+    for (int i = 0; i < 100_000; i++) {
+      deliver(silent, "inbox." + i);
+    }
+    assertEquals(PublishGuard.DENIED, judge(silent, "inbox.99999"));
+    assertEquals(7 << 20, counted.used(), 1 << 10);
+    PublishGuard other = guard(forever);
+    deliver(other, "inbox.other");
+    assertEquals(PublishGuard.ALLOWED_ONCE, judge(other, "inbox.other"));
+
+    isClosed = true;
+    permits.prune();
+    assertEquals(0, counted.used());
+  }
+
+  @Test
+  void shouldFreeThePermitsOfAnIdleClient() {
+    PublishGuard guard = guard(ResponseRule.DEFAULT);
+    deliver(guard, "inbox.1");
+    assertEquals(PublishGuard.ALLOWED_ONCE, judge(guard, "inbox.1"));
+    permits.prune();
+    assertEquals(0, guard.permits().size());
+    assertEquals(0, counted.used());
   }
 
   @Test

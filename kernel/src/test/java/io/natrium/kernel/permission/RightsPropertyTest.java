@@ -7,6 +7,7 @@ import io.natrium.kernel.interest.ByteKey;
 import io.natrium.kernel.interest.DeliveryFilter;
 import io.natrium.spi.auth.Permissions;
 import io.natrium.spi.auth.SubjectRules;
+import io.natrium.spi.memory.MemoryBudget;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -121,7 +122,8 @@ class RightsPropertyTest {
       SubjectRules rules = rules(false);
       Rights rights =
           Rights.of(new Permissions(Optional.of(rules), Optional.empty(), Optional.empty()));
-      PublishGuard guard = PublishGuard.of(rights);
+      PublishGuard guard =
+          PublishGuard.of(rights, new PermitBudget(MemoryBudget.of(1 << 28)), () -> false);
       for (int i = 0; i < 20; i++) {
         String subject = literal();
         boolean expected =

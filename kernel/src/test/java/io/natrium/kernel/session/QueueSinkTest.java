@@ -2,6 +2,8 @@ package io.natrium.kernel.session;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.natrium.spi.memory.HeapMeter;
+import io.natrium.spi.memory.MemoryBudget;
 import io.natrium.spi.session.Message;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -28,7 +30,8 @@ class QueueSinkTest {
   private final List<Integer> handled = new ArrayList<>();
   private Executor executor = tasks::add;
   private IntConsumer handler = number -> {};
-  private final QueueSink sink = new QueueSink("*", task -> executor.execute(task), this::handle);
+  private final QueueSink sink =
+      new QueueSink("*", task -> executor.execute(task), this::handle, MemoryBudget.of(1 << 30));
 
   private void handle(Message message) {
     int number = Integer.parseInt(message.subject());
@@ -54,6 +57,27 @@ class QueueSinkTest {
 
   private static void refuse(Runnable task) {
     throw new RejectedExecutionException("no room for " + task);
+  }
+
+  @Test
+  void shouldBoundAllQueuesTogetherAndCountNothingAtTheirEnd() {
+    MemoryBudget memory = MemoryBudget.of(32 << 20);
+    HeapMeter counted = memory.meter("service_queues", HeapMeter.Kind.TRANSIENT, 8 << 20);
+    List<QueueSink> stuck = new ArrayList<>();
+    Message large = Message.of("1", null, null, new byte[10_000]);
+    for (int i = 0; i < 10; i++) {
+      stuck.add(new QueueSink("*", task -> {}, this::handle, memory));
+      for (int n = 0; n < 1_000; n++) {
+        stuck.get(i).onMessage(large);
+      }
+    }
+    assertEquals(8 << 20, counted.used(), 100_000);
+
+    QueueSink quick = new QueueSink("*", Runnable::run, this::handle, memory);
+    quick.onMessage(large);
+    assertEquals(List.of(1), handled);
+    stuck.forEach(QueueSink::end);
+    assertEquals(0, counted.used());
   }
 
   @Test

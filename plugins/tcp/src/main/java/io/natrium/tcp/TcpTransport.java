@@ -68,10 +68,10 @@ final class TcpTransport implements NettyTransport {
       CacheOptions cache) {
     int helpers = Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
     Executor work = executors.pool("tls", helpers);
-    this.loops = Loops.open(options, executors::threads);
+    this.loops = Loops.open(options, executors::threads, executors.memory());
     ScheduledExecutorService responders = executors.pool("ocsp", RESPONDER_THREADS);
     this.stapling = new Stapling(responders, host, ocsp);
-    this.answers = new PeerAnswerStore(responders, cache);
+    this.answers = new PeerAnswerStore(responders, cache, executors.memory());
     Executor fetchers = executors.elastic("ocsp-peer", MAX_PEER_FETCHES);
     this.contexts = new TlsContexts(work, responders, fetchers, stapling, answers, host);
     this.dialer = new Dialer(loops, contexts, work, SCHEME);

@@ -3,8 +3,8 @@ package io.natrium.spi.memory;
 import io.natrium.spi.Preview;
 
 /**
- * A cache, a buffer or a single answer whose max size follows from the budget. They are not
- * counted, and use the part of the heap that the {@linkplain HeapShare shares} cannot take.
+ * A bound on a single thing, such as one message or one answer, that follows from the budget. What
+ * may exist many times is counted by a {@link HeapMeter} instead.
  *
  * <p>Plugins derive their own from {@link MemoryBudget#total}. The deprecated caps remain for
  * compiled code.
@@ -12,8 +12,10 @@ import io.natrium.spi.Preview;
 @Preview
 public enum HeapCap {
   /** The match results of one event loop for one account. */
+  @Deprecated
   MATCH_CACHE(64),
   /** The spare input arrays of one event loop. */
+  @Deprecated
   SPARE_ARRAYS(128),
   /** The accounts that are relayed without being loaded, or those that one link may name. */
   UNLOADED_ACCOUNTS(8),

@@ -30,6 +30,7 @@ public final class MemoryBudget implements Registration {
   private final HeapPool pool;
   private final @Nullable MemoryBudget parent;
   private final Map<String, HeapMeter> meters = new HashMap<>();
+  private @Nullable SpareArrays spares;
   private volatile boolean isClosed;
 
   private MemoryBudget(HeapPool pool, @Nullable MemoryBudget parent) {
@@ -91,6 +92,23 @@ public final class MemoryBudget implements Registration {
   @Preview
   public HeapMeter meter(HeapShare share) {
     return meter(share.name().toLowerCase(Locale.ROOT), share.kind, share.of(total()));
+  }
+
+  /**
+   * The arrays that the server and its plugins share.
+   *
+   * @since 1.4
+   */
+  public SpareArrays spares() {
+    if (parent != null) {
+      return parent.spares();
+    }
+    synchronized (this) {
+      if (spares == null) {
+        spares = new SpareArrays(meter("spare_arrays", Kind.CACHE, total() / 32));
+      }
+      return spares;
+    }
   }
 
   boolean isClosed() {

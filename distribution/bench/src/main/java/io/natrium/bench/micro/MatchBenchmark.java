@@ -3,13 +3,13 @@ package io.natrium.bench.micro;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.natrium.kernel.interest.MatchCache;
+import io.natrium.kernel.interest.MatchMemory;
 import io.natrium.kernel.interest.MatchResult;
 import io.natrium.kernel.interest.SubscriptionEntry;
 import io.natrium.kernel.interest.SubscriptionIndex;
 import io.natrium.kernel.interest.SubscriptionOwner;
 import io.natrium.kernel.outbound.BlockPool;
 import io.natrium.kernel.outbound.OutboundBuffer;
-import io.natrium.spi.memory.HeapCap;
 import io.natrium.spi.memory.MemoryBudget;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
@@ -46,7 +46,7 @@ public class MatchBenchmark {
   public int subscriptions;
 
   private final SubscriptionIndex index =
-      new SubscriptionIndex(HeapCap.MATCH_CACHE.of(MemoryBudget.ofJvm().total()));
+      new SubscriptionIndex(new MatchMemory(MemoryBudget.of(1L << 30)));
   private final MatchCache cache = new MatchCache(index);
   private final SplittableRandom random = new SplittableRandom(1);
   private final OutboundBuffer outbound = new OutboundBuffer(new BlockPool(1 << 26), 1 << 26);

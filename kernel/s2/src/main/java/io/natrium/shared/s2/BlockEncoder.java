@@ -9,7 +9,7 @@ import java.util.Arrays;
  * Encodes single blocks, by default in the Snappy subset of S2. It takes the first match that it
  * finds, so it is fast and leaves some bytes.
  *
- * <p>One thread at a time. It keeps a table of up to 64 KiB, so use one again.
+ * <p>One thread at a time. It keeps no memory between blocks.
  */
 public final class BlockEncoder {
   /** Inputs are encoded in pieces of this size: an offset then fits into two bytes. */
@@ -27,8 +27,12 @@ public final class BlockEncoder {
   private static final VarHandle LONG =
       MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
 
-  /** For a hash of four bytes, where they were last, counted from the begin of the piece. */
-  private short[] table = new short[1 << 8];
+  /**
+   * For a hash of four bytes, where they were last, counted from the begin of the piece. A thread
+   * has one, because a server may have thousands of encoders.
+   */
+  private static final ThreadLocal<short[]> TABLE =
+      ThreadLocal.withInitial(() -> new short[1 << MAX_TABLE_BITS]);
 
   private byte[] out;
   private int at;
@@ -75,7 +79,8 @@ public final class BlockEncoder {
   private void encodePiece(byte[] in, int from, int to) {
     int written = from;
     int last = to - TAIL;
-    int bits = clearTable(to - from);
+    short[] table = TABLE.get();
+    int bits = clear(table, to - from);
     int shift = 32 - bits;
     int i = from + 1;
     while (i < last) {
@@ -114,13 +119,9 @@ public final class BlockEncoder {
   }
 
   /** Returns the bits of a hash: a small input does not pay for a large table. */
-  private int clearTable(int length) {
+  private static int clear(short[] table, int length) {
     int bits = Math.max(8, Math.min(MAX_TABLE_BITS, 32 - Integer.numberOfLeadingZeros(length)));
-    if (table.length < 1 << bits) {
-      table = new short[1 << bits];
-    } else {
-      Arrays.fill(table, 0, 1 << bits, (short) 0);
-    }
+    Arrays.fill(table, 0, 1 << bits, (short) 0);
     return bits;
   }
 

@@ -1,7 +1,9 @@
 package io.natrium.shared.s2;
 
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
 import java.util.Arrays;
+import java.util.Deque;
 import java.util.zip.CRC32C;
 
 /**
@@ -20,18 +22,44 @@ public final class FrameDecoder {
     void accept(byte[] bytes, int from, int to) throws S2Exception;
   }
 
+  /** Where the decoder borrows its arrays. It has none between frames. */
+  public interface Memory {
+
+    /** An array of at least so many bytes, with any content. */
+    byte[] take(int least);
+
+    void give(byte[] array);
+  }
+
+  /** For a decoder that is seldom idle: it keeps the two arrays that a frame needs. */
+  private static final class OwnMemory implements Memory {
+    private final Deque<byte[]> kept = new ArrayDeque<>(2);
+
+    @Override
+    public byte[] take(int least) {
+      byte[] array = kept.poll();
+      return array != null && array.length >= least ? array : new byte[least];
+    }
+
+    @Override
+    public void give(byte[] array) {
+      kept.push(array);
+    }
+  }
+
+  private final Memory memory;
+  private final byte[] header = new byte[Frames.HEADER];
   private int maxBlock;
   private final CRC32C crc = new CRC32C();
 
   /** A frame whose end has not come, header included. */
-  private byte[] partial = new byte[Frames.HEADER];
+  private byte[] partial = header;
 
   private int held;
 
   /** Bytes still to come of a frame that nobody needs. */
   private int skipped;
 
-  private byte[] decoded = new byte[0];
   private boolean started;
 
   /**
@@ -40,6 +68,12 @@ public final class FrameDecoder {
    * @param maxBlock bytes that one frame may decode to; 4 MiB is the most that S2 allows
    */
   public FrameDecoder(int maxBlock) {
+    this(maxBlock, new OwnMemory());
+  }
+
+  /** Likewise with borrowed arrays. */
+  public FrameDecoder(int maxBlock, Memory memory) {
+    this.memory = memory;
     this.maxBlock = Math.min(maxBlock, Frames.S2_BLOCK);
   }
 
@@ -51,6 +85,11 @@ public final class FrameDecoder {
   /** Takes all blocks that S2 allows from the next frame on. */
   public void liftLimit() {
     maxBlock = Frames.S2_BLOCK;
+  }
+
+  /** Bytes of memory that hold the beginning of a frame. */
+  public int held() {
+    return partial == header ? 0 : partial.length;
   }
 
   /** Whether the stream may end here. */
@@ -96,8 +135,10 @@ public final class FrameDecoder {
     int wanted = held < Frames.HEADER ? Frames.HEADER : Frames.HEADER + contentLength(partial, 0);
     int count = Math.min(wanted - held, to - from);
     if (held + count > partial.length) {
-      partial =
-          Arrays.copyOf(partial, Math.min(wanted, Math.max(held + count, 2 * partial.length)));
+      byte[] larger = memory.take(Math.min(wanted, 2 * (held + count)));
+      System.arraycopy(partial, 0, larger, 0, held);
+      dropPartial();
+      partial = larger;
     }
     System.arraycopy(in, from, partial, held, count);
     held += count;
@@ -112,8 +153,16 @@ public final class FrameDecoder {
     } else if (held == Frames.HEADER + content) {
       held = 0;
       frame(partial, 0, Frames.HEADER + content, sink);
+      dropPartial();
     }
     return from + count;
+  }
+
+  private void dropPartial() {
+    if (partial != header) {
+      memory.give(partial);
+      partial = header;
+    }
   }
 
   /** The length that a header gives, once it is known to be in order. */
@@ -153,12 +202,11 @@ public final class FrameDecoder {
       if (length > maxBlock) {
         throw new S2Exception("a block of " + length + " bytes is larger than allowed");
       }
-      if (length > decoded.length) {
-        decoded = new byte[Math.min(maxBlock, Math.max(length, 2 * decoded.length))];
-      }
+      byte[] decoded = memory.take(length);
       BlockDecoder.decode(in, block, to, decoded, 0);
       check(in, content, decoded, 0, length);
       sink.accept(decoded, 0, length);
+      memory.give(decoded);
     }
   }
 

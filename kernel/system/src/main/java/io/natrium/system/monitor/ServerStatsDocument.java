@@ -14,6 +14,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
 import java.util.function.ToLongFunction;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * Writes {@code STATSZ}. The load is measured from one document to the next, over a second at
@@ -21,7 +23,7 @@ import java.util.function.ToLongFunction;
  */
 public final class ServerStatsDocument {
 
-  private static final int PAGE = 4096;
+  private static final Pattern RESIDENT = Pattern.compile("(?m)^VmRSS:\\s+(\\d+) kB$");
   private static final double PERCENT = 100;
   private static final long SHORTEST_NANOS = 1_000_000_000;
 
@@ -131,13 +133,20 @@ public final class ServerStatsDocument {
   /** Bytes of the process in memory; those of the heap where the system does not tell. */
   static long memory() {
     try {
-      String[] pages =
-          Files.readString(Path.of("/proc/self/statm"), StandardCharsets.US_ASCII).split(" ");
-      return Long.parseLong(pages[1]) * PAGE;
+      return resident(Files.readString(Path.of("/proc/self/status"), StandardCharsets.ISO_8859_1));
     } catch (IOException | RuntimeException unknown) {
       Runtime runtime = Runtime.getRuntime();
       return runtime.totalMemory() - runtime.freeMemory();
     }
+  }
+
+  /** The resident bytes in a process's status. Unlike statm, it does not count in pages. */
+  static long resident(String status) throws IOException {
+    Matcher line = RESIDENT.matcher(status);
+    if (!line.find()) {
+      throw new IOException("the status has no VmRSS");
+    }
+    return Long.parseLong(line.group(1)) << 10;
   }
 
   /** Percent of one processor. The first call only begins the measurement. */

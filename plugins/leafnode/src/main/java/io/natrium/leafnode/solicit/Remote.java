@@ -161,7 +161,8 @@ final class Remote {
           new WebsocketTunnel(
               new HttpTunnel.Way(tls(false), dialing.firstInfoTimeout(), next, failure),
               url,
-              dialing);
+              dialing,
+              server.context().executors().memory().spares());
     }
     if (dialing.proxy().isPresent()) {
       RemoteUrl proxy = dialing.proxy().get();

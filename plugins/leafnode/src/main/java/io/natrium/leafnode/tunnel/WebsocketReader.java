@@ -1,5 +1,6 @@
 package io.natrium.leafnode.tunnel;
 
+import io.natrium.spi.memory.SpareArrays;
 import io.natrium.spi.transport.StreamHandler;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -22,6 +23,7 @@ final class WebsocketReader {
   static final int MASKED = 0x80;
   static final int LENGTH_16 = 126;
 
+  private static final int INFLATED = 1 << 15;
   private static final int LENGTH_64 = 127;
   private static final int OPCODE = 0x0f;
   private static final int RESERVED = 0x30;
@@ -34,7 +36,7 @@ final class WebsocketReader {
   private final ByteBuffer header = ByteBuffer.allocate(2 + Long.BYTES);
   private final ByteBuffer control = ByteBuffer.allocate(LENGTH_16 - 1);
   private final Inflater inflater;
-  private final byte[] inflated;
+  private final SpareArrays spares;
   private int first;
   private boolean compressed;
 
@@ -42,11 +44,12 @@ final class WebsocketReader {
   private long remaining = -1;
 
   /** Makes a reader; {@code controls} takes the payload and the opcode of each control frame. */
-  WebsocketReader(StreamHandler inner, ObjIntConsumer<byte[]> controls, boolean deflates) {
+  WebsocketReader(
+      StreamHandler inner, ObjIntConsumer<byte[]> controls, boolean deflates, SpareArrays spares) {
     this.inner = inner;
     this.controls = controls;
     this.inflater = deflates ? new Inflater(true) : null;
-    this.inflated = new byte[deflates ? 1 << 15 : 0];
+    this.spares = spares;
   }
 
   /** Reads all of a buffer that wraps an array. */
@@ -99,10 +102,12 @@ final class WebsocketReader {
     } else if (!compressed) {
       inner.onBytes(buffer, offset, length);
     } else {
+      byte[] inflated = spares.take(INFLATED);
       inflater.setInput(buffer, offset, length);
       for (int count = inflater.inflate(inflated); count > 0; count = inflater.inflate(inflated)) {
         inner.onBytes(inflated, 0, count);
       }
+      spares.give(inflated);
     }
   }
 

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.natrium.leafnode.config.RemoteOptions;
 import io.natrium.leafnode.config.RemoteUrl;
+import io.natrium.spi.memory.SpareArrays;
 import io.natrium.spi.transport.CloseCause;
 import io.natrium.spi.transport.Outbound;
 import io.natrium.spi.transport.StreamHandler;
@@ -31,11 +32,14 @@ public final class WebsocketTunnel extends HttpTunnel {
   private final RemoteUrl url;
   private final RemoteOptions.Dialing dialing;
   private final String key;
+  private final SpareArrays spares;
   private WebsocketReader reader;
   private WebsocketWriter writer;
 
-  public WebsocketTunnel(Way way, RemoteUrl url, RemoteOptions.Dialing dialing) {
+  public WebsocketTunnel(
+      Way way, RemoteUrl url, RemoteOptions.Dialing dialing, SpareArrays spares) {
     super(way);
+    this.spares = spares;
     byte[] bytes = new byte[16];
     random.nextBytes(bytes);
     this.inner = way.inner();
@@ -70,8 +74,8 @@ public final class WebsocketTunnel extends HttpTunnel {
       throw new IOException("compression negotiation error");
     }
     boolean masks = dialing.masks() || !"true".equals(headers.get("nats-no-masking"));
-    writer = new WebsocketWriter(inner, masks ? random : null, compressed);
-    reader = new WebsocketReader(inner, this::control, compressed);
+    writer = new WebsocketWriter(inner, masks ? random : null, compressed, spares);
+    reader = new WebsocketReader(inner, this::control, compressed, spares);
   }
 
   private String expectedAccept() {

@@ -1,5 +1,6 @@
 package io.natrium.leafnode.tunnel;
 
+import io.natrium.spi.memory.SpareArrays;
 import io.natrium.spi.transport.Outbound;
 import io.natrium.spi.transport.StreamHandler;
 import java.nio.ByteBuffer;
@@ -13,6 +14,10 @@ final class WebsocketWriter implements Outbound {
   private static final int PIECE = 1 << 15;
 
   private static final int SPARE = 1 << 10;
+
+  /** The longest header, and what the mask may reach beyond the payload. */
+  private static final int FRAMING = 12;
+
   private static final int SMALLEST_COMPRESSED = 64;
 
   /** The bytes at the end of a compressed message that are not sent. */
@@ -22,17 +27,20 @@ final class WebsocketWriter implements Outbound {
   private final Random masks;
   private final Deflater deflater;
   private final ByteBuffer[] views = new ByteBuffer[MAX_BUFFERS];
-  private final byte[] piece = new byte[PIECE];
-  private final byte[] deflated;
-  private final ByteBuffer frame = ByteBuffer.allocate(PIECE + 2 * SPARE).limit(0);
+  private final SpareArrays spares;
+  private final ByteBuffer small = ByteBuffer.allocate(SPARE).limit(0);
+
+  /** The small one, or a borrowed one until it is sent. */
+  private ByteBuffer frame = small;
+
   private byte[] pong;
 
   /** Makes a writer; {@code masks} is null for frames without a mask. */
-  WebsocketWriter(StreamHandler inner, Random masks, boolean deflates) {
+  WebsocketWriter(StreamHandler inner, Random masks, boolean deflates, SpareArrays spares) {
     this.inner = inner;
     this.masks = masks;
     this.deflater = deflates ? new Deflater(Deflater.BEST_SPEED, true) : null;
-    this.deflated = new byte[deflates ? PIECE + SPARE : 0];
+    this.spares = spares;
   }
 
   /** Answers the latest ping with the next frame. */
@@ -54,18 +62,22 @@ final class WebsocketWriter implements Outbound {
       pong = null;
       return;
     }
-    int length = takePiece();
+    byte[] piece = spares.take(PIECE);
+    int length = takePiece(piece);
     if (deflater != null && length >= SMALLEST_COMPRESSED) {
-      deflater.reset();
+      byte[] deflated = spares.take(PIECE + SPARE);
       deflater.setInput(piece, 0, length);
-      int size = deflater.deflate(deflated, 0, deflated.length, Deflater.SYNC_FLUSH);
+      int size = deflater.deflate(deflated, 0, PIECE + SPARE, Deflater.SYNC_FLUSH);
+      deflater.reset();
       put(WebsocketReader.COMPRESSED | WebsocketReader.BINARY, deflated, size - TAIL);
+      spares.give(deflated);
     } else if (length > 0) {
       put(WebsocketReader.BINARY, piece, length);
     }
+    spares.give(piece);
   }
 
-  private int takePiece() {
+  private int takePiece(byte[] piece) {
     int count = inner.outbound().gather(views);
     int length = 0;
     for (int i = 0; i < count; i++) {
@@ -81,6 +93,7 @@ final class WebsocketWriter implements Outbound {
   }
 
   private void put(int kind, byte[] payload, int length) {
+    frame = FRAMING + length <= SPARE ? small : ByteBuffer.wrap(spares.take(FRAMING + length));
     frame.clear().put((byte) (WebsocketReader.FINAL | kind));
     frame.put(
         (byte)
@@ -104,6 +117,10 @@ final class WebsocketWriter implements Outbound {
   @Override
   public void written(long bytes) {
     frame.position(frame.position() + (int) bytes);
+    if (frame != small && !frame.hasRemaining()) {
+      spares.give(frame.array());
+      frame = small;
+    }
   }
 
   @Override

@@ -1,5 +1,7 @@
 package io.natrium.tcp.netty;
 
+import io.natrium.spi.memory.HeapMeter;
+import io.natrium.spi.memory.MemoryBudget;
 import io.netty.channel.ServerChannel;
 import io.netty.channel.socket.SocketChannel;
 import java.time.Duration;
@@ -29,7 +31,12 @@ public final class Loops {
 
   private static final long LOOK_MILLIS = 50;
 
+  /** Bytes of heap of a busy loop, with what the kernel and the protocols keep for it. */
+  private static final int LOOP_BYTES = 256 << 10;
+
   private final Sockets sockets;
+  private final HeapMeter heap;
+  private final HeapMeter pipelines;
   private final ThreadFactory threads;
   private final TcpLoop accepting;
   private final int most;
@@ -37,22 +44,31 @@ public final class Loops {
   private volatile List<TcpLoop> loops;
   private boolean closed; // guarded by this
 
-  private Loops(LoopOptions options, Function<String, ThreadFactory> threads) {
+  private Loops(LoopOptions options, Function<String, ThreadFactory> threads, MemoryBudget memory) {
     this.sockets = Sockets.of(options);
     this.threads = threads.apply("loop");
-    this.accepting = new TcpLoop(threads.apply("accept"), sockets);
-    this.most = 2 * options.count();
+    this.heap = memory.meter("loops", HeapMeter.Kind.LASTING, memory.total());
+    this.pipelines = memory.meter("transport_output", HeapMeter.Kind.TRANSIENT, memory.total() / 8);
+    this.accepting = new TcpLoop(threads.apply("accept"), sockets, pipelines);
+    int count = options.count(Runtime.getRuntime().availableProcessors(), memory.total());
+    this.most = 2 * count;
     List<TcpLoop> made = new ArrayList<>();
-    for (int i = 0; i < options.count(); i++) {
-      made.add(new TcpLoop(this.threads, sockets));
+    for (int i = 0; i < count; i++) {
+      made.add(newLoop());
     }
     this.loops = List.copyOf(made);
     LOG.debug("{} loops on {}", made.size(), sockets);
   }
 
   /** Makes the loops; their threads start with the first channel. */
-  public static Loops open(LoopOptions options, Function<String, ThreadFactory> threads) {
-    return new Loops(options, threads);
+  public static Loops open(
+      LoopOptions options, Function<String, ThreadFactory> threads, MemoryBudget memory) {
+    return new Loops(options, threads, memory);
+  }
+
+  private TcpLoop newLoop() {
+    heap.add(LOOP_BYTES);
+    return new TcpLoop(threads, sockets, pipelines);
   }
 
   /** The loop of the listening sockets. */
@@ -88,7 +104,7 @@ public final class Loops {
       return otherwise;
     }
     LOG.warn("None of {} loops answers; connections go to another one", silent.size());
-    TcpLoop made = new TcpLoop(threads, sockets);
+    TcpLoop made = newLoop();
     List<TcpLoop> more = new ArrayList<>(silent);
     more.add(made);
     loops = List.copyOf(more);

@@ -24,9 +24,6 @@ final class StreamWriter implements ChannelFutureListener {
   /** Most bytes that one flush writes before the other channels of the loop have their turn. */
   private static final long QUANTUM = 1024 * 1024;
 
-  /** Most bytes copied into the pipeline at once. */
-  private static final int CHUNK = 64 * 1024;
-
   /** Bytes in the pipeline and below at which it gets no more, and at which it gets some again. */
   private static final WriteBufferWaterMark IN_FLIGHT =
       new WriteBufferWaterMark(128 * 1024, 256 * 1024);
@@ -63,6 +60,9 @@ final class StreamWriter implements ChannelFutureListener {
   private long limit;
   private Runnable atLimit;
   private long finishIn = -1;
+  private int chunksInFlight;
+  private long bytesInFlight;
+  private boolean awaitsChunks;
 
   StreamWriter(NettyStream stream, RawSocket socket, Outbound outbound, boolean straight) {
     this.stream = stream;
@@ -274,21 +274,31 @@ final class StreamWriter implements ChannelFutureListener {
 
   @Override
   public void operationComplete(ChannelFuture written) {
+    long bytes = bytesInFlight / chunksInFlight--; // the mean is exact for the last
+    bytesInFlight -= bytes;
+    loop.output().add(-bytes);
     if (!written.isSuccess()) {
       stream.note(written.cause());
       stream.shut(CloseCause.WRITE_ERROR, false);
+    } else if (awaitsChunks && chunksInFlight == 0 && !inPipeline) {
+      stream.requestFlush();
     }
   }
 
-  /** Copies the next bytes, or null when there are none. */
+  /** Copies the next bytes, or null when there are none or they have to wait. */
   private ByteBuf nextChunk(ChannelHandlerContext context) {
+    int most = loop.output().room(chunksInFlight > 0);
+    awaitsChunks = most == 0;
+    if (awaitsChunks) {
+      return null;
+    }
     ByteBuffer[] views = loop.views();
     int count = outbound.gather(views);
     if (count == 0) {
       return null;
     }
     try {
-      int size = (int) Math.min(CHUNK, remaining(views, count));
+      int size = (int) Math.min(most, remaining(views, count));
       ByteBuf chunk =
           heapChunks
               ? context.alloc().heapBuffer(headerRoom + size)
@@ -305,6 +315,9 @@ final class StreamWriter implements ChannelFutureListener {
       clear(views, count);
       count = 0;
       taken(size);
+      chunksInFlight++;
+      bytesInFlight += size;
+      loop.output().add(size);
       return chunk;
     } finally {
       clear(views, count);

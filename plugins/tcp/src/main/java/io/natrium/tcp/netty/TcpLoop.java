@@ -1,6 +1,7 @@
 package io.natrium.tcp.netty;
 
 import io.natrium.spi.Registration;
+import io.natrium.spi.memory.HeapMeter;
 import io.natrium.spi.transport.IoLoop;
 import io.natrium.spi.transport.Outbound;
 import io.netty.buffer.ByteBuf;
@@ -75,12 +76,14 @@ public final class TcpLoop implements IoLoop {
   private final ByteBuffer[] views = new ByteBuffer[Outbound.MAX_BUFFERS];
   private final HandshakeQueue handshakes =
       new HandshakeQueue(task -> schedule(task, 0, TimeUnit.NANOSECONDS));
+  private final PipelineOutput output;
   private byte[] readArray;
   private ByteBuf readBuffer;
   private ByteBuffer scratch;
   private CompletableFuture<Void> emptied;
 
-  TcpLoop(ThreadFactory threads, Sockets sockets) {
+  TcpLoop(ThreadFactory threads, Sockets sockets, HeapMeter pipelines) {
+    this.output = new PipelineOutput(pipelines);
     this.pace = new Pace(System::nanoTime);
     // Netty's recyclers and allocators keep their caches only on threads that announce themselves.
     ThreadFactory announced =
@@ -281,6 +284,10 @@ public final class TcpLoop implements IoLoop {
       readBuffer = UnpooledByteBufAllocator.DEFAULT.directBuffer(READ_SIZE, READ_SIZE);
     }
     return readBuffer.clear().retain();
+  }
+
+  PipelineOutput output() {
+    return output;
   }
 
   /** A cleared direct buffer for what cannot be written from where it is. */

@@ -2,6 +2,8 @@ package io.natrium.tcp.ocsp;
 
 import io.natrium.spi.config.ReloadPlan;
 import io.natrium.spi.json.JsonOut;
+import io.natrium.spi.memory.HeapMeter;
+import io.natrium.spi.memory.MemoryBudget;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
@@ -18,15 +20,22 @@ public final class PeerAnswerStore {
 
   private static final Logger LOG = LoggerFactory.getLogger(PeerAnswerStore.class);
 
+  private static final long MOST_BYTES = 20 << 20;
+
   private final ScheduledExecutorService pool;
+  private final HeapMeter heap;
   private volatile PeerAnswers answers;
   private boolean begun;
   private Future<?> saving;
 
   /** Reads nothing yet. */
-  public PeerAnswerStore(ScheduledExecutorService pool, CacheOptions options) {
+  public PeerAnswerStore(ScheduledExecutorService pool, CacheOptions options, MemoryBudget memory) {
     this.pool = pool;
-    this.answers = new PeerAnswers(options);
+    this.heap =
+        memory.meter(
+            "ocsp_answers", HeapMeter.Kind.CACHE, Math.min(MOST_BYTES, memory.total() / 16));
+    this.answers = new PeerAnswers(options, heap);
+    heap.onExcess(() -> answers.trim());
   }
 
   /** Certificates of peers are asked for from now on. Blocks. */
@@ -79,7 +88,7 @@ public final class PeerAnswerStore {
     if (from.kept() && to.kept() && from.store().equals(to.store())) {
       return ReloadPlan.apply(() -> change(to));
     }
-    PeerAnswers others = new PeerAnswers(to);
+    PeerAnswers others = new PeerAnswers(to, heap);
     if (begun) {
       others.load();
     }
@@ -96,7 +105,7 @@ public final class PeerAnswerStore {
     answers = others;
     changed();
     try {
-      pool.execute(former::save);
+      pool.execute(former::retire);
     } catch (RejectedExecutionException ended) {
       LOG.debug("The former answers are not saved", ended);
     }

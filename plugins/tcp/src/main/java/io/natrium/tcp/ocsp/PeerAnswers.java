@@ -1,6 +1,7 @@
 package io.natrium.tcp.ocsp;
 
 import io.natrium.spi.json.JsonOut;
+import io.natrium.spi.memory.HeapMeter;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.security.cert.X509Certificate;
@@ -18,7 +19,9 @@ final class PeerAnswers {
 
   private static final Logger LOG = LoggerFactory.getLogger(PeerAnswers.class);
   private static final int MOST = 10_000;
-  private static final long MOST_BYTES = 16L * 1024 * 1024;
+
+  /** Bytes of an answer beside those that the responder gave. */
+  static final int OVERHEAD = 300;
 
   /**
    * An answer.
@@ -31,21 +34,21 @@ final class PeerAnswers {
 
   private final Map<ByteBuffer, Kept> answers = new LinkedHashMap<>(16, 0.75f, true);
   private final int most;
-  private final long mostBytes;
+  private final HeapMeter heap;
   private volatile CacheOptions options;
   private long bytes;
   private long hits;
   private long misses;
   private boolean dirty;
 
-  PeerAnswers(CacheOptions options) {
-    this(options, MOST, MOST_BYTES);
+  PeerAnswers(CacheOptions options, HeapMeter heap) {
+    this(options, MOST, heap);
   }
 
-  PeerAnswers(CacheOptions options, int most, long mostBytes) {
+  PeerAnswers(CacheOptions options, int most, HeapMeter heap) {
     this.options = options;
     this.most = most;
-    this.mostBytes = mostBytes;
+    this.heap = heap;
   }
 
   CacheOptions options() {
@@ -111,10 +114,42 @@ final class PeerAnswers {
 
   private synchronized void put(ByteBuffer key, Kept kept, boolean fresh) {
     Kept former = answers.put(key, kept);
-    bytes += kept.bytes().length - (former == null ? 0 : former.bytes().length);
+    count(weight(kept) - weight(former));
     dirty |= fresh;
-    while (answers.size() > most || (bytes > mostBytes && answers.size() > 1)) {
-      remove(leastWanted());
+    trim();
+  }
+
+  /** Preserved revocations do not give way to other shares, because they keep peers out. */
+  synchronized void trim() {
+    while (answers.size() > most || (bytes > heap.limit() && answers.size() > 1)) {
+      ByteBuffer least = leastWanted();
+      if (answers.size() <= most && bytes <= heap.max() && mustStay(least)) {
+        return;
+      }
+      remove(least);
+    }
+  }
+
+  private boolean mustStay(ByteBuffer key) {
+    return options.preservesRevoked() && answers.get(key).status() == StatusAnswer.Status.REVOKED;
+  }
+
+  private static long weight(Kept kept) {
+    return kept == null ? 0 : OVERHEAD + kept.bytes().length;
+  }
+
+  private void count(long more) {
+    bytes += more;
+    heap.add(more);
+  }
+
+  /** Saves the answers and forgets them. */
+  void retire() {
+    save();
+    synchronized (this) {
+      answers.clear();
+      count(-bytes);
+      dirty = false;
     }
   }
 
@@ -135,7 +170,7 @@ final class PeerAnswers {
   private void remove(ByteBuffer key) {
     Kept former = answers.remove(key);
     if (former != null) {
-      bytes -= former.bytes().length;
+      count(-weight(former));
       dirty = true;
     }
   }

@@ -3,6 +3,7 @@ package io.natrium.tcp.netty;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.natrium.spi.memory.MemoryBudget;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.io.IOException;
 import java.time.Duration;
@@ -17,7 +18,11 @@ class AcceptorTest {
 
   @Test
   void shouldPauseLongerEachTimeTheSystemIsOutOfSockets() throws Exception {
-    Loops loops = Loops.open(new LoopOptions(1, false), name -> task -> new Thread(task, name));
+    Loops loops =
+        Loops.open(
+            new LoopOptions(1, false),
+            name -> task -> new Thread(task, name),
+            MemoryBudget.of(1 << 28));
     try {
       TcpLoop home = loops.next();
       EmbeddedChannel channel =

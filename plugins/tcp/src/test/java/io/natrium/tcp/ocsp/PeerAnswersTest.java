@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertSame;
 
 import io.natrium.spi.json.JsonOut;
+import io.natrium.spi.memory.HeapMeter;
+import io.natrium.spi.memory.MemoryBudget;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -42,11 +44,17 @@ class PeerAnswersTest {
     }
   }
 
+  private final MemoryBudget memory = MemoryBudget.of(1 << 20);
+
   private PeerAnswers answers(boolean preserving, int most, long bytes) {
     return new PeerAnswers(
         new CacheOptions(true, folder, preserving, CacheOptions.DEFAULTS.saveInterval()),
         most,
-        bytes);
+        meter(bytes + 2 * PeerAnswers.OVERHEAD));
+  }
+
+  private HeapMeter meter(long max) {
+    return memory.scope().meter("answers", HeapMeter.Kind.CACHE, max);
   }
 
   private static StatusAnswer find(PeerAnswers answers, X509Certificate certificate) {
@@ -91,6 +99,20 @@ class PeerAnswersTest {
   }
 
   @Test
+  void shouldGiveWayToOtherSharesExceptForPreservedRevocations() {
+    PeerAnswers answers = answers(true, 10, 1 << 17);
+    answers.keep(one, new byte[30_000], REVOKED);
+    answers.keep(two, new byte[30_000], GOOD);
+    answers.keep(three, new byte[30_000], REVOKED);
+    assertSame(GOOD, find(answers, two));
+    memory.meter("streams", HeapMeter.Kind.LASTING, memory.total()).add(memory.total());
+    answers.trim();
+    assertNull(find(answers, two));
+    assertSame(REVOKED, find(answers, one));
+    assertSame(REVOKED, find(answers, three));
+  }
+
+  @Test
   void shouldCountAsItsModelDoes() {
     PeerAnswers answers = answers(false, 10, 1_000);
     assertEquals("{\"cache_type\":\"local\"}", described(answers));
@@ -128,7 +150,8 @@ class PeerAnswersTest {
     assertEquals(0, Files.list(folder).count());
     PeerAnswers none =
         new PeerAnswers(
-            new CacheOptions(false, folder, false, CacheOptions.DEFAULTS.saveInterval()));
+            new CacheOptions(false, folder, false, CacheOptions.DEFAULTS.saveInterval()),
+            meter(1_000));
     none.keep(one, new byte[10], GOOD);
     none.save();
     assertEquals(0, Files.list(folder).count());

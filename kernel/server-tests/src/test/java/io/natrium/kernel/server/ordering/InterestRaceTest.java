@@ -5,13 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.natrium.kernel.interest.MatchCache;
+import io.natrium.kernel.interest.MatchMemory;
 import io.natrium.kernel.interest.MatchResult;
 import io.natrium.kernel.interest.SubscriptionEntry;
 import io.natrium.kernel.interest.SubscriptionIndex;
 import io.natrium.kernel.interest.SubscriptionOwner;
 import io.natrium.kernel.outbound.BlockPool;
 import io.natrium.kernel.outbound.OutboundBuffer;
-import io.natrium.spi.memory.HeapCap;
 import io.natrium.spi.memory.MemoryBudget;
 import io.natrium.testkit.Task;
 import java.util.ArrayList;
@@ -38,7 +38,7 @@ class InterestRaceTest {
   private record State(SubscriptionEntry entry, boolean present) {}
 
   private final SubscriptionIndex index =
-      new SubscriptionIndex(HeapCap.MATCH_CACHE.of(MemoryBudget.ofJvm().total()));
+      new SubscriptionIndex(new MatchMemory(MemoryBudget.of(1L << 30)));
   private final OutboundBuffer outbound = new OutboundBuffer(new BlockPool(1 << 20), 1 << 20);
 
   /** By writer; null while the writer changes the index. */

@@ -3,6 +3,7 @@ package io.natrium.shared.link;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.natrium.spi.link.LinkAccount;
+import io.natrium.spi.memory.SpareArrays;
 import io.natrium.spi.session.Message;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -33,6 +34,9 @@ public final class FrameParser {
      */
     void message(String origin, String account, Message message, List<byte[]> queues);
 
+    /** The frame that was kept unfinished has been handled, and its memory is free. */
+    default void completed() {}
+
     /** Says whether a message may have so many bytes; if not, it has closed the connection. */
     default boolean takes(int size) {
       return true;
@@ -56,12 +60,13 @@ public final class FrameParser {
   private static final int LONGEST_LEAF_LINE = LONGEST_LINE / 4;
 
   private static final int LARGEST_BODY = 65 << 20;
-  private static final int KEPT = 1 << 17;
+  private static final int KEPT_QUEUES = 1 << 6;
 
   private final Frames frames;
   private final Message message = new Message();
-  private final List<byte[]> queues = new ArrayList<>();
+  private final SpareArrays spares;
   private final Words words = new Words();
+  private List<byte[]> queues = new ArrayList<>();
   private byte[] kept = NOTHING;
   private int keptLength;
 
@@ -74,8 +79,9 @@ public final class FrameParser {
   private boolean paused;
   private int longestGreeting = LONGEST_GREETING;
 
-  FrameParser(Frames frames) {
+  FrameParser(Frames frames, SpareArrays spares) {
     this.frames = frames;
+    this.spares = spares;
   }
 
   /** Raises the limit of the lines before {@link #accept}. */
@@ -86,12 +92,24 @@ public final class FrameParser {
   /** Takes messages and interest from now on. */
   void accept(Dialect spoken) {
     dialect = spoken;
+    words.remember(spoken.namesAccount() ? Words.MANY : Words.FEW);
   }
 
   /** Frees the unfinished frame. Not within {@link #parse}. */
   void discard() {
     kept = NOTHING;
     keptLength = 0;
+    frameLength = 0;
+  }
+
+  /** Bytes of memory that hold an unfinished frame. */
+  int held() {
+    return kept.length;
+  }
+
+  /** The length that the unfinished frame will have, 0 if that is not known. */
+  int awaited() {
+    return frameLength;
   }
 
   /** Ends the current call of {@link #parse} behind the frame that is being handled. */
@@ -112,10 +130,14 @@ public final class FrameParser {
       int next = keptLength > 0 ? complete(buffer, at, end) : frame(buffer, at, end);
       if (next == INCOMPLETE) {
         keep(buffer, at, end);
-        return end;
+        next = end;
       }
       at = next;
     }
+    // The arrays are borrowed, and an idle link must not keep them.
+    message.wrap(NOTHING);
+    words.clear();
+    clearQueues();
     return at;
   }
 
@@ -129,7 +151,9 @@ public final class FrameParser {
     if (frame(kept, 0, keptLength) != INCOMPLETE) {
       keptLength = 0;
       frameLength = 0;
-      kept = kept.length > KEPT ? NOTHING : kept;
+      spares.give(kept);
+      kept = NOTHING;
+      frames.completed();
     }
     return next;
   }
@@ -140,7 +164,10 @@ public final class FrameParser {
       checkLine(total - 1);
     }
     if (total > kept.length) {
-      kept = Arrays.copyOf(kept, frameLength > 0 ? Math.min(frameLength, total * 4) : total * 2);
+      byte[] larger = spares.take(frameLength > 0 ? Math.min(frameLength, total * 4) : total * 2);
+      System.arraycopy(kept, 0, larger, 0, keptLength);
+      spares.give(kept);
+      kept = larger;
     }
     System.arraycopy(buffer, from, kept, keptLength, to - from);
     keptLength = total;
@@ -255,7 +282,7 @@ public final class FrameParser {
 
   /** Reads what stands between subject and sizes. */
   private void readReply(int first, int sizes) {
-    queues.clear();
+    clearQueues();
     if (sizes == first + 1) {
       message.reply(words.start(first), words.length(first));
     } else if (sizes > first) {
@@ -270,6 +297,13 @@ public final class FrameParser {
         queues.add(words.name(group).bytes());
       }
     }
+  }
+
+  private void clearQueues() {
+    if (queues.size() > KEPT_QUEUES) {
+      queues = new ArrayList<>();
+    }
+    queues.clear();
   }
 
   private static ProtocolException badMessage(byte[] buffer, int at, int stop) {

@@ -62,7 +62,8 @@ public abstract class LinkConnection implements StreamHandler, FrameParser.Frame
 
   private final String kind;
   private final Instant started = Instant.now();
-  private final FrameParser parser = new FrameParser(this);
+  private final MemoryBudget memory;
+  private final FrameParser parser;
   private final HandshakeShare share;
   private final FrameDecoder.Sink decoded = this::parseDecoded;
   private StreamChannel channel;
@@ -97,6 +98,8 @@ public abstract class LinkConnection implements StreamHandler, FrameParser.Frame
         new HandshakeShare(
             memory.meter("handshakes", HeapMeter.Kind.TRANSIENT, memory.total() / 8));
     this.kind = kind;
+    this.memory = memory;
+    parser = new FrameParser(this, memory.spares());
   }
 
   // ---- facts
@@ -180,7 +183,7 @@ public abstract class LinkConnection implements StreamHandler, FrameParser.Frame
   protected final void attach(StreamChannel opened, LinkPort port, Duration timeout) {
     channel = opened;
     link = port;
-    outbound = new LinkOutbound(port.outbound());
+    outbound = new LinkOutbound(port.outbound(), memory);
     expireAfter(timeout, () -> fail("Authentication Timeout"));
     boundMemory();
   }
@@ -254,8 +257,12 @@ public abstract class LinkConnection implements StreamHandler, FrameParser.Frame
 
   /** Compresses what is sent from now on, and decompresses what follows the current frame. */
   protected final void compress() {
+    compress(Integer.MAX_VALUE);
+  }
+
+  private void compress(int maxBlock) {
     outbound.compress(compression != CompressionMode.S2_UNCOMPRESSED);
-    decoder = new FrameDecoder();
+    decoder = new FrameDecoder(maxBlock, new BorrowedArrays(memory.spares()));
     parser.pause();
   }
 
@@ -264,8 +271,7 @@ public abstract class LinkConnection implements StreamHandler, FrameParser.Frame
    * megabytes, so the peer gets little memory until {@link #establish}.
    */
   protected final void compressForStranger() {
-    compress();
-    decoder = new FrameDecoder(MOST_OF_STRANGER);
+    compress(MOST_OF_STRANGER);
     mostHeld = MOST_OF_STRANGER;
   }
 
@@ -358,6 +364,15 @@ public abstract class LinkConnection implements StreamHandler, FrameParser.Frame
       decoder = null;
       held = NOTHING;
     }
+    if (pings != null) {
+      int compressed = decoder == null ? 0 : decoder.held();
+      link.hold(parser.held() + compressed, parser.awaited());
+    }
+  }
+
+  @Override
+  public final void completed() {
+    link.hold(0, 0); // the next large frame waits its turn, even if this read has begun it
   }
 
   private void violated(RuntimeException wrong) {
@@ -553,6 +568,7 @@ public abstract class LinkConnection implements StreamHandler, FrameParser.Frame
       pings.stop();
     }
     if (link != null) { // else the plugin stopped before the connection was attached
+      outbound.release();
       link.ended();
       closed(reason.isEmpty() ? cause.toString() : reason);
     }

@@ -1,6 +1,9 @@
 package io.natrium.shared.link;
 
 import io.natrium.shared.s2.FrameEncoder;
+import io.natrium.spi.memory.HeapMeter;
+import io.natrium.spi.memory.MemoryBudget;
+import io.natrium.spi.memory.SpareArrays;
 import io.natrium.spi.transport.Outbound;
 import java.nio.ByteBuffer;
 
@@ -18,19 +21,27 @@ final class LinkOutbound implements Outbound {
   /** Most pieces that go into one write, where they shrink well. */
   private static final int MOST_PIECES = 8;
 
-  private static final int FIRST_PIECE = 1 << 12;
+  /** A piece that the link has memory of its own for, and may hold whatever the budget says. */
+  private static final int SMALL_PIECE = 1 << 10;
 
   private final Outbound plain;
+  private final SpareArrays spares;
+  private final HeapMeter heap;
   private final ByteBuffer[] views = new ByteBuffer[MAX_BUFFERS];
   private FrameEncoder encoder;
   private long clear;
-  private long total;
-  private byte[] piece = {};
+  private ByteBuffer small;
+
+  /** What the transport has not taken yet; borrowed and counted unless it is the small one. */
   private ByteBuffer encoded;
+
+  private int counted;
   private int from;
   private volatile int to;
 
-  LinkOutbound(Outbound plain) {
+  LinkOutbound(Outbound plain, MemoryBudget memory) {
+    spares = memory.spares();
+    heap = memory.meter("link_output", HeapMeter.Kind.TRANSIENT, memory.total() / 16);
     this.plain = plain;
   }
 
@@ -42,7 +53,7 @@ final class LinkOutbound implements Outbound {
   void compress(boolean compresses) {
     if (encoder == null) {
       clear = plain.pending();
-
+      small = ByteBuffer.allocate(FrameEncoder.maxEncodedLength(SMALL_PIECE));
       encoder = FrameEncoder.s2();
     }
     encoder.compresses(compresses);
@@ -87,25 +98,44 @@ final class LinkOutbound implements Outbound {
   }
 
   private void encode() {
-    // A link with little traffic needs little memory, even if its first interest is large.
-    long largest = Math.min(PIECE, Math.max(FIRST_PIECE, Long.highestOneBit(total >> 5)));
-    long pending = Math.min(largest, Math.max(1, plain.pending()));
-    if (pending > piece.length) {
-      piece = new byte[(int) Math.min(largest, 2 * pending)];
-      encoded = ByteBuffer.allocate(FrameEncoder.maxEncodedLength(piece.length));
+    int size = (int) Math.min(PIECE, 2 * plain.pending());
+    int room = FrameEncoder.maxEncodedLength(size);
+    if (size > SMALL_PIECE && heap.tryAdd(room)) {
+      counted = room;
+      encoded = ByteBuffer.wrap(spares.take(room));
+    } else { // a slow peer may leave it waiting, and there may be thousands of them
+      size = SMALL_PIECE;
+      encoded = small;
     }
+    byte[] piece = spares.take(size);
     int end = 0;
-    for (int i = 0; i < MOST_PIECES && end <= piece.length / 2; i++) {
-      int length = takePiece(piece.length - end);
+    for (int i = 0; i < MOST_PIECES && end <= size / 2; i++) {
+      int length = takePiece(piece, size - end);
       if (length == 0) {
         break;
       }
       end += encoder.encode(piece, 0, length, encoded.array(), end);
     }
+    spares.give(piece);
     to = end;
+    if (end == 0) {
+      release();
+    }
   }
 
-  private int takePiece(int most) {
+  /** Frees what was encoded, when it is sent or the connection is gone. */
+  void release() {
+    from = 0;
+    to = 0;
+    if (counted > 0) {
+      heap.add(-counted);
+      counted = 0;
+      spares.give(encoded.array());
+    }
+    encoded = null;
+  }
+
+  private int takePiece(byte[] piece, int most) {
     int count = plain.gather(views);
     int length = 0;
     for (int i = 0; i < count; i++) {
@@ -114,9 +144,7 @@ final class LinkOutbound implements Outbound {
       length += taken;
       views[i] = null;
     }
-
     plain.written(length);
-    total += length;
     return length;
   }
 
@@ -130,8 +158,7 @@ final class LinkOutbound implements Outbound {
     } else {
       from += (int) bytes;
       if (from == to) {
-        from = 0;
-        to = 0;
+        release();
       }
     }
   }

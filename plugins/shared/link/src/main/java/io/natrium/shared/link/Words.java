@@ -11,14 +11,35 @@ final class Words {
   /** An account, a cluster or a queue group. Nobody changes the bytes. */
   record Name(byte[] bytes, String text) {}
 
-  private static final int REMEMBERED = 64;
-  private static final int LONGEST_REMEMBERED = 256;
+  /** Names to remember for a route or a gateway, which names accounts. */
+  static final int MANY = 64;
 
-  private final Name[] names = new Name[REMEMBERED];
+  /** Names to remember for a leaf node, of which there may be thousands. */
+  static final int FEW = 8;
+
+  private static final int LONGEST_REMEMBERED = 256;
+  private static final int KEPT_WORDS = 128;
+
+  private Name[] names = new Name[FEW];
   private int[] starts = new int[8];
   private int[] ends = new int[8];
   private byte[] buffer;
   private int count;
+
+  /** Sets how many names are remembered, a power of two. */
+  void remember(int many) {
+    names = new Name[many];
+  }
+
+  /** Points at nothing. */
+  void clear() {
+    buffer = null;
+    count = 0;
+    if (starts.length > KEPT_WORDS) {
+      starts = new int[KEPT_WORDS];
+      ends = new int[KEPT_WORDS];
+    }
+  }
 
   /** Finds the words of a range. */
   void split(byte[] bytes, int start, int stop) {
@@ -77,7 +98,7 @@ final class Words {
     for (int at = Math.max(starts[word], ends[word] - Long.BYTES); at < ends[word]; at++) {
       hash = 31 * hash + buffer[at];
     }
-    int slot = hash & (REMEMBERED - 1);
+    int slot = hash & (names.length - 1);
     Name name = names[slot];
     if (name == null
         || !Arrays.equals(name.bytes(), 0, name.bytes().length, buffer, starts[word], ends[word])) {

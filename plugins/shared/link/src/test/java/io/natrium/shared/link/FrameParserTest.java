@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.natrium.spi.link.LinkAccount;
+import io.natrium.spi.memory.MemoryBudget;
 import io.natrium.spi.session.Message;
 import io.natrium.spi.session.PublishResult;
 import java.util.ArrayList;
@@ -69,7 +70,7 @@ class FrameParserTest {
 
   private List<String> parse(byte[] bytes, Dialect dialect, int longestRead) {
     Notes notes = new Notes(new ArrayList<>());
-    FrameParser parser = new FrameParser(notes);
+    FrameParser parser = new FrameParser(notes, MemoryBudget.of(1 << 28).spares());
     parser.accept(dialect);
     try {
       for (int at = 0; at < bytes.length; ) {
