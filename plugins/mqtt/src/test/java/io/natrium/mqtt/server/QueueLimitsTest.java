@@ -101,11 +101,8 @@ class QueueLimitsTest {
   }
 
   @Test
-  void shouldDropOldMessagesOfSessionsAndGroupsAfterAReload() throws Exception {
+  void shouldDropOldMessagesOfSessionsAfterAReload() throws Exception {
     try (MqttServer server = MqttServer.start(store, "", "")) {
-      MqttPeer worker = server.connect(4).keep(1).open("worker");
-      worker.subscribe("$share/g/t", 1);
-      worker.leave();
       MqttPeer device = device(server, "device");
       device.publish("t", "begun", 2, false);
       device.publish("t", "sent", 1, false);
@@ -121,6 +118,34 @@ class QueueLimitsTest {
       try (MqttPeer back = server.connect(5).keep(1000).open("device")) {
         assertEquals("t begun 2 again", back.receive().text());
         assertTrue(back.hasNothing());
+      }
+    }
+  }
+
+  @Test
+  void shouldKeepTheJobsOfAGroupWhileItsMembersReconnect() throws IOException {
+    try (MqttServer server = MqttServer.start(store, "max_queued_messages: 1", "")) {
+      leaveWorker(server);
+      device(server, "device").leave();
+      publish(server, 0, 3);
+      Await.until("the limit is in force", () -> dropped(server, "device") == 2);
+      try (MqttPeer back = server.connect(4).keep(1).open("worker")) {
+        assertEquals("t 0 1", back.receive().text());
+        assertEquals(List.of("t 1 1", "t 2 1"), back.receive(2));
+      }
+    }
+  }
+
+  @Test
+  @Tag("long")
+  void shouldDropOldJobsOfAGroupWhoseMembersStayAway() throws Exception {
+    try (MqttServer server = MqttServer.start(store, "", "")) {
+      leaveWorker(server);
+      publish(server, 0, 3);
+      server.reload("max_queued_age: \"1s\"", "");
+      awaitStored(server, 0);
+      try (MqttPeer back = server.connect(4).keep(1).open("worker")) {
+        assertTrue(back.hasSession() && back.hasNothing());
       }
     }
   }
@@ -171,6 +196,12 @@ class QueueLimitsTest {
     MqttPeer device = server.connect(5).keep(1000).open(id);
     assertEquals(2, device.subscribe("t", 2));
     return device;
+  }
+
+  private static void leaveWorker(MqttServer server) throws IOException {
+    MqttPeer worker = server.connect(4).keep(1).open("worker");
+    worker.subscribe("$share/g/t", 1);
+    worker.leave();
   }
 
   private static void publish(MqttServer server, int from, int to) throws IOException {

@@ -45,6 +45,12 @@ public final class ScheduledConsumer extends ConsumerSchedule.Entry implements M
   /** Bytes of heap that a consumer takes beside its configuration. */
   private static final int OVERHEAD = 1500;
 
+  /**
+   * For so many ns, a shared subscription of MQTT without a receiver keeps all its messages. A
+   * crash or a reload disconnects its members, who may need an election before they can return.
+   */
+  private static final long GROUP_GRACE = 15_000_000_000L;
+
   /** How much of a consumer the log has. Unless it is all, the next record has the whole state. */
   enum Recorded {
     /** Its first record is put off. */
@@ -86,6 +92,9 @@ public final class ScheduledConsumer extends ConsumerSchedule.Entry implements M
 
   /** Whether it is a queue of MQTT that could not deliver, so that its limits apply. */
   private boolean isBackedUp;
+
+  /** When a shared subscription lost its receivers; never if it has worked since. */
+  private long desertedAt = ConsumerSchedule.NEVER;
 
   /** Whether it is in the list of those with something to write. */
   boolean changed;
@@ -365,7 +374,10 @@ public final class ScheduledConsumer extends ConsumerSchedule.Entry implements M
     }
     TurnResult outcome = consumer.run(now, TURN);
     // The window of a group also fills when one member or server hangs while the others have room.
-    isBackedUp = (outcome == TurnResult.FULL && isSession()) || !consumer.hasReceiver();
+    isBackedUp =
+        isSession()
+            ? outcome == TurnResult.FULL || !consumer.hasReceiver()
+            : hasOutlastedGrace(outcome, now);
     if (isBackedUp && queues.hasLimits()) {
       awaitMessage();
       if (!wasBackedUp) {
@@ -373,6 +385,25 @@ public final class ScheduledConsumer extends ConsumerSchedule.Entry implements M
       }
     }
     return outcome;
+  }
+
+  /**
+   * Whether a group has no receiver, and its grace is over. A member that comes and goes without
+   * doing any work does not renew the grace, or its crash loop would lift the limits.
+   */
+  private boolean hasOutlastedGrace(TurnResult outcome, long now) {
+    if (consumer.hasReceiver()) {
+      if (outcome == TurnResult.HUNGRY || state().acknowledgedAt() >= desertedAt) {
+        desertedAt = ConsumerSchedule.NEVER;
+      }
+      return false;
+    }
+    desertedAt = Math.min(desertedAt, now);
+    boolean isOver = now - desertedAt >= GROUP_GRACE;
+    if (!isOver) {
+      host.schedule().runBy(this, desertedAt + GROUP_GRACE);
+    }
+    return isOver;
   }
 
   @Override
