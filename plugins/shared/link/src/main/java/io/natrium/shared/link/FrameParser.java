@@ -92,7 +92,7 @@ public final class FrameParser {
   /** Takes messages and interest from now on. */
   void accept(Dialect spoken) {
     dialect = spoken;
-    words.remember(spoken.namesAccount() ? Words.MANY : Words.FEW);
+    words.remember(spoken == Dialect.LEAF ? Words.FEW : Words.MANY);
   }
 
   /** Frees the unfinished frame. Not within {@link #parse}. */
