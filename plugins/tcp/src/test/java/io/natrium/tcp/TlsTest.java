@@ -78,7 +78,7 @@ class TlsTest {
   }
 
   /** Greets in clear, then encrypts, then echoes. */
-  private static final class Secured extends RecordingHandler {
+  static final class Secured extends RecordingHandler {
 
     final CompletableFuture<TlsInfo> handshake = new CompletableFuture<>();
     private final TlsOptions spec;
@@ -128,7 +128,7 @@ class TlsTest {
     return new CertificatePair(cert.toString(), key.toString());
   }
 
-  private static TlsOptions spec(boolean verify, CertificatePair... pairs) {
+  static TlsOptions spec(boolean verify, CertificatePair... pairs) {
     return spec("1.2", List.of(), List.of(), verify, Duration.ofSeconds(5), pairs);
   }
 
@@ -184,7 +184,7 @@ class TlsTest {
     return context;
   }
 
-  private static SSLSocket secure(Socket plain, String ca) throws Exception {
+  static SSLSocket secure(Socket plain, String ca) throws Exception {
     assertEquals(
         INFO,
         new String(plain.getInputStream().readNBytes(INFO.length()), StandardCharsets.US_ASCII));

@@ -1,6 +1,7 @@
 package io.natrium.tcp;
 
 import io.natrium.spi.config.TlsOptions;
+import io.natrium.spi.memory.MemoryBudget;
 import io.natrium.spi.plugin.PluginExecutors;
 import io.natrium.spi.transport.ListenSpec;
 import io.natrium.spi.transport.Listener;
@@ -35,6 +36,14 @@ final class TransportFixture {
 
     final ConcurrentLinkedQueue<Thread> made = new ConcurrentLinkedQueue<>();
     private final List<ExecutorService> pools = new ArrayList<>();
+
+    /** So small that a few slow peers use up their part of it. */
+    private final MemoryBudget memory = MemoryBudget.of(8 << 20);
+
+    @Override
+    public MemoryBudget memory() {
+      return memory;
+    }
 
     @Override
     public Executor serial(String name) {

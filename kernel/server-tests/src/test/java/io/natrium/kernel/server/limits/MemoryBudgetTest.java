@@ -7,13 +7,17 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.natrium.kernel.NatsServer;
 import io.natrium.spi.json.JsonOut;
 import io.natrium.spi.memory.HeapMeter;
+import io.natrium.spi.memory.MemoryBudget;
 import io.natrium.spi.monitor.MonitorRequest;
 import io.natrium.spi.plugin.PluginContext;
 import io.natrium.spi.plugin.ServerPlugin;
+import io.natrium.testkit.Await;
 import io.natrium.testkit.EmbeddedServer;
 import io.natrium.testkit.RawClient;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -61,13 +65,38 @@ class MemoryBudgetTest {
               .executors()
               .memory()
               .meter("holder_rows", HeapMeter.Kind.LASTING, BUDGET / 8 * 3);
-      own.add(own.max());
+      Matcher lasting =
+          Pattern.compile("\"kinds\":\\{\"lasting\":(\\d+)").matcher(varz(context.join()));
+      assertTrue(lasting.find());
+      own.add(own.max() - Long.parseLong(lasting.group(1))); // loops and accounts have the rest
       assertEquals(16, subscribe(server));
-      JsonOut varz = new JsonOut();
-      context.join().monitoring().byName("VARZ").orElseThrow().answer(MonitorRequest.EMPTY, varz);
-      assertTrue(varz.text().contains("\"memory_budget\":{\"total\":" + BUDGET), varz.text());
-      assertTrue(varz.text().contains("\"holder_rows\":{\"used\":" + own.max()), varz.text());
+      String varz = varz(context.join());
+      assertTrue(varz.contains("\"memory_budget\":{\"total\":" + BUDGET), varz);
+      assertTrue(varz.contains("\"holder_rows\":{\"used\":" + own.used()), varz);
     }
+  }
+
+  @Test
+  void shouldHaveAnIdleCacheOfAPluginGiveWay() {
+    CompletableFuture<PluginContext> context = new CompletableFuture<>();
+    try (EmbeddedServer server = start(BUDGET, context::complete)) {
+      MemoryBudget memory = context.join().executors().memory();
+      HeapMeter cache = memory.meter("holder_cache", HeapMeter.Kind.CACHE, BUDGET / 16);
+      cache.onExcess(
+          () -> {
+            throw new IllegalStateException("a bug keeps no other cache from shrinking");
+          });
+      cache.onExcess(() -> cache.add(cache.free()));
+      assertTrue(cache.tryAdd(BUDGET / 16), "at " + server.url());
+      memory.meter("holder_rows", HeapMeter.Kind.LASTING, BUDGET).add(BUDGET / 2);
+      Await.until("it shrinks", () -> cache.used() <= BUDGET / 32);
+    }
+  }
+
+  private static String varz(PluginContext context) {
+    JsonOut varz = new JsonOut();
+    context.monitoring().byName("VARZ").orElseThrow().answer(MonitorRequest.EMPTY, varz);
+    return varz.text();
   }
 
   @ParameterizedTest
