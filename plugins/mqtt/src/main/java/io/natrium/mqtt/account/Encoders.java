@@ -18,18 +18,32 @@ public final class Encoders {
   /** One part of the memory, which is its own lock. */
   public static final class Encoder {
 
-    private final PublishEncoder packets = new PublishEncoder();
+    /** Null while it is idle. */
+    private PublishEncoder packets;
+
+    private boolean isUsed;
     private final Matched matched = new Matched();
 
     /** Writes a message as {@link #matched} says; see {@link PublishEncoder#write}. */
     public boolean write(Message message, int prefix, int version, int qos, long stored) {
       boolean retain = matched.keepsRetain() && MessageOrigin.isRetained(message);
-      return packets.write(message, prefix, version, qos, retain, matched.identifiers(), stored);
+      return packets().write(message, prefix, version, qos, retain, matched.identifiers(), stored);
     }
 
     /** Writes packets. */
     public PublishEncoder packets() {
+      isUsed = true;
+      if (packets == null) {
+        packets = new PublishEncoder();
+      }
       return packets;
+    }
+
+    private synchronized void trim() {
+      if (!isUsed) {
+        packets = null;
+      }
+      isUsed = false;
     }
 
     /** What subscriptions say of the message. */
@@ -48,5 +62,12 @@ public final class Encoders {
   /** The one to lock and use now. */
   public Encoder mine() {
     return all[(int) Thread.currentThread().getId() & COUNT - 1];
+  }
+
+  /** Frees the last packets of those that nobody has used since the last call. */
+  void trim() {
+    for (Encoder each : all) {
+      each.trim();
+    }
   }
 }

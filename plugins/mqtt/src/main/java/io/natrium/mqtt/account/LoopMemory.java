@@ -18,4 +18,10 @@ public final class LoopMemory {
   public PublishedMessage message() {
     return message;
   }
+
+  /** Lets go of the last packet, and of the arrays of large messages. Called behind each read. */
+  public void release() {
+    properties.release();
+    message.release();
+  }
 }

@@ -17,7 +17,6 @@ import io.natrium.mqtt.stream.StreamApi;
 import io.natrium.mqtt.time.Monotonic;
 import io.natrium.mqtt.will.WillHeap;
 import io.natrium.mqtt.will.Wills;
-import io.natrium.spi.memory.HeapMeter;
 import io.natrium.spi.session.InternalClient;
 import io.natrium.spi.subject.AccountHash;
 import io.natrium.spi.transport.IoLoop;
@@ -83,7 +82,7 @@ public final class MqttAccount {
       Clients clients,
       Supplier<MqttOptions> options,
       BooleanSupplier isPatient,
-      HeapMeter willsHeap,
+      AccountHeap heap,
       ScheduledExecutorService thread) {
     this.name = name;
     client = clients.own();
@@ -95,11 +94,11 @@ public final class MqttAccount {
     String domain = options.get().sessions().domain();
     requests = new Requests(client, newInbox(), thread);
     api = new StreamApi(requests, domain, this::timeout);
-    retained = new RetainedMessages(onBehalf, api, server, thread);
+    retained = new RetainedMessages(onBehalf, api, server, heap.retained(), thread);
     applicationStreams = new ApplicationStreams(api);
     groups = new SharedGroups(name, client, api, options, thread);
     queues = new QueueLimits(name, client, api, options, thread, isSandbox);
-    wills = new Wills(client, onBehalf, api, retained, new WillHeap(willsHeap), server, thread);
+    wills = new Wills(client, onBehalf, api, retained, new WillHeap(heap.wills()), server, thread);
     identifiers = new ClientIdentifiers(onBehalf, requests, api, server, thread);
     watch = new SessionWatch(onBehalf, api, thread);
     SessionHolders holders = new SessionHolders(api, identifiers, watch, server, thread);
@@ -394,6 +393,7 @@ public final class MqttAccount {
   /** The account is gone. */
   void abandon() {
     stop(Duration.ZERO);
+    thread.execute(retained::abandon);
     client.close();
     onBehalf.close();
     requests.cancelAll();

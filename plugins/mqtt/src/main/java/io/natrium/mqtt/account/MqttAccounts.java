@@ -42,7 +42,8 @@ public final class MqttAccounts {
   private final ConfiguredUserIndex configured = new ConfiguredUserIndex();
   private final Encoders encoders = new Encoders();
   private final WaitingPackets waiting;
-  private final HeapMeter wills;
+  private final AccountHeap shares;
+  private final HeapMeter aliases;
   private final AccountDiscovery discovery;
   private volatile boolean draining;
   private final Map<IoLoop, LoopMemory> memories = new ConcurrentHashMap<>();
@@ -60,7 +61,8 @@ public final class MqttAccounts {
     MemoryBudget memory = context.executors().memory();
     long heap = memory.total();
     waiting = new WaitingPackets(memory.meter("mqtt_packets", HeapMeter.Kind.LASTING, heap / 8));
-    wills = memory.meter("mqtt_wills", HeapMeter.Kind.EACH, Math.min(128 << 20, heap / 16));
+    aliases = memory.meter("mqtt_aliases", HeapMeter.Kind.LASTING, heap / 4);
+    shares = AccountHeap.of(memory);
     String name = context.server().name();
     server =
         (name.equals(context.server().id()) ? ClientIdentifiers.UNNAMED : "")
@@ -92,6 +94,11 @@ public final class MqttAccounts {
     return waiting;
   }
 
+  /** Counts the topics that clients have given numbers to. */
+  public HeapMeter aliases() {
+    return aliases;
+  }
+
   /** Whether no request may time out, because jetstream reloads or answers what has waited. */
   private boolean isPatient() {
     return reloads
@@ -106,6 +113,7 @@ public final class MqttAccounts {
         return;
       }
       MessageAges.SYSTEM.check();
+      encoders.trim();
       forgetRemoved();
       byName.values().forEach(MqttAccount::onTime);
       directory.map(UserDirectory::users).ifPresent(this::follow);
@@ -236,7 +244,7 @@ public final class MqttAccounts {
                     sessions.internal(name, "mqtt"), sessions.onBehalf(name, "mqtt"), false),
                 options,
                 this::isPatient,
-                wills,
+                shares,
                 thread));
   }
 }

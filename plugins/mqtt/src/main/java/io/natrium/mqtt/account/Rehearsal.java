@@ -1,7 +1,6 @@
 package io.natrium.mqtt.account;
 
 import io.natrium.mqtt.options.MqttOptions;
-import io.natrium.spi.memory.HeapMeter;
 import io.natrium.spi.memory.MemoryBudget;
 import io.natrium.spi.session.InternalClient;
 import io.natrium.spi.session.JetStreamSandbox;
@@ -71,7 +70,7 @@ public final class Rehearsal {
 
   private CompletionStage<?> play(JetStreamSandbox in) {
     InternalClient client = in.open();
-    HeapMeter wills = MemoryBudget.of(1 << 20).meter("wills", HeapMeter.Kind.EACH, 1 << 20);
+
     MqttAccount account =
         new MqttAccount(
             NAME,
@@ -79,7 +78,7 @@ public final class Rehearsal {
             new MqttAccount.Clients(client, client, true),
             () -> MqttOptions.NONE,
             () -> false,
-            wills,
+            AccountHeap.of(MemoryBudget.of(16 << 20)),
             thread);
     playing = Optional.of(account);
     return account.ready().thenCompose(home -> account.deleteSession(NAME));

@@ -66,7 +66,7 @@ public final class PacketFramer {
       at += size;
     }
     if (at < end) {
-      keep(bytes, at, end - at);
+      keep(bytes, at, end - at, Integer.MAX_VALUE);
       waited = !packets.isReady();
     }
   }
@@ -109,7 +109,7 @@ public final class PacketFramer {
     int size = size(kept, 0, length);
     int missing = size < 0 ? 1 : size - length;
     int more = Math.min(missing, end - from);
-    keep(bytes, from, more);
+    keep(bytes, from, more, size);
     int all = length;
     if (size(kept, 0, all) == all) {
       byte[] whole = kept;
@@ -119,11 +119,12 @@ public final class PacketFramer {
     return from + more;
   }
 
-  private void keep(byte[] bytes, int from, int count) {
+  /** The array does not double beyond {@code most}, the length of the packet. */
+  private void keep(byte[] bytes, int from, int count, int most) {
     if (kept == null) {
       kept = new byte[Math.max(FIRST_ROOM, count)];
     } else if (length + count > kept.length) {
-      kept = Arrays.copyOf(kept, Math.max(length + count, kept.length * 2));
+      kept = Arrays.copyOf(kept, Math.max(length + count, Math.min(most, kept.length * 2)));
     }
     System.arraycopy(bytes, from, kept, length, count);
     length += count;

@@ -13,7 +13,10 @@ public final class PublishProperties {
 
   private static final int FIRST_ROOM = 16;
 
-  private byte[] bytes = {};
+  private static final int KEPT_ROOM = 1024;
+  private static final byte[] NONE = {};
+
+  private byte[] bytes = NONE;
   private boolean text;
   private boolean hasFormat;
   private long expiry;
@@ -64,6 +67,14 @@ public final class PublishProperties {
     correlation.at(0, -1);
     pairCount = 0;
     return this;
+  }
+
+  /** Lets go of the last packet. */
+  public void release() {
+    bytes = NONE;
+    if (pairs.length > KEPT_ROOM) {
+      pairs = new int[FIRST_ROOM];
+    }
   }
 
   /** Reads the properties of a PUBLISH. */

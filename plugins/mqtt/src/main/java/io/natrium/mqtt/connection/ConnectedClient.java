@@ -17,6 +17,7 @@ import io.natrium.mqtt.will.DeviceStatus;
 import io.natrium.spi.session.CloseReason;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 
 /**
  * A client that is connected: hands each packet to the part that it concerns. Owned by the loop.
@@ -25,6 +26,9 @@ final class ConnectedClient {
 
   private static final byte[] PING_RESPONSE = {(byte) PacketType.PINGRESP, 0};
 
+  /** A busy client makes its queues anew at most once in so long. */
+  private static final long TRIM_MILLIS = 2000;
+
   private final MqttConnection connection;
   private final MqttClient client;
   private final ClientPublishes publishes;
@@ -32,6 +36,7 @@ final class ConnectedClient {
   private final LoopPublisher streams;
   private boolean willCancelled;
   private long expiry;
+  private boolean isTrimDue;
 
   ConnectedClient(MqttConnection connection, MqttClient client, Optional<DeviceStatus> status) {
     this.connection = connection;
@@ -103,6 +108,17 @@ final class ConnectedClient {
   void endBatch() {
     subscriptions.endBatch();
     streams.flush();
+    publishes.endBatch();
+    if (!isTrimDue && (publishes.hasGrown() || subscriptions.hasGrown())) {
+      isTrimDue = true;
+      connection.loop().schedule(this::trim, TRIM_MILLIS, TimeUnit.MILLISECONDS);
+    }
+  }
+
+  private void trim() {
+    isTrimDue = false;
+    publishes.trim();
+    subscriptions.trim();
   }
 
   /** Whether the connection should not read until the streams have answered. */

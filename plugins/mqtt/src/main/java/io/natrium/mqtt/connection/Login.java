@@ -454,7 +454,9 @@ final class Login implements Occupant {
     properties
         .writeByte(Property.MAXIMUM_PACKET)
         .writeInt(Math.max(PublishedMessage.OWN_HEADERS, largest));
-    properties.writeByte(Property.TOPIC_ALIAS_MAXIMUM).writeShort(TopicAliases.MOST);
+    properties
+        .writeByte(Property.TOPIC_ALIAS_MAXIMUM)
+        .writeShort(TopicAliases.offered(accounts.aliases()));
     if (accounts.options().rejectQos2()) {
       properties.writeByte(Property.MAXIMUM_QOS).writeByte(1);
     }

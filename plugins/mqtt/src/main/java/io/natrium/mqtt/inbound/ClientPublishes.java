@@ -14,6 +14,7 @@ import io.natrium.mqtt.message.PublishedMessage;
 import io.natrium.mqtt.message.Sender;
 import io.natrium.mqtt.message.Sparkplug;
 import io.natrium.mqtt.outbound.ClientSubscriptions;
+import io.natrium.mqtt.retained.RetainedMessages;
 import io.natrium.mqtt.stream.LoopPublisher;
 import io.natrium.mqtt.stream.MqttStreams;
 import io.natrium.mqtt.topic.Topics;
@@ -29,6 +30,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Takes the publishes of a client (MQTT-02). Subscribers get them at once, and streams keep them
@@ -39,7 +42,14 @@ public final class ClientPublishes implements LoopPublisher.Listener {
   /** Publishes with QoS 1 and 2 that a client may have in flight. */
   public static final int MOST_IN_FLIGHT = 1024;
 
+  private static final Logger LOG = LoggerFactory.getLogger(ClientPublishes.class);
   private static final int DUPLICATE = 8;
+
+  /** Identifiers up to this one take too little memory to be freed. */
+  private static final int KEPT_IDS = 1024;
+
+  private static final String NO_ROOM =
+      "the server's memory budget has no room for more retained topics";
 
   private final MqttClient client;
   private final ClientSession session;
@@ -48,16 +58,17 @@ public final class ClientPublishes implements LoopPublisher.Listener {
   private final LoopMemory memory;
   private final LoopPublisher streams;
   private final PublishAnswers answers;
-  private final TopicAliases aliases = new TopicAliases();
-  private final BitSet unreleased = new BitSet(0);
+  private final TopicAliases aliases;
 
   /** What follows the verdict on each publish that interceptors hold. */
   private final ArrayDeque<Consumer<PublishResult>> held = new ArrayDeque<>(0);
 
   private final Runnable flushed = () -> flushing = false;
+  private BitSet unreleased = new BitSet(0);
   private IncomingMessages incoming;
   private int unreleasedCount;
   private boolean flushing;
+  private boolean hasWarned;
 
   /** Makes them for a client that has just connected. */
   public ClientPublishes(
@@ -68,6 +79,7 @@ public final class ClientPublishes implements LoopPublisher.Listener {
     session = client.connection().session();
     memory = client.accounts().memory(client.connection().loop());
     streams = client.streams();
+    aliases = new TopicAliases(client.accounts().aliases());
     answers = new PublishAnswers(client.wire());
     session.onJudged(
         result -> {
@@ -105,6 +117,8 @@ public final class ClientPublishes implements LoopPublisher.Listener {
       answers.done(answers.add(PacketType.PUBREC, id, 0));
     } else if (Topics.isReserved(name, topic, topicLength)) {
       refuse(ticket(qos, id, live), id, ReasonCode.NOT_AUTHORIZED, "");
+    } else if ((first & 1) == 1 && !hasRoomToRetain(live)) {
+      refuseRetained(qos, id, live);
     } else {
       Message request = properties.correlation().isThere() ? subscriptions.correlate(live) : live;
       if (qos == 2 && client.isLasting() && mayPublish(live)) {
@@ -113,6 +127,26 @@ public final class ClientPublishes implements LoopPublisher.Listener {
         route(request, qos, id, (first & 1) == 1);
       }
     }
+  }
+
+  /** A topic that has a retained message can always be overwritten or cleared. */
+  private boolean hasRoomToRetain(Message live) {
+    RetainedMessages retained = client.account().retained();
+    return retained.hasRoom()
+        || live.payloadLength() == 0
+        || retained.has(client.rights().mapped(live.subject()));
+  }
+
+  /** Only an acknowledgement of MQTT 5 can refuse one message. */
+  private void refuseRetained(int qos, int id, Message live) throws PacketException {
+    if (qos == 0 || client.version() != 5) {
+      throw new PacketException(ReasonCode.QUOTA_EXCEEDED, NO_ROOM);
+    }
+    if (!hasWarned) {
+      hasWarned = true;
+      LOG.warn("{} - {}", client.connection().name(), NO_ROOM);
+    }
+    refuse(ticket(qos, id, live), id, ReasonCode.QUOTA_EXCEEDED, NO_ROOM);
   }
 
   private int qosOf(int first) throws PacketException {
@@ -357,8 +391,28 @@ public final class ClientPublishes implements LoopPublisher.Listener {
     return answers.isFull();
   }
 
+  /** Ends a read. */
+  public void endBatch() {
+    memory.release();
+  }
+
+  /** Whether a burst has left memory that {@link #trim} could free. */
+  public boolean hasGrown() {
+    return answers.hasGrown() || unreleased.size() > KEPT_IDS;
+  }
+
+  /** Frees what a burst has left, unless it is in use. */
+  public void trim() {
+    answers.trim();
+    if (unreleasedCount == 0) {
+      unreleased = new BitSet(0);
+    }
+  }
+
   /** The connection is closed; completes when no message is half released. */
   public CompletionStage<?> end() {
+    aliases.clear();
+    memory.release();
     return incoming == null ? CompletableFuture.completedStage(null) : incoming.finishing();
   }
 }

@@ -14,6 +14,7 @@ final class PublishAnswers {
   static final int SILENT = 0;
 
   private static final long MOST_BYTES = 4 << 20;
+  private static final int KEPT = 8;
   private static final Answer[] NONE = {};
 
   private final WireSink wire;
@@ -96,6 +97,17 @@ final class PublishAnswers {
       } else if (answer.type != SILENT) {
         wire.write(packet, 0, AckPacket.write(packet, answer.type, answer.id, answer.reason));
       }
+    }
+  }
+
+  /** Whether no answer waits in a ring that has grown for many. */
+  boolean hasGrown() {
+    return ring.length > KEPT && oldest == next;
+  }
+
+  void trim() {
+    if (hasGrown()) {
+      ring = NONE;
     }
   }
 }

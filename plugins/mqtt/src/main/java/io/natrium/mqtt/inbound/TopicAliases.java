@@ -2,26 +2,63 @@ package io.natrium.mqtt.inbound;
 
 import io.natrium.mqtt.codec.PacketException;
 import io.natrium.mqtt.codec.ReasonCode;
+import io.natrium.spi.memory.HeapMeter;
 import java.util.Arrays;
 
 /** The topics that a client has given numbers to (section 3.3.2.3.4). Owned by the loop. */
 public final class TopicAliases {
 
   /** The greatest number. */
-  public static final int MOST = 64;
+  static final int MOST = 64;
 
+  private static final int TABLE_BYTES = 280;
+  private static final int BYTES_PER_TOPIC = 24;
+
+  private final HeapMeter meter;
   private byte[][] topics = {};
+  private long counted;
+
+  TopicAliases(HeapMeter meter) {
+    this.meter = meter;
+  }
+
+  /**
+   * The greatest number that a new client may use. Half of the share is left to those who have been
+   * promised numbers already.
+   */
+  public static int offered(HeapMeter meter) {
+    return meter.used() < meter.limit() / 2 ? MOST : 0;
+  }
 
   /** Notes the topic of a number. */
   void put(int alias, byte[] bytes, int offset, int length) throws PacketException {
     check(alias);
     if (topics.length == 0) {
+      count(TABLE_BYTES);
       topics = new byte[MOST + 1][];
     }
     byte[] known = topics[alias];
     if (known == null || !Arrays.equals(known, 0, known.length, bytes, offset, offset + length)) {
+      count(known == null ? BYTES_PER_TOPIC + length : length - known.length);
       topics[alias] = Arrays.copyOfRange(bytes, offset, offset + length);
     }
+  }
+
+  private void count(long more) throws PacketException {
+    if (more > 0 && !HeapMeter.isFair(counted + more, meter.free() - more)) {
+      throw new PacketException(
+          ReasonCode.QUOTA_EXCEEDED,
+          "the server's memory budget has no room for more topic aliases");
+    }
+    counted += more;
+    meter.add(more);
+  }
+
+  /** Forgets all topics. */
+  void clear() {
+    meter.add(-counted);
+    counted = 0;
+    topics = new byte[0][];
   }
 
   /** The topic of a number. */

@@ -28,11 +28,13 @@ public final class PublishedMessage {
   private static final byte[] PREFIX = Headers.bytes(STORED);
   private static final int SMALL = 64 * 1024;
 
+  private static final byte[] NONE = {};
+
   private final Message live = new Message();
   private final Message stored = new Message();
   private final StringBuilder lines = new StringBuilder();
-  private byte[] bytes = {};
-  private byte[] storedBytes = {};
+  private byte[] bytes = NONE;
+  private byte[] storedBytes = NONE;
 
   /** The message of a will. It has no reply subject, since no permission is checked for that. */
   public static Message of(ConnectPacket.Will will, Sender sender) throws PacketException {
@@ -176,10 +178,24 @@ public final class PublishedMessage {
     return lines.append(name).append(':');
   }
 
-  /** A large array stays only while large messages follow each other. */
   private static byte[] withRoom(byte[] array, int most) {
-    boolean fits = most <= array.length && array.length <= Math.max(SMALL, 2L * most);
-    return fits ? array : new byte[most];
+    return most <= array.length ? array : new byte[most];
+  }
+
+  /** Ends the life of the messages, and frees the memory of large ones. */
+  public void release() {
+    if (bytes.length > SMALL) {
+      bytes = NONE;
+      live.wrap(NONE);
+    }
+    if (storedBytes.length > SMALL) {
+      storedBytes = NONE;
+      stored.wrap(NONE);
+    }
+    if (lines.capacity() > SMALL) {
+      lines.setLength(0);
+      lines.trimToSize();
+    }
   }
 
   private int put(byte[] what, int at) {

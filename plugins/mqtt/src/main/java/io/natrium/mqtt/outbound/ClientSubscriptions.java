@@ -374,6 +374,16 @@ public final class ClientSubscriptions {
     }
   }
 
+  /** Whether a burst has left memory that {@link #trim} could free. */
+  public boolean hasGrown() {
+    return deliveries.hasGrown();
+  }
+
+  /** Frees what a burst has left, unless it is in use. */
+  public void trim() {
+    deliveries.trim();
+  }
+
   /** The connection ends: the client gets no more messages. */
   public void stop() {
     deliveries.end();

@@ -37,10 +37,10 @@ final class Deliveries {
   private final int window;
   private final long maxPacket;
   private final InFlight flights = new InFlight();
-  private final ArrayDeque<Waiting> waiting = new ArrayDeque<>(0);
+  private ArrayDeque<Waiting> waiting = new ArrayDeque<>(0);
 
   /** What came while retained messages are sent, and follows them. */
-  private final ArrayDeque<Waiting> held = new ArrayDeque<>(0);
+  private ArrayDeque<Waiting> held = new ArrayDeque<>(0);
 
   private final List<Runnable> awaitingRoom = new ArrayList<>(0);
   private final byte[] release = new byte[AckPacket.LONGEST];
@@ -56,6 +56,9 @@ final class Deliveries {
   private long sentBefore;
   private long receivedBefore;
   private boolean ended;
+
+  /** Whether the queues have had a packet since they were made. */
+  private boolean hasQueued;
 
   /** A packet that waits for the window; null for a message that only has to be settled. */
   private record Waiting(byte[] packet, int idAt, long sequence) {
@@ -213,6 +216,7 @@ final class Deliveries {
 
   private void keep(ArrayDeque<Waiting> queue, Waiting next) {
     queue.add(next);
+    hasQueued = true;
     countWaiting(BYTES_PER_WAITING + next.length());
     if (waitingBytes > MOST_WAITING || heap.isOver(waitingBytes)) {
       ended = true;
@@ -387,6 +391,21 @@ final class Deliveries {
       awaitingRoom.clear();
     }
     resumed.forEach(Runnable::run);
+  }
+
+  /** Whether a burst has left memory that {@link #trim} could free. */
+  synchronized boolean hasGrown() {
+    return flights.hasGrown() || (hasQueued && waitingBytes == 0);
+  }
+
+  /** Frees what a burst has left, unless it is in use. */
+  synchronized void trim() {
+    flights.trim();
+    if (hasQueued && waitingBytes == 0) {
+      hasQueued = false;
+      waiting = new ArrayDeque<>(0);
+      held = new ArrayDeque<>(0);
+    }
   }
 
   /** Takes no more messages. */

@@ -15,6 +15,7 @@ final class InFlight {
   static final int MOST = 0x3fff;
 
   private static final int FIRST_LIVE = 0xc000;
+  private static final int KEPT = 8;
   private static final Flight[] NONE = {};
 
   /** What a message waits for. */
@@ -133,5 +134,16 @@ final class InFlight {
   /** The sequence up to which everything of the stream is settled, 0 if nothing is yet. */
   long settled() {
     return settled;
+  }
+
+  /** Whether no message is in a ring that has grown for many. */
+  boolean hasGrown() {
+    return ring.length > KEPT && size == 0;
+  }
+
+  void trim() {
+    if (hasGrown()) {
+      ring = NONE;
+    }
   }
 }

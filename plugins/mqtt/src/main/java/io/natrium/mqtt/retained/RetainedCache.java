@@ -1,46 +1,64 @@
 package io.natrium.mqtt.retained;
 
-import com.github.benmanes.caffeine.cache.Cache;
-import com.github.benmanes.caffeine.cache.Caffeine;
+import io.natrium.spi.memory.HeapMeter;
 import io.natrium.spi.session.Message;
+import java.util.LinkedHashSet;
+import java.util.Set;
 
 /**
- * The retained messages of an account that are on the heap. The cache is made with its first
- * message, so that the first CONNACK does not wait for the library. Thread: any.
+ * Decides which retained messages of all accounts are on the heap. Readers find them in their
+ * entries, without a lock. Thread: any.
  */
 final class RetainedCache {
-  private static final long BYTES = 32 << 20;
-  private static final int BYTES_PER_ENTRY = 200;
+  private static final int BYTES_PER_ENTRY = 128;
 
-  /** Null until the first message. */
-  private volatile Cache<RetainedEntry, Message> cache;
+  private final HeapMeter meter;
 
-  void put(RetainedEntry entry, Message message) {
-    (cache == null ? make() : cache).put(entry, message);
+  /** The oldest first. Guarded by this. */
+  private final Set<RetainedEntry> entries = new LinkedHashSet<>();
+
+  RetainedCache(HeapMeter meter) {
+    this.meter = meter;
+    meter.onExcess(() -> makeRoom(0));
   }
 
-  private synchronized Cache<RetainedEntry, Message> make() {
-    if (cache == null) {
-      cache =
-          Caffeine.newBuilder()
-              .maximumWeight(BYTES)
-              .weigher(
-                  (RetainedEntry entry, Message message) ->
-                      BYTES_PER_ENTRY + message.buffer().length)
-              .executor(Runnable::run)
-              .build();
+  /** Keeps a message that has just been stored, in place of the oldest ones. */
+  synchronized void put(RetainedEntry entry, Message borrowed) {
+    if (costOf(borrowed) <= meter.limit() / 2) {
+      makeRoom(costOf(borrowed));
+      offer(entry, borrowed);
     }
-    return cache;
   }
 
-  /** The message, or null. */
-  Message getIfPresent(RetainedEntry entry) {
-    return cache == null ? null : cache.getIfPresent(entry);
-  }
-
-  void invalidate(RetainedEntry entry) {
-    if (cache != null) {
-      cache.invalidate(entry);
+  /**
+   * Keeps a message if there is room. A replay of more than fits would otherwise displace each
+   * message before the next replay reaches it.
+   */
+  synchronized void offer(RetainedEntry entry, Message borrowed) {
+    if (entry.cached == null && meter.tryAdd(costOf(borrowed))) {
+      entry.cached = borrowed.copy();
+      entries.add(entry);
     }
+  }
+
+  synchronized void invalidate(RetainedEntry entry) {
+    if (entries.remove(entry)) {
+      meter.add(-costOf(entry.cached));
+      entry.cached = null;
+    }
+  }
+
+  private synchronized void makeRoom(long bytes) {
+    while (meter.free() < bytes && !entries.isEmpty()) {
+      invalidate(entries.iterator().next());
+    }
+  }
+
+  private static long costOf(Message message) {
+    return (long) BYTES_PER_ENTRY
+        + message.subjectLength()
+        + message.replyLength()
+        + message.headerLength()
+        + message.payloadLength();
   }
 }

@@ -15,7 +15,6 @@ import io.natrium.spi.json.JsonObject;
 import io.natrium.spi.session.InternalClient;
 import io.natrium.spi.session.Message;
 import java.util.List;
-import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
@@ -27,6 +26,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiPredicate;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -59,7 +59,7 @@ public final class RetainedMessages {
   private final String server;
   private final ScheduledExecutorService thread;
   private final LatestRun verifying = new LatestRun(this::verifyInTime);
-  private final RetainedCache cache = new RetainedCache();
+  private final RetainedHeap heap;
 
   /** Publishes of this server that the index does not show yet, by subject. */
   private final NavigableMap<String, RetainedWrite> ahead = new ConcurrentSkipListMap<>();
@@ -67,7 +67,11 @@ public final class RetainedMessages {
   /** What takes each of them out of {@link #ahead}, by its sequence in the stream. */
   private final NavigableMap<Long, Runnable> removals = new TreeMap<>();
 
-  private volatile NavigableMap<String, RetainedEntry> index = new ConcurrentSkipListMap<>();
+  private volatile RetainedIndex index;
+
+  /** What the feed fills. It becomes the index when the feed has caught up. */
+  private RetainedIndex followed;
+
   private StreamFeed feed;
   private CompletionStage<Void> loaded;
   private RecordCount records = new RecordCount();
@@ -80,7 +84,14 @@ public final class RetainedMessages {
    * @param server hash of the name of this server
    */
   public RetainedMessages(
-      InternalClient client, StreamApi api, String server, ScheduledExecutorService thread) {
+      InternalClient client,
+      StreamApi api,
+      String server,
+      RetainedHeap heap,
+      ScheduledExecutorService thread) {
+    this.heap = heap;
+    index = new RetainedIndex(heap);
+    followed = index;
     this.client = client;
     this.api = api;
     this.server = server;
@@ -93,7 +104,8 @@ public final class RetainedMessages {
       return loaded;
     }
     close();
-    NavigableMap<String, RetainedEntry> fresh = new ConcurrentSkipListMap<>();
+    RetainedIndex fresh = new RetainedIndex(heap);
+    followed = fresh;
     List<Long> storedBefore = List.copyOf(removals.keySet());
     position = 0;
     records = new RecordCount();
@@ -107,7 +119,9 @@ public final class RetainedMessages {
         feed.open(api, thread)
             .thenRun(
                 () -> {
+                  RetainedIndex former = index;
                   index = fresh;
+                  former.clear();
                   storedBefore.stream()
                       .map(removals::remove)
                       .filter(Objects::nonNull)
@@ -124,6 +138,16 @@ public final class RetainedMessages {
     if (former != null) {
       former.close();
     }
+    if (followed != index) {
+      followed.clear();
+      followed = index;
+    }
+  }
+
+  /** Frees the index of an account that is gone. Thread: the plugin's. */
+  public void abandon() {
+    close();
+    index.clear();
   }
 
   /** Replaces a broken feed, and forgets expired messages. Thread: the plugin's. */
@@ -140,7 +164,12 @@ public final class RetainedMessages {
     if (now - sweptAt > SWEEP_MILLIS) {
       sweptAt = now;
       records.sweep(now);
-      index.values().removeIf(entry -> entry.expires() <= now);
+      index.forEach(
+          (subject, entry) -> {
+            if (entry.expires() <= now) {
+              index.remove(subject);
+            }
+          });
     }
   }
 
@@ -205,26 +234,18 @@ public final class RetainedMessages {
         (subject, entry) -> {
           if (entry.sequence() < sequence) {
             index.remove(subject);
-            cache.invalidate(entry);
             records.remove(subject, entry);
           }
         });
     return before - records.atLeast(now);
   }
 
-  private void follow(Map<String, RetainedEntry> into, Message message, StoredPlace place) {
+  private void follow(RetainedIndex into, Message message, StoredPlace place) {
     String subject = message.subject().substring(PREFIX.length());
-    RetainedEntry former;
-    if (message.payloadLength() == 0) {
-      former = into.remove(subject);
-    } else {
-      RetainedEntry entry = RetainedRecord.entry(message, place, server);
-      cache.put(entry, message.copy());
-      former = into.put(subject, entry);
-    }
-    if (former != null) {
-      cache.invalidate(former);
-    }
+    RetainedEntry former =
+        message.payloadLength() == 0
+            ? into.remove(subject)
+            : into.put(subject, RetainedRecord.entry(message, place, server), message);
     records.remove(subject, former);
     records.add(subject, RetainedRecord.dropped(message, place));
     position = place.sequence();
@@ -270,13 +291,23 @@ public final class RetainedMessages {
             thread);
   }
 
+  /** Whether the memory budget has room for further topics of the account. */
+  public boolean hasRoom() {
+    return index.hasRoom();
+  }
+
+  /** Whether a subject has a retained message, or will have one. */
+  public boolean has(String subject) {
+    return lookUp(in -> in.get(subject)) != null || ahead.containsKey(subject);
+  }
+
   /** The last sequence of a subject as far as this server knows, for a {@link Fence}. */
   public long sequenceOf(String subject) {
     RetainedWrite own = ahead.get(subject);
     if (own != null) {
       return own.sequence();
     }
-    RetainedEntry entry = index.get(subject);
+    RetainedEntry entry = lookUp(in -> in.get(subject));
     return entry == null ? 0 : entry.sequence();
   }
 
@@ -289,21 +320,21 @@ public final class RetainedMessages {
   /** The first subject from one on that may have a retained message, null if there is none. */
   public String ceiling(String subject) {
     String own = ahead.ceilingKey(subject);
-    String stored = index.ceilingKey(subject);
+    String stored = lookUp(in -> in.ceiling(subject));
     return own == null || (stored != null && stored.compareTo(own) < 0) ? stored : own;
   }
 
   /** The retained message of a subject. The future is complete unless the stream must be read. */
   public CompletableFuture<Optional<Retained>> get(String subject) {
     RetainedWrite own = ahead.get(subject);
-    RetainedEntry entry = index.get(subject);
+    RetainedEntry entry = lookUp(in -> in.get(subject));
     if (own != null || entry == null) {
       return CompletableFuture.completedFuture(
           Optional.ofNullable(own)
               .map(RetainedWrite::retained)
               .filter(it -> it.message().payloadLength() > 0));
     }
-    Message cached = cache.getIfPresent(entry);
+    Message cached = entry.cached;
     if (cached != null) {
       return CompletableFuture.completedFuture(Optional.of(new Retained(cached, entry.time())));
     }
@@ -314,11 +345,22 @@ public final class RetainedMessages {
         .toCompletableFuture();
   }
 
+  /** An index is cleared once it is replaced, so a reader that meets that asks the new one. */
+  private <T> T lookUp(Function<RetainedIndex, T> query) {
+    while (true) {
+      RetainedIndex asked = index;
+      T found = query.apply(asked);
+      if (asked == index) {
+        return found;
+      }
+    }
+  }
+
   private Retained remember(RetainedEntry entry, Stored read) {
     if (read.sequence() != entry.sequence()) {
       return new Retained(read.message(), WallClock.millis());
     }
-    cache.put(entry, read.message());
+    heap.cache.offer(entry, read.message());
     return new Retained(read.message(), entry.time());
   }
 

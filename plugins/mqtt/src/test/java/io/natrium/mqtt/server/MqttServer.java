@@ -19,6 +19,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
+import java.util.function.Consumer;
 
 /** A server that takes MQTT clients on a loopback port. Thread: any. */
 final class MqttServer implements AutoCloseable {
@@ -42,6 +43,12 @@ final class MqttServer implements AutoCloseable {
   /** The same with further plugins. */
   static MqttServer start(
       Path store, String block, String rest, Map<String, ServerPlugin> plugins) {
+    return start(store, block, rest, more -> plugins.forEach(more::plugin));
+  }
+
+  /** The same with further settings. */
+  static MqttServer start(
+      Path store, String block, String rest, Consumer<NatsServer.Builder> settings) {
     Path config = write(store, block, rest);
     return new MqttServer(
         EmbeddedServer.start(
@@ -49,7 +56,7 @@ final class MqttServer implements AutoCloseable {
             more -> {
               more.plugin("websocket", new WebsocketPlugin());
               more.plugin("jetstream", new JetStreamPlugin()).plugin("mqtt", new MqttPlugin());
-              plugins.forEach(more::plugin);
+              settings.accept(more);
               return more.configFile(config);
             }),
         store);

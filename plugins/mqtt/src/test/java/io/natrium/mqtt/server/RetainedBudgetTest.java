@@ -1,0 +1,53 @@
+package io.natrium.mqtt.server;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.natrium.testkit.MqttPeer;
+import java.io.IOException;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What happens when the retained topics fill their share of the memory budget. */
+@Timeout(60)
+class RetainedBudgetTest {
+  /** A stream stores a common prefix once, so the topics fill their share before it does. */
+  private static final String PREFIX = "long".repeat(1000) + '/';
+
+  private static final int QUOTA_EXCEEDED = 0x97;
+
+  private static MqttServer start(Path store) {
+    return MqttServer.start(store, "", "", more -> more.memoryBudget(32 << 20));
+  }
+
+  private static int retain(MqttPeer device, int topic, String payload) throws IOException {
+    MqttPeer.Packet answer = device.publish(PREFIX + topic, payload, 1, true);
+    return answer.body().length > 2 ? answer.at(2) : 0;
+  }
+
+  @Test
+  void shouldRefuseOnlyNewTopicsAndSayWhy(@TempDir Path store) throws IOException {
+    int topics = 0;
+    try (MqttServer server = start(store);
+        MqttPeer device = server.connect(5).open("")) {
+      while (topics < 4000 && retain(device, topics, "first") == 0) {
+        topics++;
+      }
+      MqttPeer.Packet refusal = device.publish(PREFIX + "new", "first", 1, true);
+      assertEquals(QUOTA_EXCEEDED, refusal.at(2));
+      assertTrue(new String(refusal.body(), UTF_8).contains("memory budget"));
+      assertEquals(0, retain(device, 0, "second"));
+      assertEquals(0, retain(device, 1, ""));
+    }
+    try (MqttServer server = start(store);
+        MqttPeer panel = server.connect(5).open("")) {
+      panel.subscribe(PREFIX + 0, 0);
+      assertEquals(PREFIX + "0 second 0 retained", panel.receive().text());
+      panel.subscribe(PREFIX + (topics - 1), 0);
+      assertTrue(panel.receive().retain());
+    }
+  }
+}
