@@ -35,7 +35,7 @@ final class ShardArchivers implements StreamTable.Listener {
     this.server = server;
     this.shard = shard;
     this.next = next;
-    reads = new ColdReads(server.buckets(), shard, shard.fileShards(), shard.heapSize());
+    reads = new ColdReads(server.buckets(), shard, shard.fileShards(), shard.memory());
   }
 
   @Override

@@ -1,6 +1,6 @@
 package io.natrium.jetstream.cold;
 
-import io.natrium.jetstream.heap.CappedHeap;
+import io.natrium.jetstream.heap.CachedHeap;
 import io.natrium.shared.log.ArrayPool;
 import io.natrium.shared.log.Record;
 import io.natrium.shared.log.RecordType;
@@ -8,6 +8,8 @@ import io.natrium.shared.log.chunk.ChunkMessage;
 import io.natrium.shared.log.chunk.CorruptChunkException;
 import io.natrium.shared.log.chunk.MessageBlock;
 import io.natrium.shared.log.chunk.Spans;
+import io.natrium.spi.memory.HeapMeter;
+import io.natrium.spi.memory.MemoryBudget;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -33,6 +35,9 @@ public final class ColdReads {
 
   /** A span leaves when nobody has read it for about so long. */
   private static final long IDLE_MILLIS = 15_000;
+
+  /** With less, readers would evict the spans of others before those have read them. */
+  private static final long MIN_CAPACITY = 4L * Spans.BYTES;
 
   private static final int MAX_AHEAD = 64;
 
@@ -133,7 +138,7 @@ public final class ColdReads {
 
   private final Buckets buckets;
   private final Executor shard;
-  private final long capacity;
+  private final HeapMeter meter;
 
   /** The blocks live long enough to be promoted, so as garbage they would need full collections. */
   private final ArrayPool arrays;
@@ -159,13 +164,36 @@ public final class ColdReads {
   private boolean isCheckScheduled;
 
   /** Makes the cache of one of so many shards. */
-  public ColdReads(Buckets buckets, Executor shard, int shards, long heap) {
+  public ColdReads(Buckets buckets, Executor shard, int shards, MemoryBudget memory) {
     this.buckets = buckets;
     this.shard = shard;
-    long all = CappedHeap.ARCHIVE_CACHE.of(heap);
-    capacity = Math.max(4L * Spans.BYTES, all / shards);
-    arrays = new ArrayPool(capacity / 4);
-    run = (int) Math.max(1, Math.min(MAX_RUN, capacity / 10 / Spans.BYTES));
+    long all = CachedHeap.ARCHIVE_CACHE.of(memory.total());
+    long most = Math.max(MIN_CAPACITY, all / shards);
+    meter = CachedHeap.ARCHIVE_CACHE.meterOf(memory, most + most / 4);
+    arrays = new ArrayPool(most / 4, meter);
+    run = (int) Math.max(1, Math.min(MAX_RUN, most / 10 / Spans.BYTES));
+    meter.onExcess(() -> shard.execute(this::giveWay));
+  }
+
+  /** Bytes for spans. A fifth of the share is for spare arrays. */
+  private long capacity() {
+    return Math.max(MIN_CAPACITY, meter.limit() / 5 * 4);
+  }
+
+  private void giveWay() {
+    makeRoom(0);
+    arrays.clear();
+  }
+
+  private void makeRoom(long bytes) {
+    long most = capacity() - bytes;
+    if (size > most) {
+      for (Span oldest : List.copyOf(spans.values())) {
+        if (size > most && !oldest.blocks.isEmpty()) {
+          remove(oldest);
+        }
+      }
+    }
   }
 
   Buckets buckets() {
@@ -291,7 +319,7 @@ public final class ColdReads {
 
   /** Bytes that an archive may still request. It gets half of the cache that the others leave. */
   private long room(Lane lane) {
-    return (capacity - (inFlight - lane.inFlight)) / 2 - lane.inFlight;
+    return (capacity() - (inFlight - lane.inFlight)) / 2 - lane.inFlight;
   }
 
   private void start(Lane lane) {
@@ -342,15 +370,10 @@ public final class ColdReads {
     countInFlight(span.lane, -span.cost);
     span.lane.isStalled = false;
     span.cost = blocks.stream().mapToLong(block -> 64L + block.bytes().length).sum();
-    if (size + span.cost > capacity) {
-      for (Span oldest : List.copyOf(spans.values())) {
-        if (size + span.cost > capacity && !oldest.blocks.isEmpty()) {
-          remove(oldest);
-        }
-      }
-    }
+    makeRoom(span.cost);
     span.blocks = blocks;
     size += span.cost;
+    meter.add(span.cost);
     unread += span.streak == 0 ? span.cost : 0;
     spans.put(span.key(), span); // as the most recently used
     if (span.catalog.hasDamage()) {
@@ -438,6 +461,7 @@ public final class ColdReads {
     if (spans.remove(span.key(), span) && !span.blocks.isEmpty()) {
       span.blocks.forEach(block -> arrays.give(block.bytes()));
       size -= span.cost;
+      meter.add(-span.cost);
       unread -= span.streak == 0 ? span.cost : 0;
     }
     recent = null;

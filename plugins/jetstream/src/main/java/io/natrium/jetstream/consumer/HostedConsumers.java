@@ -57,7 +57,7 @@ public final class HostedConsumers implements ShardConsumers {
   private final ConsumerLog log;
   private final HeldSends.Pool heldSends;
   private final Record record = new Record();
-  private final AddedHeader added = new AddedHeader();
+  private final AddedHeader added;
   private final Map<Long, Hosted> streams = new ConcurrentHashMap<>();
   private final Map<String, AccountOutlet> accounts = new HashMap<>();
   private final Map<Long, ReplicatedConsumers> replicas = new ConcurrentHashMap<>();
@@ -84,6 +84,7 @@ public final class HostedConsumers implements ShardConsumers {
       String domain,
       BiFunction<String, String, AckForm> ackForms) {
     this.shard = shard;
+    added = new AddedHeader(shard.buffers().delivered);
     this.accountStreams = accountStreams;
     this.directory = directory;
     this.domain = domain;

@@ -27,20 +27,22 @@ final class DirectAnswer {
   /** Names and numbers of the headers. */
   private static final int ROOM = 256;
 
-  private final Message message = new Message();
-  private final ScratchBuffer scratch = new ScratchBuffer();
+  private final ScratchBuffer scratch;
+  private Message message;
+
+  /** The array of the answer, while it is made. */
   private byte[] bytes = ScratchBuffer.NONE;
+
   private int end;
 
-  /** Lets go of the last answer, once it is sent. */
-  void release() {
-    bytes = ScratchBuffer.NONE;
-    message.wrap(bytes);
+  DirectAnswer(ScratchBuffer scratch) {
+    this.scratch = scratch;
   }
 
   /** Begins an answer to a reply subject. */
   private void begin(byte[] reply, int offset, int length, long room) {
-    bytes = scratch.of((int) (length + room));
+    message = scratch.of((int) (length + room));
+    bytes = message.buffer();
     end = 0;
     put(reply, offset, length);
   }
@@ -65,7 +67,8 @@ final class DirectAnswer {
     if (payload != null) {
       put(payload.buffer(), payload.payloadOffset(), payload.payloadLength());
     }
-    message.wrap(bytes).subject(0, reply).headers(reply, headers);
+    bytes = ScratchBuffer.NONE;
+    message.subject(0, reply).headers(reply, headers);
     return message.payload(start, end - start);
   }
 

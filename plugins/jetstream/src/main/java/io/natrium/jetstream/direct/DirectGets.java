@@ -71,7 +71,7 @@ public final class DirectGets implements Receiver, WaitingGets.Answerer {
   private final MessageReader reader;
   private final WaitingGets waiting;
   private final byte[] name;
-  private final DirectAnswer answer = new DirectAnswer();
+  private final DirectAnswer answer;
   private final Record record = new Record();
 
   /** For reads of cached messages, which are never pending. */
@@ -81,6 +81,7 @@ public final class DirectGets implements Receiver, WaitingGets.Answerer {
   public DirectGets(Stream stream, Shard shard) {
     this.stream = stream;
     this.shard = shard;
+    answer = new DirectAnswer(shard.buffers().sent);
     messages = stream.messages().queries();
     reader = stream.messages().reader();
     waiting = new WaitingGets(shard, shard.queues().share(stream), messages, this);
@@ -265,7 +266,6 @@ public final class DirectGets implements Receiver, WaitingGets.Answerer {
   private void reply(Message message) {
     messages.readers().meter().spend(WorkMeter.sending(1, size(message)));
     stream.outbox().send(message);
-    answer.release();
   }
 
   private boolean mayAnswer() {

@@ -14,8 +14,7 @@ public enum CappedHeap {
   BLOCK_CACHE(16, 64),
   /** The indexes of chunks, within {@link CountedHeap#STREAMS}. */
   INDEX_CACHE(24),
-  /** Blocks of archives. */
-  ARCHIVE_CACHE(12, 64),
+
   /** One chunk that is uploaded to an archive. */
   ARCHIVE_CHUNK(40),
   /** One page of subjects, or one list of deleted sequences. */

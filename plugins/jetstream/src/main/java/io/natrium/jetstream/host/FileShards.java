@@ -396,7 +396,8 @@ final class FileShards {
                   limit,
                   readers,
                   CappedHeap.BLOCK_CACHE.of(settings.memory().total()) * segmentSize / whole,
-                  settings.memory().total()),
+                  settings.memory(),
+                  settings.memory().total() / sharing),
               owner,
               workers);
       PinnedFiles.removeAbandoned(directory(number));

@@ -75,7 +75,12 @@ final class HostedReplicas implements Replicas {
     Environment environment = streams.environment();
     GroupHost host =
         new GroupHost(
-            exchange, shard, () -> environment.now() - started, environment.random(), limits);
+            exchange,
+            shard,
+            () -> environment.now() - started,
+            environment.random(),
+            limits,
+            shard.memory());
     host.uncleanElections(streams.uncleanElections());
     if (isRestored) {
       host.restoredFromBackup();

@@ -114,7 +114,14 @@ final class Subscriptions implements StreamTable.Listener {
     StorageUsage usage = accounts.apply(state.account()).bytes();
     Stream stream =
         new Stream(
-            number, state, shard.log(), usage, batches, options.get().domain(), shard.clock());
+            number,
+            state,
+            shard.log(),
+            usage,
+            batches,
+            options.get().domain(),
+            shard.clock(),
+            shard.buffers());
     stream.scheduleEnds().gate(() -> allows(stream, Feature.SCHEDULE_ENDS));
     stream.messages().timeline().gate(() -> allows(stream, Feature.CLOCK_STEPS));
     return stream;

@@ -1,7 +1,6 @@
 package io.natrium.jetstream.ingest;
 
 import io.natrium.spi.session.Message;
-import java.util.Arrays;
 import java.util.HashSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -12,24 +11,17 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Answers {
 
-  private static final int KEPT = 1 << 18;
-
-  private final Message message = new Message();
   private final Answer answer = new Answer();
-  private byte[] replies = new byte[1 << 10];
-  private int end;
-  private PublishTarget[] streams = new PublishTarget[16];
-  private long[] sequences = new long[16];
+  private final AnswerQueue.Spares spares;
 
-  /** Where each reply subject ends. */
-  private int[] ends = new int[16];
+  /** Borrowed from the shard while answers wait, else null. */
+  private AnswerQueue queue;
 
-  /** Bodies of answers that are no plain acknowledgement, else null. */
-  private byte[][] bodies = new byte[16][];
-
-  private int count;
   private long answered;
-  private byte[] sent = new byte[512];
+
+  public Answers(ShardBuffers buffers) {
+    spares = buffers.answers;
+  }
 
   /** What the next publisher is to be told. */
   Answer next() {
@@ -41,75 +33,64 @@ public final class Answers {
     if (stream.outbox() == null) {
       return;
     }
-    int length = publish.replyLength();
-    if (replies.length - end < length) {
-      replies = Arrays.copyOf(replies, Math.max(replies.length * 2, end + length));
+    if (queue == null) {
+      queue = spares.take();
     }
-    if (count == ends.length) {
-      streams = Arrays.copyOf(streams, count * 2);
-      sequences = Arrays.copyOf(sequences, count * 2);
-      ends = Arrays.copyOf(ends, count * 2);
-      bodies = Arrays.copyOf(bodies, count * 2);
-    }
-    System.arraycopy(publish.buffer(), publish.replyOffset(), replies, end, length);
-    end += length;
-    streams[count] = stream;
-    sequences[count] = answer.sequence;
-    bodies[count] = answer.isPlain() ? null : answer.body(stream);
-    ends[count++] = end;
+    queue.add(stream, publish, answer.sequence, answer.isPlain() ? null : answer.body(stream));
   }
 
   /** Sends the answers that wait for nothing any more. */
   public void send() {
+    AnswerQueue waiting = queue;
+    if (waiting == null) {
+      return;
+    }
     int from = 0;
     int at = 0;
-    for (; at < count && streams[at].hasApplied(sequences[at]); at++) {
-      send(streams[at], from, ends[at], sequences[at], bodies[at]);
-      from = ends[at];
+    for (; at < waiting.count && waiting.streams[at].hasApplied(waiting.sequences[at]); at++) {
+      send(waiting, at, from);
+      from = waiting.ends[at];
     }
     if (at > 0) {
-      drop(at, from);
+      answered += at;
+      waiting.drop(at, from);
+    }
+    if (waiting.count == 0) {
+      clear();
     }
   }
 
-  private void send(PublishTarget stream, int from, int to, long sequence, byte[] body) {
+  private static void send(AnswerQueue waiting, int at, int from) {
+    PublishTarget stream = waiting.streams[at];
+    byte[] body = waiting.bodies[at];
     byte[] prefix = body == null ? stream.acknowledgement() : body;
-    int reply = to - from;
-    if (sent.length < reply + prefix.length + 24) {
-      sent = new byte[(reply + prefix.length) * 2 + 24];
+    int reply = waiting.ends[at] - from;
+    if (waiting.sent.length < reply + prefix.length + 24) {
+      waiting.sent = new byte[(reply + prefix.length) * 2 + 24];
     }
-    System.arraycopy(replies, from, sent, 0, reply);
+    byte[] sent = waiting.sent;
+    System.arraycopy(waiting.replies, from, sent, 0, reply);
     System.arraycopy(prefix, 0, sent, reply, prefix.length);
     int length = prefix.length;
     if (body == null) {
-      length = Answer.putNumber(sent, reply + length, sequence) - reply;
+      length = Answer.putNumber(sent, reply + length, waiting.sequences[at]) - reply;
       sent[reply + length++] = '}';
     }
-    message.wrap(sent).subject(0, reply).payload(reply, length);
-    stream.outbox().send(message);
+    stream.outbox().send(waiting.message.wrap(sent).subject(0, reply).payload(reply, length));
   }
 
-  private void drop(int first, int bytes) {
-    count -= first;
-    answered += first;
-    System.arraycopy(streams, first, streams, 0, count);
-    Arrays.fill(streams, count, count + first, null);
-    System.arraycopy(sequences, first, sequences, 0, count);
-    System.arraycopy(bodies, first, bodies, 0, count);
-    Arrays.fill(bodies, count, count + first, null);
-    end -= bytes;
-    System.arraycopy(replies, bytes, replies, 0, end);
-    for (int i = 0; i < count; i++) {
-      ends[i] = ends[i + first] - bytes;
-    }
-    if (count == 0 && replies.length > KEPT) {
-      replies = new byte[KEPT];
+  /** Forgets the answers that wait, without sending them. */
+  public void clear() {
+    if (queue != null) {
+      queue.drop(queue.count, queue.end);
+      spares.give(queue);
+      queue = null;
     }
   }
 
   /** The stream whose message the oldest answer waits for, null if none waits. */
   public @Nullable PublishTarget awaited() {
-    return count == 0 ? null : streams[0];
+    return queue == null ? null : queue.streams[0];
   }
 
   /** How many answers were sent. */
@@ -123,12 +104,12 @@ public final class Answers {
    */
   public void fail(Answer error) {
     Set<PublishTarget> failed = new HashSet<>();
-    for (int i = 0; i < count; i++) {
-      if (!streams[i].hasApplied(sequences[i])
-          || (sequences[i] == 0 && failed.contains(streams[i]))) {
-        failed.add(streams[i]);
-        bodies[i] = error.body(streams[i]);
-        sequences[i] = 0;
+    for (int i = 0; queue != null && i < queue.count; i++) {
+      if (!queue.streams[i].hasApplied(queue.sequences[i])
+          || (queue.sequences[i] == 0 && failed.contains(queue.streams[i]))) {
+        failed.add(queue.streams[i]);
+        queue.bodies[i] = error.body(queue.streams[i]);
+        queue.sequences[i] = 0;
       }
     }
     send();

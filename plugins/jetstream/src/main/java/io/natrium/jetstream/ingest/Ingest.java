@@ -37,9 +37,9 @@ public final class Ingest {
   private final FastBatches fast;
   private final PublishHeaders headers = new PublishHeaders();
   private final Record record = new Record();
-  private final Message transformed = new Message();
+
   private final Message imported = new Message();
-  private final ScratchBuffer scratch = new ScratchBuffer();
+  private final ShardBuffers buffers;
 
   /** What subjects become, null if they stay as they are. */
   private TransformedSubjects subjects;
@@ -49,7 +49,13 @@ public final class Ingest {
   private long nextWarning = Monotonic.nanos();
   private LongConsumer onDue = time -> {};
 
-  public Ingest(PublishTarget stream, RecordLog log, Publishing publishing, OpenBatches batches) {
+  public Ingest(
+      PublishTarget stream,
+      RecordLog log,
+      Publishing publishing,
+      OpenBatches batches,
+      ShardBuffers buffers) {
+    this.buffers = buffers;
     this.stream = stream;
     this.log = log;
     this.publishing = publishing;
@@ -117,8 +123,7 @@ public final class Ingest {
   public void release() {
     headers.release();
     record.message().wrap(ScratchBuffer.NONE);
-    transformed.wrap(ScratchBuffer.NONE);
-    address.release();
+
     publishing.check().release();
     atomic.release();
     fast.release();
@@ -132,7 +137,7 @@ public final class Ingest {
         reject(message, ErrorCode.STREAM_NOT_MATCH.with(), answers);
         return true;
       }
-      clean = address.removeFrom(clean, headers);
+      clean = address.removeFrom(clean, headers, buffers.unaddressed);
       headers.read(clean);
     }
     if (subjects != null) {
@@ -230,19 +235,20 @@ public final class Ingest {
 
   /** Gives the message the subject that the stream knows it by. */
   public Message transform(Message message) {
-    byte[] subject = subjects == null ? NO_SUBJECT : subjects.of(message);
+    byte[] subject = subjects == null ? NO_SUBJECT : subjects.of(message, buffers.transforms);
     if (subject.length == 0) {
       return message;
     }
     int headers = message.headerLength();
     int payload = message.payloadLength();
     int length = subject.length + headers + payload;
-    byte[] bytes = scratch.of(length);
+    Message transformed = buffers.transformed.of(length);
+    byte[] bytes = transformed.buffer();
     System.arraycopy(subject, 0, bytes, 0, subject.length);
     int at = subject.length;
     System.arraycopy(message.buffer(), message.headerOffset(), bytes, at, headers);
     System.arraycopy(message.buffer(), message.payloadOffset(), bytes, at + headers, payload);
-    transformed.wrap(bytes).subject(0, at).headers(at, headers);
+    transformed.subject(0, at).headers(at, headers);
     return transformed.payload(at + headers, payload);
   }
 

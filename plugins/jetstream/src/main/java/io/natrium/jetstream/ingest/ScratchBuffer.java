@@ -1,11 +1,11 @@
 package io.natrium.jetstream.ingest;
 
+import io.natrium.spi.session.Message;
 import java.lang.ref.WeakReference;
 
 /**
- * An array in which a stream assembles one message at a time. A large one is held weakly: any
- * number of streams may have seen a large message once, and soft references would fill the heap.
- * Belongs to one thread.
+ * An array in which the streams of a shard assemble one message at a time. A large one is held
+ * weakly between two rounds, since soft references would fill the heap. Owner: the shard.
  */
 public final class ScratchBuffer {
 
@@ -14,11 +14,23 @@ public final class ScratchBuffer {
 
   private static final int SMALL = 8 << 10;
 
+  private final Message message = new Message();
   private byte[] small = NONE;
   private WeakReference<byte[]> large = new WeakReference<>(NONE);
 
-  /** An array of at least a length, with any content. The caller must not keep it. */
-  public byte[] of(int length) {
+  /**
+   * A message without ranges, on an array of at least a length with any content. It is valid until
+   * the next call, and at most until the end of the round.
+   */
+  public Message of(int length) {
+    return message.wrap(array(length));
+  }
+
+  void release() {
+    message.wrap(NONE);
+  }
+
+  private byte[] array(int length) {
     if (length <= SMALL) {
       small = small.length < length ? new byte[Math.min(SMALL, 2 * length)] : small;
       return small;

@@ -20,8 +20,6 @@ final class StreamAddress {
 
   private final byte[] name;
   private final byte[] inDomain;
-  private final Message bare = new Message();
-  private final ScratchBuffer scratch = new ScratchBuffer();
 
   StreamAddress(String name, String domain) {
     this.name = name.getBytes(UTF_8);
@@ -37,11 +35,12 @@ final class StreamAddress {
         && (!headers.has(EXPECTED_STREAM) || headers.is(EXPECTED_STREAM, name));
   }
 
-  /** The message without its address and reply subject, valid until the next call. */
-  Message removeFrom(Message message, PublishHeaders headers) {
+  /** The message without its address and reply subject, in a buffer. */
+  Message removeFrom(Message message, PublishHeaders headers, ScratchBuffer scratch) {
     byte[] from = message.buffer();
     int subject = message.subjectLength();
-    byte[] to = scratch.of(subject + message.headerLength() + message.payloadLength());
+    Message bare = scratch.of(subject + message.headerLength() + message.payloadLength());
+    byte[] to = bare.buffer();
     System.arraycopy(from, message.subjectOffset(), to, 0, subject);
     int at = subject;
     int end = message.headerOffset() + message.headerLength();
@@ -57,8 +56,7 @@ final class StreamAddress {
     }
     at = at - subject > EMPTY_HEADERS ? at : subject;
     System.arraycopy(from, message.payloadOffset(), to, at, message.payloadLength());
-    return bare.wrap(to)
-        .subject(0, subject)
+    return bare.subject(0, subject)
         .headers(subject, at - subject)
         .payload(at, message.payloadLength());
   }
@@ -66,10 +64,5 @@ final class StreamAddress {
   private static boolean isBetween(
       PublishHeaders headers, PublishHeader header, int from, int end) {
     return headers.has(header) && from <= headers.offset(header) && headers.offset(header) < end;
-  }
-
-  /** Lets go of the last message, whose array may be large. */
-  void release() {
-    bare.wrap(ScratchBuffer.NONE);
   }
 }

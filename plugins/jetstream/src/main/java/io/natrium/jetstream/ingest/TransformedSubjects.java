@@ -6,14 +6,11 @@ import io.natrium.jetstream.config.SubjectTransform;
 import io.natrium.spi.session.Message;
 import io.natrium.spi.subject.Subjects;
 import io.natrium.spi.subject.TransformException;
-import java.util.HashMap;
-import java.util.Map;
 import java.util.function.Predicate;
 
-/** What subjects become by a transform. Remembers what it has worked out. Owner: the shard. */
+/** What subjects become by a transform. Owner: the shard. */
 public final class TransformedSubjects {
 
-  private static final int MOST = 1024;
   private static final int LONGEST = 256;
 
   /** For subjects that the transform does not apply to. */
@@ -22,8 +19,6 @@ public final class TransformedSubjects {
   private final io.natrium.spi.subject.SubjectTransform transform;
   private final byte[] source;
   private final Predicate<String> allowed;
-  private final Map<ByteKey, byte[]> known = new HashMap<>();
-  private final ByteKey probe = new ByteKey();
 
   /** Makes it of a transform that has passed the rules. */
   public TransformedSubjects(SubjectTransform wanted) {
@@ -42,11 +37,10 @@ public final class TransformedSubjects {
   }
 
   /** What the subject of a message becomes; empty if the transform is not for it. */
-  public byte[] of(Message message) {
+  public byte[] of(Message message, TransformCache known) {
     int from = message.subjectOffset();
     int length = message.subjectLength();
-    probe.set(message.buffer(), from, from + length);
-    byte[] result = known.get(probe);
+    byte[] result = known.get(this, message);
     if (result != null) {
       return result;
     }
@@ -56,10 +50,7 @@ public final class TransformedSubjects {
       result = allowed.test(subject) ? subject.getBytes(UTF_8) : NONE;
     }
     if (length <= LONGEST && transform.isStable()) {
-      if (known.size() == MOST) {
-        known.clear();
-      }
-      known.put(ByteKey.copy(probe), result);
+      known.put(this, message, result);
     }
     return result;
   }

@@ -76,7 +76,7 @@ final class StreamReplica implements ReplicatedState, Replica {
   private final long relayBytes;
 
   /** Its own, so that a group without a majority holds up no acknowledgement of another stream. */
-  private Answers answers = new Answers();
+  private final Answers answers;
 
   private final Map<Long, CompletableFuture<Long>> tickets = new HashMap<>();
   private final NavigableSet<Long> settled = new TreeSet<>();
@@ -97,6 +97,7 @@ final class StreamReplica implements ReplicatedState, Replica {
 
   StreamReplica(Shard shard, Group group, Replicas.Listener listener, GroupHost.Limits limits) {
     this.shard = shard;
+    answers = new Answers(shard.buffers());
     this.group = group;
     this.listener = listener;
     pieceBytes = limits.piece();
@@ -399,7 +400,7 @@ final class StreamReplica implements ReplicatedState, Replica {
   @Override
   public void follow() {
     // Nobody knows yet what becomes of the publishes in flight, so they get no answer.
-    answers = new Answers();
+    answers.clear();
     settled.clear();
     leavingByRecord.clear();
     leaving = 0;

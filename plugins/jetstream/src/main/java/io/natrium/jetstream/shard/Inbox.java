@@ -126,11 +126,12 @@ final class Inbox {
   private long takenHeap;
   private long refused;
 
-  Inbox(ShardLimits limits, HeapMeter meter) {
+  Inbox(ShardLimits limits, HeapMeter meter, HeapMeter spares) {
     this.meter = meter;
     this.limits = limits;
-    pauseBytes = Math.min(8 << 20, limits.inbox() / 4);
-    pool = new ParcelPool(2 * pauseBytes + (1 << 20));
+    pauseBytes = limits.pause();
+    pool = new ParcelPool(spares);
+    spares.onExcess(this::trim);
   }
 
   /**

@@ -1,6 +1,7 @@
 package io.natrium.jetstream.shard;
 
 import io.natrium.jetstream.ingest.Parcel;
+import io.natrium.spi.memory.HeapMeter;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -24,15 +25,18 @@ final class ParcelPool {
 
   private static final int IDLE_BYTES = 64 << 10;
 
-  private final long maxBytes;
+  /** Smaller changes are not told to the meter, since a parcel may have a single message. */
+  private static final long STEP = 64 << 10;
+
+  private final HeapMeter meter;
 
   /** A list for each power of two. */
   private final @Nullable Parcel[] free = new Parcel[Integer.SIZE];
 
   private long bytes;
 
-  ParcelPool(long maxBytes) {
-    this.maxBytes = maxBytes;
+  ParcelPool(HeapMeter meter) {
+    this.meter = meter;
   }
 
   /** A parcel for a message, with room for about as many bytes as are expected. */
@@ -50,11 +54,11 @@ final class ParcelPool {
 
   /** Takes a parcel that is cleared. */
   void give(Parcel parcel) {
-    if (bytes + parcel.size() <= maxBytes) {
+    if (bytes + parcel.size() <= meter.limit()) {
       int sizeClass = sizeClass(parcel.size());
       parcel.next(free[sizeClass]);
       free[sizeClass] = parcel;
-      bytes += parcel.size();
+      count(parcel.size());
     }
   }
 
@@ -72,9 +76,17 @@ final class ParcelPool {
     if (parcel != null) {
       free[sizeClass] = parcel.next();
       parcel.next(null);
-      bytes -= parcel.size();
+      count(-parcel.size());
     }
     return parcel;
+  }
+
+  private void count(long more) {
+    long before = bytes & -STEP;
+    bytes += more;
+    if ((bytes & -STEP) != before) {
+      meter.add((bytes & -STEP) - before);
+    }
   }
 
   private static int sizeClass(int size) {

@@ -9,6 +9,7 @@ import io.natrium.jetstream.ingest.Answer;
 import io.natrium.jetstream.ingest.Answers;
 import io.natrium.jetstream.ingest.Outbox;
 import io.natrium.jetstream.ingest.Receiver;
+import io.natrium.jetstream.ingest.ShardBuffers;
 import io.natrium.jetstream.messages.StreamInfo;
 import io.natrium.jetstream.stream.Replica;
 import io.natrium.jetstream.stream.ShardConsumers;
@@ -22,6 +23,7 @@ import io.natrium.shared.log.FailureText;
 import io.natrium.shared.log.RecordLog;
 import io.natrium.shared.log.StoreError;
 import io.natrium.shared.log.task.SlowStep;
+import io.natrium.spi.memory.HeapMeter;
 import io.natrium.spi.memory.MemoryBudget;
 import io.natrium.spi.session.InternalClient;
 import io.natrium.spi.session.MessageSink;
@@ -95,7 +97,8 @@ public final class Shard implements Executor {
   }
 
   public static final int MEMORY_SHARDS =
-      Math.min(16, Math.max(1, Runtime.getRuntime().availableProcessors()));
+      ShardLimits.memoryShards(
+          Runtime.getRuntime().availableProcessors(), MemoryBudget.ofJvm().total());
 
   private static final Logger LOG = LoggerFactory.getLogger(Shard.class);
 
@@ -123,7 +126,9 @@ public final class Shard implements Executor {
   private final OpenResults results = new OpenResults();
   private final Watchdog watchdog;
 
-  private final Answers answers = new Answers();
+  private final MemoryBudget memory;
+  private final ShardBuffers buffers;
+  private final Answers answers;
   private final ShardClock clock;
   private final Outboxes outboxes;
   private final ReadQueue readers = new ReadQueue(this);
@@ -157,10 +162,18 @@ public final class Shard implements Executor {
   public Shard(Setting setting, boolean takesGuests, ThreadFactory threads) {
     this.setting = setting;
     this.takesGuests = takesGuests;
-    limits = ShardLimits.of(heapSize(), takesGuests ? MEMORY_SHARDS : fileShards(), fileShards());
+    int shards = takesGuests ? MEMORY_SHARDS : fileShards();
+    memory = setting.memory().scope();
+    closed.whenComplete((ended, failed) -> memory.close());
+    buffers = new ShardBuffers(memory, shards);
+    answers = new Answers(buffers);
+    limits = ShardLimits.of(heapSize(), shards, fileShards());
     queues =
         new StreamQueues(
-            limits, CountedHeap.STREAM_QUEUES.meter(setting.memory()), readers.meter());
+            limits,
+            CountedHeap.STREAM_QUEUES.meter(setting.memory()),
+            memory.meter("spare_parcels", HeapMeter.Kind.CACHE, limits.spareParcels()),
+            readers.meter());
     outboxes = new Outboxes(setting::client);
     clock = setting.clock();
     turn = new Turn(new TurnWork(), threads, !takesGuests);
@@ -223,6 +236,11 @@ public final class Shard implements Executor {
     return setting.memory().total();
   }
 
+  /** The scope of the budget for the caches of this shard, which ends with it. Thread: any. */
+  public MemoryBudget memory() {
+    return memory;
+  }
+
   /** The number by which this shard divides its limits on the heap. Thread: any. */
   public int fileShards() {
     return setting.fileShards();
@@ -238,6 +256,10 @@ public final class Shard implements Executor {
   /** What sends to the clients of an account. */
   public Outbox outbox(String account) {
     return outboxes.of(account);
+  }
+
+  public ShardBuffers buffers() {
+    return buffers;
   }
 
   /** Converts between times and dates. */
@@ -428,6 +450,7 @@ public final class Shard implements Executor {
   public boolean answerFromCache() {
     boolean isDone = tasks.isEmpty() && queues.tryAnswer(GUEST_GETS);
     outboxes.flush();
+    buffers.release();
     return isDone;
   }
 
@@ -536,6 +559,7 @@ public final class Shard implements Executor {
     hasMoreWork = round.run(now, isGuest);
     answers.send();
     outboxes.flush();
+    buffers.release();
     return hasMoreWork;
   }
 

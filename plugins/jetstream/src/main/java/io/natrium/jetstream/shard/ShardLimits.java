@@ -17,12 +17,31 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 record ShardLimits(long inbox, long message, long refusals, long parking, long inFlight) {
 
+  private static final long MIN_INBOX = 2 << 20;
+  private static final int MAX_MEMORY_SHARDS = 16;
+
+  /** One for each processor, but only as many as get the smallest inbox from their share. */
+  static int memoryShards(int processors, long heap) {
+    long fitting = Math.min(MAX_MEMORY_SHARDS, CountedHeap.STREAM_QUEUES.of(heap) / MIN_INBOX);
+    return (int) Math.max(1, Math.min(processors, fitting));
+  }
+
   static ShardLimits of(long heap, int inboxes, int fileShards) {
     return new ShardLimits(
-        Math.max(2 << 20, CountedHeap.STREAM_QUEUES.of(heap) / inboxes),
+        Math.max(MIN_INBOX, CountedHeap.STREAM_QUEUES.of(heap) / inboxes),
         CappedHeap.STREAM_MESSAGE.of(heap),
         CappedHeap.REFUSALS.of(heap) / fileShards,
         Math.min(64 << 20, CountedHeap.STREAM_QUEUES.of(heap)) / fileShards,
         CappedHeap.IN_FLIGHT.of(heap) / fileShards);
+  }
+
+  /** Bytes that may wait before the publishers of the longest queues do. */
+  long pause() {
+    return Math.min(8 << 20, inbox / 4);
+  }
+
+  /** Bytes of empty parcels that serve a shard whose publishers pause. */
+  long spareParcels() {
+    return 2 * pause() + (1 << 20);
   }
 }

@@ -45,8 +45,8 @@ public final class StreamQueues {
   private RoundRobin.Stop lastStop = RoundRobin.Stop.EMPTY;
   private long trimTime = Long.MAX_VALUE;
 
-  StreamQueues(ShardLimits limits, HeapMeter meter, WorkMeter work) {
-    inbox = new Inbox(limits, meter);
+  StreamQueues(ShardLimits limits, HeapMeter meter, HeapMeter spares, WorkMeter work) {
+    inbox = new Inbox(limits, meter, spares);
     roomForTransfers = new AtomicLong(limits.parking());
     roundRobin = new RoundRobin(inbox, work);
     parking = new Parking(limits.parking(), meter, work);

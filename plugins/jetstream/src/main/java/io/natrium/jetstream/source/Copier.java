@@ -40,7 +40,7 @@ final class Copier {
   private final Origin origin;
   private final FlowAnswers answers;
   private final Delivery delivery = new Delivery();
-  private final Copy copy = new Copy();
+  private final Copy copy;
 
   /** The last message that was copied, in effect or not. */
   private long copied;
@@ -68,6 +68,7 @@ final class Copier {
   Copier(CopyingStream copying, Origin origin) {
     this.copying = copying;
     this.origin = origin;
+    copy = new Copy(copying.buffers().copied);
     answers = new FlowAnswers(copying);
     resume();
   }
@@ -202,12 +203,12 @@ final class Copier {
   }
 
   private Outcome store(Message message, long sequence, long now) {
-    byte[] subject = origin.transform(message);
+    byte[] subject = origin.transform(message, copying.buffers().transforms);
     Copied result =
         origin.isMirror()
             ? copying.mirror(copy.mirrored(message, subject), sequence, delivery.time(), now)
             : copying.source(copy.sourced(message, subject, sequence), now);
-    copy.release();
+
     refusal = result == Copied.REFUSED ? copying.refusal() : null;
     return switch (result) {
       case STORED -> Outcome.FINE;

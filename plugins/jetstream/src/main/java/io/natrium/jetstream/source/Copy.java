@@ -22,15 +22,21 @@ final class Copy {
   private static final byte[] VERSION = "NATS/1.0\r\n".getBytes(US_ASCII);
   private static final byte[] LINE_END = {'\r', '\n'};
 
-  private final Message copy = new Message();
-  private final ScratchBuffer scratch = new ScratchBuffer();
+  private final ScratchBuffer scratch;
+
+  /** The array of the copy, while it is made. */
   private byte[] bytes = ScratchBuffer.NONE;
+
   private int end;
 
   // The header of a source: these three parts, with the sequence and the subject between them.
   private byte[] stream = {};
   private byte[] filters = {};
   private byte[] identity = {};
+
+  Copy(ScratchBuffer scratch) {
+    this.scratch = scratch;
+  }
 
   /** Sets what {@link #sourced} says of the origin, whose identity may be empty. */
   void sourcedFrom(Origin origin, String newIdentity) {
@@ -54,18 +60,13 @@ final class Copy {
     return make(message, renamed, sequence);
   }
 
-  /** Lets go of the last copy, once it is stored or refused. */
-  void release() {
-    bytes = ScratchBuffer.NONE;
-    copy.wrap(bytes);
-  }
-
   private Message make(Message message, byte[] renamed, long sequence) {
     byte[] from = message.buffer();
     int subjectLength = renamed == null ? message.subjectLength() : renamed.length;
     int most = subjectLength + message.headerLength() + message.payloadLength() + 64;
     most += stream.length + filters.length + message.subjectLength() + identity.length;
-    bytes = scratch.of(most);
+    Message copy = scratch.of(most);
+    bytes = copy.buffer();
     end = 0;
     if (renamed == null) {
       put(from, message.subjectOffset(), subjectLength);
@@ -77,7 +78,8 @@ final class Copy {
     }
     int headers = end - subjectLength;
     put(from, message.payloadOffset(), message.payloadLength());
-    copy.wrap(bytes).subject(0, subjectLength).headers(subjectLength, headers);
+    bytes = ScratchBuffer.NONE;
+    copy.subject(0, subjectLength).headers(subjectLength, headers);
     return copy.payload(subjectLength + headers, message.payloadLength());
   }
 

@@ -5,6 +5,7 @@ import io.natrium.jetstream.config.ErrorCode;
 import io.natrium.jetstream.config.StreamConfig;
 import io.natrium.jetstream.config.StreamSource;
 import io.natrium.jetstream.config.SubjectTransform;
+import io.natrium.jetstream.ingest.TransformCache;
 import io.natrium.jetstream.ingest.TransformedSubjects;
 import io.natrium.spi.session.Message;
 import io.natrium.spi.subject.AccountHash;
@@ -74,9 +75,9 @@ record Origin(
   }
 
   /** What the subject of a message becomes, null if it stays. */
-  byte[] transform(Message message) {
+  byte[] transform(Message message, TransformCache known) {
     for (int i = 0; i < transforms.size(); i++) {
-      byte[] subject = transforms.get(i).of(message);
+      byte[] subject = transforms.get(i).of(message, known);
       if (subject.length > 0) {
         return subject;
       }

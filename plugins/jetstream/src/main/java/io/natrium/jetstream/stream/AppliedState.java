@@ -11,6 +11,7 @@ import io.natrium.jetstream.ingest.PublishHeader;
 import io.natrium.jetstream.ingest.PublishHeaders;
 import io.natrium.jetstream.ingest.Removals;
 import io.natrium.jetstream.ingest.ScheduleEnds;
+import io.natrium.jetstream.ingest.ShardBuffers;
 import io.natrium.jetstream.messages.ArchivedMessages;
 import io.natrium.jetstream.messages.RemovalCause;
 import io.natrium.jetstream.messages.StreamMessages;
@@ -50,6 +51,7 @@ public final class AppliedState {
   /** The configuration as JSON, kept for checkpoints; null until one needs it. */
   private byte @Nullable [] configJson;
 
+  private final ShardBuffers buffers;
   private @Nullable Republisher republisher;
   private byte[] lastId;
 
@@ -63,7 +65,9 @@ public final class AppliedState {
       StoredIds storedIds,
       Expiry expiry,
       Schedules schedules,
-      Removals removals) {
+      Removals removals,
+      ShardBuffers buffers) {
+    this.buffers = buffers;
     this.number = number;
     this.messages = messages;
     this.storedIds = storedIds;
@@ -173,7 +177,7 @@ public final class AppliedState {
     }
     messages.add(stored, position, subject);
     if (republisher != null && outbox != null && !isReplaying) {
-      republisher.publish(stored, last, outbox);
+      republisher.publish(stored, last, outbox, buffers);
     }
     if (message.headerLength() > 0) {
       applyHeaders(stored, subject, isReplaying);

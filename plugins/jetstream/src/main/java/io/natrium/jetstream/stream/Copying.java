@@ -11,6 +11,7 @@ import io.natrium.jetstream.ingest.PublishHeaders;
 import io.natrium.jetstream.ingest.Publishing;
 import io.natrium.jetstream.ingest.Publishing.Outcome;
 import io.natrium.jetstream.ingest.ScratchBuffer;
+import io.natrium.jetstream.ingest.ShardBuffers;
 import io.natrium.jetstream.ingest.Stall;
 import io.natrium.jetstream.messages.Removal;
 import io.natrium.shared.log.Record;
@@ -54,6 +55,11 @@ public final class Copying implements CopyingStream {
   @Override
   public String account() {
     return stream.account();
+  }
+
+  @Override
+  public ShardBuffers buffers() {
+    return stream.buffers();
   }
 
   @Override

@@ -3,6 +3,7 @@ package io.natrium.jetstream.stream;
 import io.natrium.jetstream.cold.ArchiveStatus;
 import io.natrium.jetstream.config.ApiError;
 import io.natrium.jetstream.config.StreamConfig;
+import io.natrium.jetstream.ingest.ShardBuffers;
 import io.natrium.jetstream.ingest.Stall;
 import io.natrium.spi.session.Message;
 import java.util.Optional;
@@ -26,6 +27,9 @@ public interface CopyingStream {
   long number();
 
   StreamConfig config();
+
+  /** The memory of its shard. */
+  ShardBuffers buffers();
 
   /** The sequence that the next message gets. */
   long next();

@@ -30,7 +30,9 @@ final class HeaderLines {
   private static final byte[] ID = "Nats-Msg-Id:".getBytes(US_ASCII);
   private static final byte[] VERSION = (Wire.HEADER_VERSION + "\r\n").getBytes(US_ASCII);
 
-  private byte[] lines = new byte[512];
+  private static final int ROOM = 512;
+
+  private byte[] lines = new byte[ROOM];
   private int end;
 
   private static byte[][] bytes(String... texts) {
@@ -140,5 +142,12 @@ final class HeaderLines {
   /** Length of the block. */
   int length() {
     return end;
+  }
+
+  /** Ends the life of the block, and frees the memory of a long one. */
+  void release() {
+    if (lines.length > 2 * ROOM) {
+      lines = new byte[ROOM];
+    }
   }
 }

@@ -8,7 +8,7 @@ import io.natrium.jetstream.config.Republish;
 import io.natrium.jetstream.config.StreamConfig;
 import io.natrium.jetstream.config.SubjectTransform;
 import io.natrium.jetstream.ingest.Outbox;
-import io.natrium.jetstream.ingest.ScratchBuffer;
+import io.natrium.jetstream.ingest.ShardBuffers;
 import io.natrium.jetstream.ingest.TransformedSubjects;
 import io.natrium.shared.log.Record;
 import io.natrium.spi.session.Message;
@@ -32,8 +32,6 @@ final class Republisher {
   private final boolean headersOnly;
   private final TransformedSubjects subjects;
   private final HeaderLines lines = new HeaderLines();
-  private final Message copy = new Message();
-  private final ScratchBuffer scratch = new ScratchBuffer();
 
   private Republisher(String stream, Republish republish) {
     this.stream = stream.getBytes(UTF_8);
@@ -62,9 +60,9 @@ final class Republisher {
    *
    * @param last the message before it on its subject, 0 for none
    */
-  void publish(Record stored, long last, Outbox outbox) {
+  void publish(Record stored, long last, Outbox outbox, ShardBuffers buffers) {
     Message message = stored.message();
-    byte[] subject = subjects.of(message);
+    byte[] subject = subjects.of(message, buffers.transforms);
     if (subject.length == 0) {
       return;
     }
@@ -79,13 +77,14 @@ final class Republisher {
     lines.end();
     int headers = lines.length();
     int length = subject.length + headers + payload;
-    byte[] bytes = scratch.of(length);
+    Message copy = buffers.sent.of(length);
+    byte[] bytes = copy.buffer();
     System.arraycopy(subject, 0, bytes, 0, subject.length);
     System.arraycopy(lines.bytes(), 0, bytes, subject.length, headers);
+    lines.release();
     int at = subject.length + headers;
     System.arraycopy(message.buffer(), message.payloadOffset(), bytes, at, payload);
-    copy.wrap(bytes).subject(0, subject.length).headers(subject.length, headers);
+    copy.subject(0, subject.length).headers(subject.length, headers);
     outbox.send(copy.payload(at, payload));
-    copy.wrap(ScratchBuffer.NONE);
   }
 }

@@ -401,6 +401,7 @@ final class Schedules {
     }
     lines.end();
     byte[] block = Arrays.copyOf(lines.bytes(), lines.length());
+    lines.release();
     return Message.of(target, null, block, content.payload());
   }
 

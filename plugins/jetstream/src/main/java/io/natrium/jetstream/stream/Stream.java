@@ -17,6 +17,7 @@ import io.natrium.jetstream.ingest.PublishTarget;
 import io.natrium.jetstream.ingest.Publishing;
 import io.natrium.jetstream.ingest.Removals;
 import io.natrium.jetstream.ingest.ScheduleEnds;
+import io.natrium.jetstream.ingest.ShardBuffers;
 import io.natrium.jetstream.ingest.StorageUsage;
 import io.natrium.jetstream.messages.SourceInfo;
 import io.natrium.jetstream.messages.StreamInfo;
@@ -45,6 +46,7 @@ public final class Stream implements PublishTarget {
   private final String domain;
   private final long created;
   private final StreamUsage usage;
+  private final ShardBuffers buffers;
   private Outbox outbox;
   private final StreamMessages messages;
   private final Publishing publishing;
@@ -87,7 +89,9 @@ public final class Stream implements PublishTarget {
       StorageUsage usage,
       OpenBatches batches,
       String domain,
-      ShardTime clock) {
+      ShardTime clock,
+      ShardBuffers buffers) {
+    this.buffers = buffers;
     this.number = number;
     this.domain = domain;
     this.account = state.account();
@@ -109,17 +113,22 @@ public final class Stream implements PublishTarget {
         .unapplied(() -> replica == null ? removals.leaving() : replica.leaving());
     messages.deferred().onStep(this::count);
     changes = new StreamChanges(number, account, created, log, removals, publishing, lifecycle);
-    ingest = new Ingest(this, log, publishing, batches);
+    ingest = new Ingest(this, log, publishing, batches, buffers);
 
     expiry = new Expiry(number, config, log, messages, publishing, ids);
     schedules = new Schedules(config, log, messages, publishing, expiry);
-    applied = new AppliedState(number, state, messages, storedIds, expiry, schedules, removals);
+    applied =
+        new AppliedState(number, state, messages, storedIds, expiry, schedules, removals, buffers);
     copying = new Copying(this, log, publishing, ingest, applied.sources());
     versions = new ObjectVersions(config, log, messages, publishing, changes::purge, expiry::wake);
     timers = new StreamTimers(this, ingest, schedules, changes.pending());
 
     acknowledgement = Answer.start(config.name(), domain);
     prepareStandby();
+  }
+
+  ShardBuffers buffers() {
+    return buffers;
   }
 
   private void prepareStandby() {

@@ -30,6 +30,7 @@ import io.natrium.jetstream.consumer.state.ConsumerState;
 import io.natrium.jetstream.consumer.state.PendingMessages;
 import io.natrium.jetstream.consumer.state.StartSearches;
 import io.natrium.jetstream.ingest.HeapBudget;
+import io.natrium.jetstream.ingest.ScratchBuffer;
 import io.natrium.jetstream.time.TestTime;
 import io.natrium.jetstream.work.WorkMeter;
 import io.natrium.shared.log.Record;
@@ -114,7 +115,7 @@ final class ConsumerSimulation implements Outlet, ConsumerEvents {
             () -> DomainMark.NONE,
             1 << 20,
             new Record(),
-            new AddedHeader(),
+            new AddedHeader(new ScratchBuffer()),
             new HeapBudget(MemoryBudget.of(64 << 20)),
             clock);
     StreamConfig config =

@@ -32,6 +32,7 @@ import io.natrium.jetstream.consumer.state.ConsumerSnapshot;
 import io.natrium.jetstream.consumer.state.PendingMessages;
 import io.natrium.jetstream.consumer.state.StartSearches;
 import io.natrium.jetstream.ingest.HeapBudget;
+import io.natrium.jetstream.ingest.ScratchBuffer;
 import io.natrium.jetstream.time.TestTime;
 import io.natrium.jetstream.work.WorkMeter;
 import io.natrium.shared.log.Record;
@@ -149,7 +150,7 @@ final class KeyOrderSimulation implements Outlet, ConsumerEvents {
             () -> DomainMark.NONE,
             1 << 20,
             new Record(),
-            new AddedHeader(),
+            new AddedHeader(new ScratchBuffer()),
             new HeapBudget(MemoryBudget.of(64 << 20)),
             clock);
     StreamConfig config =

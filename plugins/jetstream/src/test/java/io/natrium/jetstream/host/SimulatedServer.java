@@ -425,7 +425,13 @@ final class SimulatedServer implements SimulatedWorld.Node, Shard.Setting {
         new PeerExchange(
             new LocalPeer(name, world.client(this), SimulatedWorld.FRAMES, LocalPeer.HEARTBEAT));
     GroupHost groups =
-        new GroupHost(exchange, of, () -> world.now() - started, world.random, limits);
+        new GroupHost(
+            exchange,
+            of,
+            () -> world.now() - started,
+            world.random,
+            limits,
+            MemoryBudget.of(1L << 40));
     groups.uncleanElections(uncleanElections);
     return new LocalReplicas(of, log, groups, listener);
   }

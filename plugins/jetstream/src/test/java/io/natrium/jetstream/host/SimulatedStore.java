@@ -9,6 +9,7 @@ import io.natrium.shared.log.encryption.Encryption;
 import io.natrium.shared.log.engine.JournalLog;
 import io.natrium.shared.log.files.DiskBudget;
 import io.natrium.shared.raft.SimulatedWorkers;
+import io.natrium.spi.memory.MemoryBudget;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -118,6 +119,7 @@ final class SimulatedStore {
                 new DiskBudget(() -> -1),
                 task -> work(process, loadTime, task),
                 CACHE,
+                MemoryBudget.of(1L << 40),
                 HEAP,
                 world::now,
                 world.random.nextLong()),

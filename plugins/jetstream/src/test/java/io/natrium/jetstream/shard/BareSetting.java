@@ -45,7 +45,8 @@ abstract class BareSetting implements Shard.Setting, StreamTable.Listener {
   @Override
   public Stream make(long number, StreamState state) {
     OpenBatches batches = new OpenBatches(() -> BatchLimits.DEFAULT, memory());
-    return new Stream(number, state, shard.log(), usage, batches, "", shard.clock());
+    return new Stream(
+        number, state, shard.log(), usage, batches, "", shard.clock(), shard.buffers());
   }
 
   @Override

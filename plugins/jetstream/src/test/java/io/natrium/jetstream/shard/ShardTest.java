@@ -117,7 +117,13 @@ class ShardTest {
       PeerExchange exchange =
           new PeerExchange(new LocalPeer("a", client("$SYS"), "_", LocalPeer.HEARTBEAT));
       GroupHost groups =
-          new GroupHost(exchange, of, () -> 0, new Random(1), new GroupHost.Limits(0, 500));
+          new GroupHost(
+              exchange,
+              of,
+              () -> 0,
+              new Random(1),
+              new GroupHost.Limits(0, 500),
+              MemoryBudget.of(1L << 40));
       return new LocalReplicas(of, journal, groups, (account, stream, status) -> {});
     }
 

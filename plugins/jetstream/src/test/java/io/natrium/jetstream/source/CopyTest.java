@@ -9,6 +9,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.natrium.jetstream.config.ExternalStream;
 import io.natrium.jetstream.config.StreamSource;
 import io.natrium.jetstream.config.SubjectTransform;
+import io.natrium.jetstream.ingest.ScratchBuffer;
+import io.natrium.jetstream.ingest.ShardBuffers;
+import io.natrium.jetstream.ingest.TransformCache;
+import io.natrium.spi.memory.MemoryBudget;
 import io.natrium.spi.session.HeaderBlock;
 import io.natrium.spi.session.Message;
 import java.util.List;
@@ -17,6 +21,7 @@ import org.junit.jupiter.api.Test;
 
 /** What a copy takes over of a message, and what it understands of the delivery. */
 class CopyTest {
+  private final TransformCache known = new ShardBuffers(MemoryBudget.of(1 << 30), 1).transforms;
 
   private static Message message(String reply, String... lines) {
     String block = lines.length == 0 ? "" : "NATS/1.0\r\n" + String.join("\r\n", lines);
@@ -33,7 +38,7 @@ class CopyTest {
   void shouldTakeOffWhatSpokeToTheOrigin() {
     Message plain = message(null, "Nats-Stream-Source: X 1 > > a.b", "Color: red");
     Message expecting = message(null, "Nats-Expected-Stream: S", "Nats-Batch-Id: 1");
-    Copy copy = new Copy();
+    Copy copy = new Copy(new ScratchBuffer());
     assertSame(plain, copy.mirrored(plain, null));
     assertEquals("a.b||body", text(copy.mirrored(expecting, null)));
     Message both = message(null, "Nats-Expected-Stream: S", "Nats-Stream-Source: X", "Color: red");
@@ -79,8 +84,8 @@ class CopyTest {
             "");
     Origin origin = Origin.of(source, false);
     assertEquals("WQ:dpDEksoe a.*\fc b.$1\f>", origin.name());
-    assertEquals("b.b", new String(origin.transform(message(null)), UTF_8));
-    assertEquals(null, origin.transform(Message.of("c", null, null, new byte[0])));
+    assertEquals("b.b", new String(origin.transform(message(null), known), UTF_8));
+    assertEquals(null, origin.transform(Message.of("c", null, null, new byte[0]), known));
     assertEquals("RI.JS.API.CONSUMER.INFO", origin.api("CONSUMER.INFO"));
     assertEquals("RI.DELIVER.SYNC.S.id", origin.deliverSubject("id"));
   }

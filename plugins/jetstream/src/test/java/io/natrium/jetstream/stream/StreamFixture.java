@@ -9,6 +9,7 @@ import io.natrium.jetstream.index.ReadQueue;
 import io.natrium.jetstream.ingest.Answers;
 import io.natrium.jetstream.ingest.OpenBatches;
 import io.natrium.jetstream.ingest.Outbox;
+import io.natrium.jetstream.ingest.ShardBuffers;
 import io.natrium.jetstream.ingest.StorageUsage;
 import io.natrium.jetstream.messages.Resident;
 import io.natrium.jetstream.messages.StoredMessages;
@@ -29,7 +30,8 @@ public final class StreamFixture implements StreamTable.Listener {
   static final long SECOND = 1_000_000_000L;
 
   public final HeldLog log = new HeldLog();
-  public final Answers answers = new Answers();
+  public final ShardBuffers buffers = new ShardBuffers(MemoryBudget.of(1 << 30), 1);
+  public final Answers answers = new Answers(buffers);
   final StreamTable table =
       new StreamTable(
           log, answers, this, IndexCache.forHeap(HEAP, 1), new ReadQueue(Runnable::run));
@@ -54,7 +56,7 @@ public final class StreamFixture implements StreamTable.Listener {
 
   @Override
   public Stream make(long number, StreamState state) {
-    return new Stream(number, state, log, usage, batches, "", clock);
+    return new Stream(number, state, log, usage, batches, "", clock, buffers);
   }
 
   @Override

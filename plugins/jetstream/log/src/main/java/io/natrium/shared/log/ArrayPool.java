@@ -1,5 +1,6 @@
 package io.natrium.shared.log;
 
+import io.natrium.spi.memory.HeapMeter;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.Map;
@@ -17,13 +18,15 @@ public final class ArrayPool {
   private static final int STEP_BITS = 3;
 
   private final long capacity;
+  private final HeapMeter meter;
 
   // guarded by this
   private final Map<Integer, ArrayDeque<byte[]>> spare = new HashMap<>();
   private long size;
 
-  /** Makes a pool that keeps at most so many bytes. */
-  public ArrayPool(long capacity) {
+  /** Makes a pool that keeps at most so many bytes, while the share of its cache has room. */
+  public ArrayPool(long capacity, HeapMeter meter) {
+    this.meter = meter;
     this.capacity = capacity;
   }
 
@@ -41,7 +44,10 @@ public final class ArrayPool {
   private synchronized byte @Nullable [] poll(int length) {
     ArrayDeque<byte[]> same = spare.get(length);
     byte[] array = same == null ? null : same.poll();
-    size -= array == null ? 0 : length;
+    if (array != null) {
+      size -= length;
+      meter.add(-length);
+    }
     return array;
   }
 
@@ -51,14 +57,17 @@ public final class ArrayPool {
       if (size + array.length > capacity) { // they have lengths that nobody asks for
         clear();
       }
-      spare.computeIfAbsent(array.length, any -> new ArrayDeque<>()).push(array);
-      size += array.length;
+      if (meter.tryAdd(array.length)) {
+        spare.computeIfAbsent(array.length, any -> new ArrayDeque<>()).push(array);
+        size += array.length;
+      }
     }
   }
 
   /** Frees the arrays. */
   public synchronized void clear() {
     spare.clear();
+    meter.add(-size);
     size = 0;
   }
 }

@@ -1,6 +1,8 @@
 package io.natrium.shared.raft;
 
 import io.natrium.shared.log.RecordLog;
+import io.natrium.spi.memory.HeapMeter;
+import io.natrium.spi.memory.MemoryBudget;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -11,7 +13,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -87,6 +88,9 @@ public final class GroupHost {
   /** For so many ns a disk counts as bad after a leader has left it. */
   private static final long BAD_DISK = TimeUnit.MINUTES.toNanos(10);
 
+  /** Smaller changes are not told to the meter of the entries. */
+  private static final long STEP = 64 << 10;
+
   private record Timer(Group group, Runnable task) {}
 
   private final PeerExchange exchange;
@@ -102,9 +106,13 @@ public final class GroupHost {
   private final ArrayDeque<Group> awake = new ArrayDeque<>();
   private final Set<Group> fetching = new HashSet<>();
   private final Set<Group> waitingToFetch = new LinkedHashSet<>();
-  private final AtomicLong waiting = new AtomicLong();
+  private final ArrayDeque<Records> spareRecords = new ArrayDeque<>();
+  private final HeapMeter entries;
+  private final HeapMeter backlog;
   private UncleanElection.Policy uncleanElections = UncleanElection.Policy.SILENT;
   private long retained;
+  private long spareBytes;
+  private long metered;
   private long proposed;
   private long spaceDue;
   private boolean isLowOnSpace;
@@ -116,14 +124,22 @@ public final class GroupHost {
    *
    * @param owner runs tasks on the thread of the shard
    * @param uptime ns since the server began to replicate
+   * @param memory a scope that ends with the shard
    */
   public GroupHost(
-      PeerExchange exchange, Executor owner, LongSupplier uptime, Random random, Limits limits) {
+      PeerExchange exchange,
+      Executor owner,
+      LongSupplier uptime,
+      Random random,
+      Limits limits,
+      MemoryBudget memory) {
     this.exchange = exchange;
     this.owner = owner;
     this.clock = uptime;
     this.random = random;
     this.limits = limits;
+    entries = memory.meter("raft_entries", HeapMeter.Kind.CACHE, limits.retained());
+    backlog = memory.meter("raft_backlog", HeapMeter.Kind.TRANSIENT, 2 * limits.backlog());
     frames = new Frames(exchange, Math.min(4 << 20, limits.backlog() / 2));
     heartbeat = exchange.local().heartbeat().toNanos();
     // A late answer to the former process must not pass for one to this process.
@@ -193,6 +209,42 @@ public final class GroupHost {
   /** Counts bytes of entries on the heap. */
   void retain(long bytes) {
     retained += bytes;
+    meter();
+  }
+
+  private void meter() {
+    long bytes = retained + spareBytes & -STEP;
+    if (bytes != metered) {
+      entries.add(bytes - metered);
+      metered = bytes;
+    }
+  }
+
+  /**
+   * However short the budget is, a part stays, or a follower that lags a little could never catch
+   * up.
+   */
+  private long maxRetained() {
+    return Math.max(limits.retained() / 4, entries.limit());
+  }
+
+  /** Lends a leader the memory in which it gathers the records of an entry. */
+  Records takeRecords() {
+    Records records = spareRecords.poll();
+    if (records == null) {
+      return new Records();
+    }
+    spareBytes -= records.capacity();
+    return records;
+  }
+
+  /** Takes it back empty. */
+  void giveRecords(Records records) {
+    if (spareBytes + records.capacity() <= maxRetained() / 4) {
+      spareBytes += records.capacity();
+      spareRecords.push(records);
+    }
+    meter();
   }
 
   /** Whether a group that keeps so many applied entries and bytes has to drop one. */
@@ -200,7 +252,7 @@ public final class GroupHost {
     boolean isOverMeta =
         limits.metaEntries() > 0 && entries > limits.metaEntries()
             || limits.metaBytes() > 0 && bytes > limits.metaBytes();
-    return retained > limits.retained() || number == ReplicatedLog.META && isOverMeta;
+    return retained + spareBytes > maxRetained() || number == ReplicatedLog.META && isOverMeta;
   }
 
   /** Counts bytes that leaders have taken and not applied. */
@@ -258,15 +310,15 @@ public final class GroupHost {
 
   /** Whether a message of so many bytes may wait for the shard. Thread: any. */
   boolean hasRoomFor(int bytes) {
-    return waiting.get() < (bytes <= SMALL ? 2 : 1) * limits.backlog();
+    return backlog.used() < (bytes <= SMALL ? 2 : 1) * limits.backlog();
   }
 
   /** Passes a message to a group. Thread: any. */
   void deliver(Group group, String sender, PeerMessage message, Annex annex, int bytes) {
-    waiting.addAndGet(bytes + OVERHEAD);
+    backlog.add(bytes + OVERHEAD);
     owner.execute(
         () -> {
-          waiting.addAndGet(-bytes - OVERHEAD);
+          backlog.add(-bytes - OVERHEAD);
           guard(group, () -> group.receive(sender, message, annex));
           wake(group);
         });

@@ -265,7 +265,7 @@ final class Leadership {
   void heartbeat() {
     replacements.review();
     spreadMarks();
-    proposals.trim();
+
     if (proposals.isEmpty()) {
       progressAt = host.now();
     } else if (phase == Phase.SERVING && host.now() - progressAt > 2 * host.timeout()) {

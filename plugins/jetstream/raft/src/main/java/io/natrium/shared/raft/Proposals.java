@@ -31,9 +31,13 @@ final class Proposals {
   }
 
   private final Group group;
-  private final Records open = new Records();
+
   private final ArrayDeque<Proposal> ready = new ArrayDeque<>();
   private final ArrayDeque<Proposal> flying = new ArrayDeque<>();
+
+  /** The records of the next entry, null if there is none. Borrowed from the host. */
+  private Records open;
+
   private long bytes;
 
   Proposals(Group group) {
@@ -50,8 +54,12 @@ final class Proposals {
   }
 
   void add(Record record) {
-    if (open.size() + Records.length(record) > group.host().limits().entry() + FULL) {
+    if (open != null
+        && open.size() + Records.length(record) > group.host().limits().entry() + FULL) {
       cut(); // such as among many schedules that are due at once; no atomic batch is that long
+    }
+    if (open == null) {
+      open = group.host().takeRecords();
     }
     int before = open.size();
     open.add(record);
@@ -67,19 +75,21 @@ final class Proposals {
 
   /** The records until now need not be in one entry with the next ones. */
   void boundary() {
-    if (open.size() >= FULL) {
+    if (open != null && open.size() >= FULL) {
       cut();
     }
   }
 
   private void cut() {
-    if (open.size() > 0) {
+    if (open != null) {
       ready.add(new Proposal(open.take(), null));
+      group.host().giveRecords(open);
+      open = null;
     }
   }
 
   boolean isEmpty() {
-    return open.size() == 0 && ready.isEmpty() && flying.isEmpty();
+    return open == null && ready.isEmpty() && flying.isEmpty();
   }
 
   /** Appends the next entry to the log; returns its bytes, or -1 if none can be appended now. */
@@ -120,10 +130,6 @@ final class Proposals {
     } else {
       proposal.result.complete(result);
     }
-  }
-
-  void trim() {
-    open.trim();
   }
 
   /** Forgets everything. */

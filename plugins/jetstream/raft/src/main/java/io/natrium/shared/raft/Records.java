@@ -89,11 +89,9 @@ public final class Records {
     return body;
   }
 
-  /** Frees the buffer if it is empty. */
-  void trim() {
-    if (size == 0) {
-      bytes = NONE;
-    }
+  /** Bytes of its buffer. */
+  int capacity() {
+    return bytes.length;
   }
 
   /**

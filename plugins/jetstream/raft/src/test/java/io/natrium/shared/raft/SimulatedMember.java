@@ -10,6 +10,7 @@ import io.natrium.shared.log.SimulatedDisk;
 import io.natrium.shared.log.encryption.Encryption;
 import io.natrium.shared.log.engine.JournalLog;
 import io.natrium.shared.log.files.DiskBudget;
+import io.natrium.spi.memory.MemoryBudget;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -70,7 +71,14 @@ final class SimulatedMember implements Simulator.Node {
             store.disk(),
             new JournalLog.Settings(48 << 10, 0, 0, Encryption.NONE),
             new JournalLog.Resources(
-                store.disk(), new DiskBudget(() -> -1), owner, 160 << 10, 16 << 20, world::now, 0),
+                store.disk(),
+                new DiskBudget(() -> -1),
+                owner,
+                160 << 10,
+                MemoryBudget.of(1L << 40),
+                16 << 20,
+                world::now,
+                0),
             owner,
             new SimulatedWorkers(
                 task -> later(world.random.nextLong(slowness), task), this::later));
@@ -85,7 +93,8 @@ final class SimulatedMember implements Simulator.Node {
             owner,
             () -> world.now() - started,
             world.random,
-            new GroupHost.Limits(0, 500));
+            new GroupHost.Limits(0, 500),
+            MemoryBudget.of(1L << 40));
     setUp.accept(host);
     log = new ReplicatedLog(journal, host, any -> new EmptyMemoryState());
     log.recover(new NoStreams());

@@ -1,5 +1,6 @@
 package io.natrium.jetstream.consumer.protocol;
 
+import io.natrium.jetstream.ingest.ScratchBuffer;
 import io.natrium.spi.session.Message;
 import java.nio.charset.StandardCharsets;
 
@@ -9,24 +10,26 @@ public final class AddedHeader {
   private static final byte[] VERSION = "NATS/1.0\r\n".getBytes(StandardCharsets.US_ASCII);
   private static final int LINE_END = 2;
 
-  private final Message made = new Message();
-  private byte[] memory = {};
+  private final ScratchBuffer scratch;
+
+  public AddedHeader(ScratchBuffer scratch) {
+    this.scratch = scratch;
+  }
 
   /**
    * Gives a message with the subject and the headers of another one.
    *
    * @param line the name of the new header, a colon, a blank and its value
    * @param withPayload whether it has the payload as well
-   * @return valid until the next call
+   * @return valid as long as a message of the buffer is
    */
   public Message add(Message from, String line, boolean withPayload) {
     int payload = withPayload ? from.payloadLength() : 0;
     int known = from.headerLength() == 0 ? VERSION.length : from.headerLength() - LINE_END;
     int headers = known + line.length() + 2 * LINE_END;
     int size = from.subjectLength() + headers + payload;
-    if (memory.length < size) {
-      memory = new byte[size * 2];
-    }
+    Message made = scratch.of(size);
+    byte[] memory = made.buffer();
     System.arraycopy(from.buffer(), from.subjectOffset(), memory, 0, from.subjectLength());
     int at = from.subjectLength();
     if (from.headerLength() == 0) {
@@ -38,13 +41,13 @@ public final class AddedHeader {
     for (int i = 0; i < line.length(); i++) {
       memory[at++] = (byte) line.charAt(i);
     }
-    at = putLineEnd(putLineEnd(at));
+    at = putLineEnd(memory, putLineEnd(memory, at));
     System.arraycopy(from.buffer(), from.payloadOffset(), memory, at, payload);
-    made.wrap(memory).subject(0, from.subjectLength());
+    made.subject(0, from.subjectLength());
     return made.headers(from.subjectLength(), headers).payload(at, payload);
   }
 
-  private int putLineEnd(int at) {
+  private static int putLineEnd(byte[] memory, int at) {
     memory[at] = '\r';
     memory[at + 1] = '\n';
     return at + LINE_END;

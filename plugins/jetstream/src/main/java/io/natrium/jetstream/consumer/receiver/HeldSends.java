@@ -72,6 +72,8 @@ public final class HeldSends {
     private long record;
   }
 
+  private static final byte[] NONE = {};
+
   private final Pool pool;
   private final Message message = new Message();
 
@@ -150,6 +152,7 @@ public final class HeldSends {
       requireNonNull(send.from).release(requireNonNull(send.to), message, send.bytes, send.reply);
       free(send);
     }
+    message.wrap(NONE); // or each stream would keep its last delivery
     for (int i = 0; i < stalled.size(); i++) {
       stalled.get(i).resume();
     }

@@ -14,6 +14,7 @@ import io.natrium.jetstream.consumer.state.ConsumerState;
 import io.natrium.jetstream.consumer.state.Start;
 import io.natrium.jetstream.consumer.state.StartSearches;
 import io.natrium.jetstream.ingest.HeapBudget;
+import io.natrium.jetstream.ingest.ScratchBuffer;
 import io.natrium.jetstream.time.TestTime;
 import io.natrium.shared.log.Record;
 import io.natrium.spi.account.ReadLimit;
@@ -83,7 +84,7 @@ public final class Fixture implements ConsumerEvents {
         () -> DomainMark.NONE,
         1 << 20,
         new Record(),
-        new AddedHeader(),
+        new AddedHeader(new ScratchBuffer()),
         heap,
         clock);
   }

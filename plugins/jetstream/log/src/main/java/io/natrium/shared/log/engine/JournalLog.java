@@ -37,6 +37,7 @@ import io.natrium.shared.log.wal.GroupCommit;
 import io.natrium.shared.log.wal.JournalWriter;
 import io.natrium.shared.log.wal.Recovery;
 import io.natrium.shared.log.wal.StoredBatches;
+import io.natrium.spi.memory.MemoryBudget;
 import io.natrium.spi.store.JournalProvider;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -106,7 +107,8 @@ public final class JournalLog implements RecordLog {
    * @param chunks opens the folder of the chunk files; it must keep nothing between two appends
    * @param readers threads that load blocks
    * @param cacheSize max bytes of blocks in memory
-   * @param heap bytes of heap that the server may use, from which buffers are sized
+   * @param memory counts the blocks, until the log is closed
+   * @param heap the part of the heap, in bytes, from which the buffers of this log are sized
    * @param clock monotonic nanoseconds
    * @param seed chooses the first file to scrub
    */
@@ -115,21 +117,34 @@ public final class JournalLog implements RecordLog {
       DiskBudget budget,
       Executor readers,
       long cacheSize,
+      MemoryBudget memory,
       long heap,
       LongSupplier clock,
       long seed) {
 
     /** With the system's clock and a random seed. */
     public Resources(
-        JournalProvider chunks, DiskBudget budget, Executor readers, long cacheSize, long heap) {
+        JournalProvider chunks,
+        DiskBudget budget,
+        Executor readers,
+        long cacheSize,
+        MemoryBudget memory,
+        long heap) {
       this(
           chunks,
           budget,
           readers,
           cacheSize,
+          memory,
           heap,
           System::nanoTime,
           ThreadLocalRandom.current().nextLong());
+    }
+
+    /** Likewise, for a log whose cache gives way to nothing. */
+    public Resources(
+        JournalProvider chunks, DiskBudget budget, Executor readers, long cacheSize, long heap) {
+      this(chunks, budget, readers, cacheSize, MemoryBudget.of(1L << 40), heap);
     }
 
     /** Plain files without a limit, and a small cache. */
@@ -154,6 +169,8 @@ public final class JournalLog implements RecordLog {
 
   private final Settings settings;
   private final Resources resources;
+  private final MemoryBudget memory;
+  private final Executor owner;
   private final Timers timers;
   private final StoreFiles files;
   private final Segments segments = new Segments();
@@ -206,6 +223,8 @@ public final class JournalLog implements RecordLog {
       throws IOException {
     this.settings = settings;
     this.resources = resources;
+    this.owner = owner;
+    memory = resources.memory().scope();
     timers = new Timers(owner, workers, resources.clock());
 
     files =
@@ -275,8 +294,8 @@ public final class JournalLog implements RecordLog {
   private void assemble(Applier applier, long secret) {
     long segmentSize = settings.segmentSize();
     long heap = resources.heap();
-    BlockCache cache = new BlockCache(resources.cacheSize());
-    Loads loads = new Loads(timers, resources.readers(), resources.cacheSize());
+    BlockCache cache = new BlockCache(resources.cacheSize(), memory, owner);
+    Loads loads = new Loads(timers, resources.readers(), cache);
     SegmentReads segmentReads = new SegmentReads(files, segments, cache, loads, secret);
     reads = new RecordReads(files, segmentReads, chunks, cache, loads);
     indexes =
@@ -532,6 +551,7 @@ public final class JournalLog implements RecordLog {
       throw (IOException) new InterruptedIOException("The store was not closed").initCause(e);
     } finally {
       timers.close();
+      memory.close();
       if (isInterrupted) {
         Thread.currentThread().interrupt();
       }

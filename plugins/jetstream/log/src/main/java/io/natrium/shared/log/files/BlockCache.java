@@ -1,7 +1,10 @@
 package io.natrium.shared.log.files;
 
 import io.natrium.shared.log.ArrayPool;
+import io.natrium.spi.memory.HeapMeter;
+import io.natrium.spi.memory.MemoryBudget;
 import io.natrium.spi.session.Message;
+import java.util.concurrent.Executor;
 
 /**
  * Parts of segments and chunks in memory; the least recently used go first. Owner: the log's
@@ -13,6 +16,10 @@ public final class BlockCache {
   private static final int OVERHEAD = 128;
 
   private static final byte[] NO_ARRAY = {};
+
+  /** With less, readers would evict the blocks of others before those have read them. */
+  private static final long MIN_CAPACITY = 1 << 20;
+
   private static final int FIRST_COPY = 4 << 10;
   private static final int MAX_KEPT_COPY = 2 << 20;
 
@@ -27,7 +34,9 @@ public final class BlockCache {
     protected abstract void evicted();
   }
 
-  private final long capacity;
+  private final long minCapacity;
+  private final long maxCapacity;
+  private final HeapMeter meter;
   private final ArrayPool arrays;
 
   /** Between the newest and the oldest entry of a ring. */
@@ -44,13 +53,29 @@ public final class BlockCache {
 
   private long size;
 
-  public BlockCache(long capacity) {
-    this.capacity = capacity;
-    arrays = new ArrayPool(capacity / 8);
+  /**
+   * Makes a cache of so many bytes, which has fewer while the memory budget is short.
+   *
+   * @param memory a scope that ends with the cache
+   * @param owner runs tasks on the log's thread
+   */
+  public BlockCache(long capacity, MemoryBudget memory, Executor owner) {
+    maxCapacity = capacity;
+    minCapacity = Math.min(capacity, MIN_CAPACITY);
+    meter = memory.meter("block_cache", HeapMeter.Kind.CACHE, capacity + capacity / 8);
+    arrays = new ArrayPool(capacity / 8, meter);
+    meter.onExcess(() -> owner.execute(this::giveWay));
   }
 
+  /** Bytes that entries may have now. A ninth of the share is for spare arrays. */
   public long capacity() {
-    return capacity;
+    long limit = meter.limit();
+    return limit == meter.max() ? maxCapacity : Math.max(minCapacity, limit / 9 * 8);
+  }
+
+  private void giveWay() {
+    makeRoom(0);
+    arrays.clear();
   }
 
   /** Where arrays for entries come from. */
@@ -66,6 +91,7 @@ public final class BlockCache {
   }
 
   public void makeRoom(long bytes) {
+    long capacity = capacity();
     while (size + bytes > capacity && head.newer != head) {
       remove(head.newer);
     }
@@ -75,6 +101,7 @@ public final class BlockCache {
   public void addBeside(Entry entry, long bytes) {
     entry.cost = OVERHEAD + bytes;
     size += entry.cost;
+    meter.add(entry.cost);
     link(entry);
   }
 
@@ -128,6 +155,7 @@ public final class BlockCache {
   public void remove(Entry entry) {
     unlink(entry);
     size -= entry.cost;
+    meter.add(-entry.cost);
     arrays.give(entry.array);
     // Whoever still holds the entry would keep all that were evicted after it, with their arrays.
     entry.older = entry;

@@ -1,6 +1,7 @@
 package io.natrium.shared.log.read;
 
 import io.natrium.shared.log.RecordLog;
+import io.natrium.shared.log.files.BlockCache;
 import io.natrium.shared.log.task.Timers;
 import java.io.IOException;
 import java.util.ArrayDeque;
@@ -47,8 +48,7 @@ public final class Loads {
   private final Timers timers;
   private final Executor readers;
 
-  /** What is loaded at once must not evict itself before it is read. */
-  private final long maxBytesInFlight;
+  private final BlockCache cache;
 
   private final Map<Key, Load> loads = new LinkedHashMap<>();
   private final Map<Key, Failure> failures = new HashMap<>();
@@ -56,10 +56,15 @@ public final class Loads {
   private long bytesInFlight;
   private long begun;
 
-  public Loads(Timers timers, Executor readers, long cacheSize) {
+  public Loads(Timers timers, Executor readers, BlockCache cache) {
     this.timers = timers;
     this.readers = readers;
-    maxBytesInFlight = cacheSize / 4;
+    this.cache = cache;
+  }
+
+  /** What is loaded at once must not evict itself before it is read. */
+  private long maxBytesInFlight() {
+    return cache.capacity() / 4;
   }
 
   /**
@@ -100,7 +105,7 @@ public final class Loads {
 
   /** Loads parts that nobody waits for yet, unless the readers are busy. */
   void readAhead(Object source, int from, int to, long bytes, Read read) {
-    if (from < to && queued.isEmpty() && bytesInFlight + bytes <= maxBytesInFlight) {
+    if (from < to && queued.isEmpty() && bytesInFlight + bytes <= maxBytesInFlight()) {
       List<Key> keys = IntStream.range(from, to).mapToObj(part -> new Key(source, part)).toList();
       add(new Load(++begun, keys, bytes, read, new ArrayList<>(1)));
     }
@@ -129,7 +134,7 @@ public final class Loads {
   }
 
   private void start() {
-    while (!queued.isEmpty() && bytesInFlight < maxBytesInFlight) {
+    while (!queued.isEmpty() && bytesInFlight < maxBytesInFlight()) {
       Load load = queued.remove();
       bytesInFlight += load.bytes();
       try {

@@ -19,6 +19,7 @@ import io.natrium.shared.log.journal.ChunkJournals;
 import io.natrium.shared.log.journal.FileJournals;
 import io.natrium.shared.log.journal.ForwardingJournal;
 import io.natrium.shared.log.tool.StoreBackup;
+import io.natrium.spi.memory.MemoryBudget;
 import io.natrium.spi.store.Journal;
 import io.natrium.spi.store.JournalProvider;
 import java.io.IOException;
@@ -272,6 +273,7 @@ class AdoptionTest {
             new DiskBudget(() -> max, allowance),
             workers,
             1 << 20,
+            MemoryBudget.of(1L << 40),
             1 << 30,
             workers::now,
             0);

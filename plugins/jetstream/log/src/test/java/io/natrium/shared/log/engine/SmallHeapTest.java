@@ -8,6 +8,7 @@ import io.natrium.shared.log.SealedStore;
 import io.natrium.shared.log.chunk.Codec;
 import io.natrium.shared.log.files.DiskBudget;
 import io.natrium.shared.log.journal.ChunkJournals;
+import io.natrium.spi.memory.MemoryBudget;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.LongStream;
@@ -34,6 +35,7 @@ class SmallHeapTest {
             new DiskBudget(() -> -1),
             workers,
             1 << 20,
+            MemoryBudget.of(1L << 40),
             (long) quarterSegments * SealedStore.SEGMENT / 4,
             workers::now,
             0);

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.natrium.shared.log.SealedStore;
 import io.natrium.shared.log.files.DiskBudget;
+import io.natrium.spi.memory.MemoryBudget;
 import io.natrium.spi.store.JournalProvider;
 import java.util.Comparator;
 import java.util.PriorityQueue;
@@ -30,7 +31,14 @@ final class SteppedWorkers extends ScheduledThreadPoolExecutor {
     store.workers = this;
     store.resources =
         new JournalLog.Resources(
-            chunks, new DiskBudget(() -> -1), this, 1 << 20, 1 << 30, this::now, 0);
+            chunks,
+            new DiskBudget(() -> -1),
+            this,
+            1 << 20,
+            MemoryBudget.of(1L << 40),
+            1 << 30,
+            this::now,
+            0);
   }
 
   long now() {
