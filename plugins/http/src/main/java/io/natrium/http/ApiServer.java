@@ -13,6 +13,8 @@ import io.natrium.spi.Registration;
 import io.natrium.spi.config.HostPort;
 import io.natrium.spi.config.TlsOptions;
 import io.natrium.spi.json.JsonOut;
+import io.natrium.spi.memory.HeapMeter;
+import io.natrium.spi.memory.MemoryBudget;
 import io.natrium.spi.plugin.PluginContext;
 import io.natrium.spi.plugin.PluginReloads;
 import io.natrium.spi.plugin.ServerProfile;
@@ -25,6 +27,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -55,6 +58,14 @@ final class ApiServer implements Connection.Service {
   /** So many connections beyond the max are told 503; further ones are only closed. */
   private static final int MAX_SURPLUS = 128;
 
+  /** What an idle connection takes, with its channel, codecs and TLS. */
+  private static final int CONNECTION_BYTES = 8 << 10;
+
+  private static final Problem TOO_MANY =
+      new Problem(503, "too many connections (max_connections)");
+  private static final Problem NO_MEMORY =
+      new Problem(503, "too many connections for the server's memory budget");
+
   private enum State {
     SERVING,
     /**
@@ -74,11 +85,15 @@ final class ApiServer implements Connection.Service {
   private final PluginContext context;
   private final NettyHost tcp;
   private final BufferBudget budget;
+  private final HeapMeter connectionHeap;
   private final Logins logins;
   private final ChunkSweeper sweeper;
   private final Router router;
   private final Set<Connection> connections = ConcurrentHashMap.newKeySet();
-  private final Set<Connection> surplus = ConcurrentHashMap.newKeySet();
+
+  /** The connections that only get a refusal. */
+  private final Map<Connection, Problem> surplus = new ConcurrentHashMap<>();
+
   private final LongAdder requests = new LongAdder();
   private volatile Settings settings = new Settings(HttpOptions.NONE, null);
   private volatile State state = State.SERVING;
@@ -91,8 +106,9 @@ final class ApiServer implements Connection.Service {
   ApiServer(PluginContext context, Path uploadsFolder) throws IOException {
     this.context = context;
     tcp = NettyHost.of(context);
-    long usualPending = context.executors().maxHeap() / 4;
-    budget = new BufferBudget(() -> settings.options.maxPending().orElse(usualPending));
+    MemoryBudget memory = context.executors().memory();
+    budget = new BufferBudget(memory, () -> settings.options.maxPending());
+    connectionHeap = memory.meter("http_connections", HeapMeter.Kind.LASTING, memory.total() / 4);
     logins =
         new Logins(
             context.sessions(),
@@ -198,20 +214,23 @@ final class ApiServer implements Connection.Service {
     if (state == State.STOPPED || !now.options.listen().equals(Optional.of(at))) {
       throw new RejectedExecutionException("the listener is not in use");
     }
-    boolean isSurplus = connections.size() - surplus.size() >= now.options.maxConnections();
+    boolean isTooMany = connections.size() - surplus.size() >= now.options.maxConnections();
+    boolean isSurplus = isTooMany || connectionHeap.free() < CONNECTION_BYTES;
     if ((isSurplus && surplus.size() >= MAX_SURPLUS)
         || (now.tls != null && !now.tls.rate().admits())) {
       throw new RejectedExecutionException("too many connections");
     }
     Connection connection = new Connection(pipeline.channel(), loop, peer, this);
     connections.add(connection);
+    connectionHeap.add(CONNECTION_BYTES);
     if (isSurplus) {
-      surplus.add(connection);
+      surplus.put(connection, isTooMany ? TOO_MANY : NO_MEMORY);
     }
     connection
         .ended()
         .thenRun(
             () -> {
+              connectionHeap.add(-CONNECTION_BYTES);
               connections.remove(connection);
               surplus.remove(connection);
             });
@@ -228,12 +247,7 @@ final class ApiServer implements Connection.Service {
   @Override
   public CompletableFuture<Void> serve(Exchange exchange) {
     requests.increment();
-    Problem refusal =
-        state != State.SERVING
-            ? STOPPING
-            : surplus.contains(exchange.connection())
-                ? new Problem(503, "too many connections (max_connections)")
-                : null;
+    Problem refusal = state != State.SERVING ? STOPPING : surplus.get(exchange.connection());
     if (refusal != null) {
       exchange.abort(refusal);
     }

@@ -97,7 +97,10 @@ public final class MonitoringPlugin implements ServerPlugin {
               new HttpListener.Certificates(
                   wanted.encrypted() ? this::tls : Optional::empty, wanted.certificates()),
               new HttpListener.Service(
-                  site, context.protocols(), new HttpPeers(maxDocument), logins));
+                  site,
+                  context.protocols(),
+                  new HttpPeers(context.executors().memory(), maxDocument),
+                  logins));
     } catch (IOException e) {
       throw new IOException("can't listen to the monitor port: " + e.getMessage(), e);
     }

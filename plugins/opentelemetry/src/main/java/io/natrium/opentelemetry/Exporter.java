@@ -4,6 +4,8 @@ import io.natrium.shared.http.Exchange;
 import io.natrium.spi.intercept.TraceObserver;
 import io.natrium.spi.json.JsonException;
 import io.natrium.spi.json.JsonOut;
+import io.natrium.spi.memory.HeapMeter;
+import io.natrium.spi.memory.MemoryBudget;
 import io.natrium.spi.plugin.ServerIdentity;
 import io.natrium.spi.wire.Quoted;
 import java.io.IOException;
@@ -41,7 +43,7 @@ final class Exporter implements TraceObserver {
   private final ServerIdentity server;
   private final ScheduledExecutorService thread;
   private final ScheduledExecutorService timeouts;
-  private final TraceQueue traces = new TraceQueue(MOST_QUEUED_BYTES);
+  private final TraceQueue traces;
   private final LongAdder exportedSpans = new LongAdder();
   private final LongAdder rejectedSpans = new LongAdder();
   private final LongAdder droppedTraces = new LongAdder();
@@ -59,8 +61,13 @@ final class Exporter implements TraceObserver {
   private int retries;
 
   Exporter(
-      ServerIdentity server, ScheduledExecutorService thread, ScheduledExecutorService timeouts) {
+      ServerIdentity server,
+      MemoryBudget memory,
+      ScheduledExecutorService thread,
+      ScheduledExecutorService timeouts) {
     this.server = server;
+    long most = Math.min(MOST_QUEUED_BYTES, memory.total() / 16);
+    traces = new TraceQueue(memory.meter("opentelemetry_traces", HeapMeter.Kind.TRANSIENT, most));
     this.thread = thread;
     this.timeouts = timeouts;
     thread.scheduleWithFixedDelay(this::tick, TICK_MILLIS, TICK_MILLIS, TimeUnit.MILLISECONDS);

@@ -30,6 +30,7 @@ public final class OpenTelemetryPlugin implements ServerPlugin {
     exporter =
         new Exporter(
             context.server(),
+            context.executors().memory(),
             context.executors().pool("export", 1),
             context.executors().pool("timeout", 1));
     context.monitoring().describe("opentelemetry", exporter::describe);

@@ -2,13 +2,13 @@ package io.natrium.opentelemetry;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.natrium.spi.memory.HeapMeter;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * The traces that wait for export. An account may hold three times what is still free, so the
@@ -23,19 +23,18 @@ final class TraceQueue {
 
   private record Entry(String account, byte[] document) {}
 
-  private final long capacity;
+  private final HeapMeter meter;
   private final Queue<Entry> entries = new ConcurrentLinkedQueue<>();
-  private final AtomicLong bytes = new AtomicLong();
 
   /** By the name of the account, as JSON has it. */
   private final Map<String, Long> bytesByAccount = new ConcurrentHashMap<>();
 
-  TraceQueue(long capacity) {
-    this.capacity = capacity;
+  TraceQueue(HeapMeter meter) {
+    this.meter = meter;
   }
 
   boolean hasRoom(String account) {
-    return bytesByAccount.getOrDefault(account, 0L) < TIMES_FREE * (capacity - bytes.get());
+    return bytesByAccount.getOrDefault(account, 0L) < TIMES_FREE * meter.free();
   }
 
   /** Adds a trace, unless its account has no room. */
@@ -56,11 +55,11 @@ final class TraceQueue {
   }
 
   long bytes() {
-    return bytes.get();
+    return meter.used();
   }
 
   private void count(String account, long change) {
-    bytes.addAndGet(change);
+    meter.add(change);
     bytesByAccount.merge(account, change, (held, more) -> held + more == 0 ? null : held + more);
   }
 

@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.natrium.spi.memory.HeapMeter;
+import io.natrium.spi.memory.MemoryBudget;
 import org.junit.jupiter.api.Test;
 
 class TraceQueueTest {
@@ -15,7 +17,8 @@ class TraceQueueTest {
 
   @Test
   void keepsRoomForOtherAccounts() {
-    TraceQueue queue = new TraceQueue(10_000);
+    TraceQueue queue =
+        new TraceQueue(MemoryBudget.of(1 << 30).meter("traces", HeapMeter.Kind.TRANSIENT, 10_000));
     for (int i = 0; i < 1000; i++) {
       queue.offer(trace("BUSY"));
     }

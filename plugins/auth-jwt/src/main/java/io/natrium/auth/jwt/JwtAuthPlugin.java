@@ -103,7 +103,7 @@ public final class JwtAuthPlugin implements ServerPlugin {
         new JwtAuthenticator(
             options::get,
             this::rules,
-            new TokenCache(),
+            new TokenCache(context.executors().memory()),
             lookup,
             () -> proxies,
             callout(context, accounts, lookup),

@@ -4,10 +4,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
+import com.github.benmanes.caffeine.cache.Policy;
 import io.natrium.shared.jwt.BadTokenException;
 import io.natrium.shared.jwt.Ed25519Check;
 import io.natrium.shared.jwt.UserClaims;
 import io.natrium.spi.auth.Credentials;
+import io.natrium.spi.memory.HeapMeter;
+import io.natrium.spi.memory.MemoryBudget;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -18,17 +21,36 @@ import java.security.NoSuchAlgorithmException;
  */
 final class TokenCache {
 
-  /** Characters of tokens; what is kept of one takes some bytes for each. */
-  private static final long MOST = 16L << 20;
+  private static final long MAX_BYTES = 64 << 20;
 
-  private record Known(UserClaims user, int length) {}
+  /** An entry with its digest and the objects of the claims, beside their texts and lists. */
+  private static final int BYTES_PER_TOKEN = 512;
 
-  private final Cache<ByteBuffer, Known> users =
-      Caffeine.newBuilder()
-          .executor(Runnable::run)
-          .maximumWeight(MOST)
-          .weigher((ByteBuffer digest, Known known) -> known.length())
-          .build();
+  private static final int BYTES_PER_CHARACTER = 4;
+
+  private record Known(UserClaims user, int bytes) {}
+
+  private final HeapMeter meter;
+  private final Cache<ByteBuffer, Known> users;
+
+  TokenCache(MemoryBudget memory) {
+    meter =
+        memory.meter("jwt_tokens", HeapMeter.Kind.CACHE, Math.min(MAX_BYTES, memory.total() / 8));
+    users =
+        Caffeine.newBuilder()
+            .executor(Runnable::run)
+            .maximumWeight(meter.max())
+            .weigher((ByteBuffer digest, Known known) -> known.bytes())
+            .build();
+    meter.onExcess(this::fit);
+  }
+
+  /** Evicts down to the present limit, and counts what is left. */
+  private synchronized void fit() {
+    Policy.Eviction<ByteBuffer, Known> eviction = users.policy().eviction().orElseThrow();
+    eviction.setMaximum(meter.limit());
+    meter.add(eviction.weightedSize().orElseThrow() - meter.used());
+  }
 
   /**
    * The user that a token is for.
@@ -42,8 +64,10 @@ final class TokenCache {
     ByteBuffer digest = digest(token);
     Known known = users.getIfPresent(digest);
     if (known == null) {
-      known = new Known(UserClaims.read(token, Ed25519Check::isGood), token.length());
+      int bytes = BYTES_PER_TOKEN + BYTES_PER_CHARACTER * token.length();
+      known = new Known(UserClaims.read(token, Ed25519Check::isGood), bytes);
       users.put(digest, known);
+      fit();
     }
     return known.user();
   }

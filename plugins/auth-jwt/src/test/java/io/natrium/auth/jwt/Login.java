@@ -6,6 +6,7 @@ import io.natrium.shared.jwt.OperatorClaims;
 import io.natrium.spi.auth.AuthDecision;
 import io.natrium.spi.auth.AuthRequest;
 import io.natrium.spi.auth.Credentials;
+import io.natrium.spi.memory.MemoryBudget;
 import io.natrium.spi.nkey.AllowedAlgorithms;
 import io.natrium.spi.nkey.PublicNkey.Kind;
 import io.natrium.spi.transport.PeerInfo;
@@ -143,7 +144,7 @@ final class Login {
           new JwtAuthenticator(
               () -> options,
               () -> options.rules(AllowedAlgorithms.ALL),
-              new TokenCache(),
+              new TokenCache(MemoryBudget.of(1 << 30)),
               lookup,
               Optional::empty,
               null,

@@ -1,10 +1,12 @@
 package io.natrium.http.wire;
 
+import io.natrium.spi.memory.HeapMeter;
+import io.natrium.spi.memory.MemoryBudget;
 import java.util.Comparator;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /**
  * Bounds the bytes that all connections hold. Beyond the bound it evicts those that have held the
@@ -15,20 +17,26 @@ public final class BufferBudget {
   /** A connection that frees less than this at a time makes no progress. */
   private static final int PROGRESS = 16 << 10;
 
-  private final LongSupplier max;
-  private final AtomicLong used = new AtomicLong();
+  private final Supplier<OptionalLong> configured;
+  private final long usual;
+  private final HeapMeter meter;
   private final Set<Share> shares = ConcurrentHashMap.newKeySet();
 
-  public BufferBudget(LongSupplier max) {
-    this.max = max;
+  /** Makes a budget whose bound is configured, or else a quarter of the heap. */
+  public BufferBudget(MemoryBudget memory, Supplier<OptionalLong> configured) {
+    this.configured = configured;
+    usual = memory.total() / 4;
+    // The share has no max of its own, since a reload may change the bound.
+    meter = memory.meter("http_buffers", HeapMeter.Kind.TRANSIENT, memory.total());
   }
 
   public long used() {
-    return used.get();
+    return meter.used();
   }
 
+  /** The bound, which falls while the memory budget is short. */
   public long max() {
-    return max.getAsLong();
+    return Math.min(configured.get().orElse(usual), meter.limit());
   }
 
   /** Whether transfers should keep as little in flight as they can. */
@@ -78,7 +86,7 @@ public final class BufferBudget {
           since = System.nanoTime();
         }
         bytes += more;
-        total = used.addAndGet(more);
+        total = meter.add(more);
       }
       if (more > 0 && total > max()) {
         shed();
@@ -91,7 +99,7 @@ public final class BufferBudget {
 
     synchronized void close() {
       if (shares.remove(this)) {
-        used.addAndGet(-bytes);
+        meter.add(-bytes);
         bytes = CLOSED;
       }
     }
