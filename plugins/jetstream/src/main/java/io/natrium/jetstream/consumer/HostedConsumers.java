@@ -7,6 +7,7 @@ import io.natrium.jetstream.consumer.delivery.ConsumerContext;
 import io.natrium.jetstream.consumer.filter.ConsumerIndex;
 import io.natrium.jetstream.consumer.protocol.AckForm;
 import io.natrium.jetstream.consumer.protocol.AddedHeader;
+import io.natrium.jetstream.consumer.protocol.ConsumerAddress;
 import io.natrium.jetstream.consumer.protocol.DomainMark;
 import io.natrium.jetstream.consumer.protocol.Status;
 import io.natrium.jetstream.consumer.receiver.HeldSends;
@@ -58,6 +59,7 @@ public final class HostedConsumers implements ShardConsumers {
   private final HeldSends.Pool heldSends;
   private final Record record = new Record();
   private final AddedHeader added;
+  private final ConsumerAddress address = new ConsumerAddress();
   private final Map<Long, Hosted> streams = new ConcurrentHashMap<>();
   private final Map<String, AccountOutlet> accounts = new HashMap<>();
   private final Map<Long, ReplicatedConsumers> replicas = new ConcurrentHashMap<>();
@@ -130,7 +132,7 @@ public final class HostedConsumers implements ShardConsumers {
         .durableListener()
         .ifPresent(listener -> host.onDurableChange(() -> listener.accept(stream.account(), name)));
     host.orderObstacle(() -> directory.orderObstacle(stream.account(), name));
-    ConsumerTraffic traffic = new ConsumerTraffic(consumers, outlet);
+    ConsumerTraffic traffic = new ConsumerTraffic(consumers, outlet, address);
     streams.put(
         number,
         new Hosted(

@@ -6,7 +6,6 @@ import io.natrium.jetstream.config.ApiException;
 import io.natrium.jetstream.index.ReadQueue;
 import io.natrium.jetstream.index.Waiter;
 import io.natrium.jetstream.ingest.ByteKey;
-import io.natrium.jetstream.ingest.ScratchBuffer;
 import io.natrium.jetstream.messages.StoredMessages;
 import io.natrium.jetstream.shard.Parking;
 import io.natrium.jetstream.shard.Shard;
@@ -255,7 +254,7 @@ final class WaitingGets implements Parking.Holder {
   private Lane find(Map<ByteKey, Lane> among, Message request, int keyLength) {
     int from = request.replyOffset();
     Lane lane = among.get(probe.set(request.buffer(), from, from + keyLength));
-    probe.set(ScratchBuffer.NONE, 0, 0);
+    probe.release();
     return lane;
   }
 

@@ -232,6 +232,7 @@ final class Subscriptions implements StreamTable.Listener {
     shard.sources().removed(stream.copying());
     accounts.apply(stream.account()).remove(stream);
     shard.queues().remove(stream);
+    shard.buffers().transforms.clear();
     Interest interest = interests.remove(stream);
     if (interest != null) {
       interest.bySubject().values().forEach(each -> stream.outbox().client().drain(each));

@@ -2,6 +2,7 @@ package io.natrium.jetstream.index;
 
 import io.natrium.jetstream.work.FairQueue;
 import io.natrium.jetstream.work.WorkMeter;
+import io.natrium.shared.log.ReadRecords;
 import java.util.ArrayDeque;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.NullMarked;
@@ -34,6 +35,7 @@ public final class ReadQueue {
   /** What the streams of a shard share. */
   private static final class Turns {
     final FairQueue<ReadQueue> streams = new FairQueue<>();
+    final ReadRecords records = new ReadRecords();
     final Executor nextRound;
     final WorkMeter meter;
     int unpackings;
@@ -92,6 +94,11 @@ public final class ReadQueue {
   /** The meter of the shard. */
   public WorkMeter meter() {
     return turns.meter;
+  }
+
+  /** What the streams of the shard have read in this round. */
+  public ReadRecords records() {
+    return turns.records;
   }
 
   /** Resumes a reader in a later round, unless it is waiting already. */

@@ -147,7 +147,8 @@ final class AtomicBatches {
   /** Lets go of the last message, whose array may be large. */
   void release() {
     headers.release();
-    record.message().wrap(ScratchBuffer.NONE);
+    record.release();
+    probe.release();
   }
 
   private ByteKey key(PublishHeaders of) {

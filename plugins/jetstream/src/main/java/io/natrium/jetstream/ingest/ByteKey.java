@@ -32,6 +32,11 @@ public final class ByteKey {
     return this;
   }
 
+  /** Lets go of the bytes that were asked for. */
+  public void release() {
+    set(ScratchBuffer.NONE, 0, 0);
+  }
+
   /** A key to keep, of the same bytes as another. */
   static ByteKey copy(ByteKey other) {
     byte[] own = Arrays.copyOfRange(other.bytes, other.from, other.to);

@@ -64,9 +64,11 @@ public final class Counters {
     }
   }
 
-  /** The message to store of the last one that was counted. */
-  Message passed() {
-    return passed;
+  /** Gives away the message to store of the last one that was counted. */
+  Message takePassed() {
+    Message taken = passed;
+    passed = null;
+    return taken;
   }
 
   /** The number after the last one that was counted. */

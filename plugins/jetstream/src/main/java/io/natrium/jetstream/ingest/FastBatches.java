@@ -59,7 +59,9 @@ final class FastBatches {
 
   /** Lets go of the last message, whose array may be large. */
   void release() {
-    record.message().wrap(ScratchBuffer.NONE);
+    record.release();
+    probe.release();
+    reply.release();
   }
 
   void configure(StreamConfig changed) {

@@ -133,4 +133,9 @@ final class FastReply {
   boolean isEnd() {
     return operation == END;
   }
+
+  /** Lets go of the message that was read. */
+  void release() {
+    bytes = null;
+  }
 }

@@ -13,12 +13,14 @@ import java.util.Arrays;
  */
 public final class InFlight {
 
+  private static final int FIRST_ROOM = 8;
+
   private final StreamMessages messages;
   private final SubjectIndex subjects;
   private long next = 1;
 
   /** Subjects of the messages, in order, as a ring. */
-  private int[] flying = new int[8];
+  private int[] flying = new int[FIRST_ROOM];
 
   private int from;
   private int count;
@@ -115,6 +117,11 @@ public final class InFlight {
     count--;
     bytes -= size;
     return subject;
+  }
+
+  /** Bytes of heap that bursts have added to the ring. */
+  long memory() {
+    return (long) Integer.BYTES * (flying.length - FIRST_ROOM);
   }
 
   /** Nothing of it was stored: goes on from what the stream has. */

@@ -122,7 +122,7 @@ public final class Ingest {
   /** Lets go of the last message, or each stream would keep an array of the inbox alive. */
   public void release() {
     headers.release();
-    record.message().wrap(ScratchBuffer.NONE);
+    record.release();
 
     publishing.check().release();
     atomic.release();

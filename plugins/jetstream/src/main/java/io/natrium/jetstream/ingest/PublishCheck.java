@@ -133,7 +133,7 @@ public final class PublishCheck {
   }
 
   /** Lets go of the last publish, whose array may be large. */
-  void release() {
+  public void release() {
     passed = null;
     reads.release();
   }
@@ -440,7 +440,7 @@ public final class PublishCheck {
       }
       long sequence = inFlight.next() + batch.count();
       ApiError error = counters.count(message, headers, last, sequence);
-      passed = counters.passed();
+      passed = counters.takePassed();
       return error == null ? size(passed) : error;
     }
     passed = withLongerLife(message, headers);

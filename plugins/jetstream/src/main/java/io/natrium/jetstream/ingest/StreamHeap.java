@@ -52,7 +52,7 @@ public final class StreamHeap {
   }
 
   private long bytes() {
-    return messages.memory() + ids.memory() + others;
+    return messages.memory() + ids.memory() + inFlight.memory() + others;
   }
 
   /** See {@link HeapBudget#admitsReplicated}. */

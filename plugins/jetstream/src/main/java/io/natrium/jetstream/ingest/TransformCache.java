@@ -45,13 +45,14 @@ public final class TransformCache {
   }
 
   void release() {
-    probe.set(ScratchBuffer.NONE, 0, 0);
+    probe.release();
     if (meter.free() < 0) {
       clear();
     }
   }
 
-  private void clear() {
+  /** Forgets all, as when a stream is gone whose entries would otherwise stay. */
+  public void clear() {
     known = new HashMap<>();
     meter.add(-meter.used());
   }

@@ -104,6 +104,7 @@ public final class MessageReader {
 
   /** Blocks on the local disk unless the message is loaded. */
   ReadResult readAt(long sequence, long position, Record into) {
+    pages.readers().records().add(into);
     if (Catalog.holds(position)) {
       // No other replica would do better, so this is neither a loss nor a reason to stop leading.
       failed = failed == sequence ? 0 : failed;

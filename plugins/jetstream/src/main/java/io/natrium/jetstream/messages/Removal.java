@@ -12,8 +12,10 @@ import io.natrium.spi.session.Message;
  */
 public final class Removal {
 
+  private static final Packed ENDED = new Packed(new byte[0], 0, 0);
+
   private final Packed packed = new Packed();
-  private Packed read = packed;
+  private Packed read = ENDED;
   private long end;
   private long from;
   private long to;
@@ -91,6 +93,7 @@ public final class Removal {
   /** Goes to the next range; false at the end. */
   public boolean next() {
     if (!read.hasMore()) {
+      read = ENDED; // or an idle stream would keep the batch of its last removal
       return false;
     }
     from = end + read.get();

@@ -2,6 +2,7 @@ package io.natrium.jetstream.shard;
 
 import io.natrium.jetstream.config.ApiError;
 import io.natrium.jetstream.ingest.Parcel;
+import io.natrium.jetstream.ingest.ScratchBuffer;
 import io.natrium.jetstream.work.FairQueue;
 import io.natrium.jetstream.work.WorkMeter;
 import io.natrium.spi.session.Message;
@@ -104,6 +105,7 @@ final class RoundRobin {
       }
     }
     current = null;
+    message.wrap(ScratchBuffer.NONE); // the pool may have given its parcel up
     // What came behind a message that had to wait has woken the shard already.
     Stop stop =
         !active.isEmpty() || hadLeftovers && isRefilled

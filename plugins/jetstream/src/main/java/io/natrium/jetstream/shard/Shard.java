@@ -96,9 +96,7 @@ public final class Shard implements Executor {
     }
   }
 
-  public static final int MEMORY_SHARDS =
-      ShardLimits.memoryShards(
-          Runtime.getRuntime().availableProcessors(), MemoryBudget.ofJvm().total());
+  public static final int MEMORY_SHARDS = ShardLimits.memoryShardsOfJvm();
 
   private static final Logger LOG = LoggerFactory.getLogger(Shard.class);
 
@@ -168,12 +166,8 @@ public final class Shard implements Executor {
     buffers = new ShardBuffers(memory, shards);
     answers = new Answers(buffers);
     limits = ShardLimits.of(heapSize(), shards, fileShards());
-    queues =
-        new StreamQueues(
-            limits,
-            CountedHeap.STREAM_QUEUES.meter(setting.memory()),
-            memory.meter("spare_parcels", HeapMeter.Kind.CACHE, limits.spareParcels()),
-            readers.meter());
+    HeapMeter waiting = CountedHeap.STREAM_QUEUES.meter(setting.memory());
+    queues = new StreamQueues(limits, waiting, limits.spareParcels(memory), readers.meter());
     outboxes = new Outboxes(setting::client);
     clock = setting.clock();
     turn = new Turn(new TurnWork(), threads, !takesGuests);
@@ -449,9 +443,14 @@ public final class Shard implements Executor {
    */
   public boolean answerFromCache() {
     boolean isDone = tasks.isEmpty() && queues.tryAnswer(GUEST_GETS);
+    endRound();
+    return isDone;
+  }
+
+  private void endRound() {
     outboxes.flush();
     buffers.release();
-    return isDone;
+    readers.records().release();
   }
 
   private boolean hasRequests() {
@@ -558,8 +557,7 @@ public final class Shard implements Executor {
     }
     hasMoreWork = round.run(now, isGuest);
     answers.send();
-    outboxes.flush();
-    buffers.release();
+    endRound();
     return hasMoreWork;
   }
 

@@ -2,6 +2,8 @@ package io.natrium.jetstream.shard;
 
 import io.natrium.jetstream.heap.CappedHeap;
 import io.natrium.jetstream.heap.CountedHeap;
+import io.natrium.spi.memory.HeapMeter;
+import io.natrium.spi.memory.MemoryBudget;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -19,6 +21,10 @@ record ShardLimits(long inbox, long message, long refusals, long parking, long i
 
   private static final long MIN_INBOX = 2 << 20;
   private static final int MAX_MEMORY_SHARDS = 16;
+
+  static int memoryShardsOfJvm() {
+    return memoryShards(Runtime.getRuntime().availableProcessors(), MemoryBudget.ofJvm().total());
+  }
 
   /** One for each processor, but only as many as get the smallest inbox from their share. */
   static int memoryShards(int processors, long heap) {
@@ -40,8 +46,8 @@ record ShardLimits(long inbox, long message, long refusals, long parking, long i
     return Math.min(8 << 20, inbox / 4);
   }
 
-  /** Bytes of empty parcels that serve a shard whose publishers pause. */
-  long spareParcels() {
-    return 2 * pause() + (1 << 20);
+  /** The cache of empty parcels in a shard's scope: enough while its publishers pause. */
+  HeapMeter spareParcels(MemoryBudget memory) {
+    return memory.meter("spare_parcels", HeapMeter.Kind.CACHE, 2 * pause() + (1 << 20));
   }
 }

@@ -10,7 +10,6 @@ import io.natrium.jetstream.ingest.PublishCheck;
 import io.natrium.jetstream.ingest.PublishHeaders;
 import io.natrium.jetstream.ingest.Publishing;
 import io.natrium.jetstream.ingest.Publishing.Outcome;
-import io.natrium.jetstream.ingest.ScratchBuffer;
 import io.natrium.jetstream.ingest.ShardBuffers;
 import io.natrium.jetstream.ingest.Stall;
 import io.natrium.jetstream.messages.Removal;
@@ -194,7 +193,7 @@ public final class Copying implements CopyingStream {
 
   private Copied result(Outcome outcome) {
     headers.release();
-    record.message().wrap(ScratchBuffer.NONE);
+    record.release();
     ingest.release();
     return switch (outcome) {
       case STORE -> Copied.STORED;

@@ -201,6 +201,7 @@ public final class Expiry {
               messages.queries(), this::wake, each -> noteLife(each, headers.read(each.message())));
     }
     scan.run(record, now);
+    headers.release();
   }
 
   private void followClock() {
@@ -327,7 +328,9 @@ public final class Expiry {
     if (read == ReadResult.PENDING || read == ReadResult.FAILED) {
       return false;
     }
-    if (read == ReadResult.FOUND && headers.read(record.message()).isMarker()) {
+    boolean isMarker = read == ReadResult.FOUND && headers.read(record.message()).isMarker();
+    headers.release();
+    if (isMarker) {
       return true;
     }
     String block =

@@ -295,6 +295,9 @@ final class Schedules {
         fire(sequence, time, now);
       }
     }
+    headers.release();
+    record.release();
+    publishing.check().release();
     return waiter.isWaiting() ? Stream.NEVER : Math.max(now + 1, clock.timeOf(queue.due()));
   }
 

@@ -78,6 +78,7 @@ public final class SourceRewind {
       if (read == Lookup.FOUND && headers.read(record.message()).has(source)) {
         found.note(headers.bytes(), headers.offset(source), headers.length(source));
       }
+      headers.release();
       from = entry.sequence + 1;
     }
     return messages.defer(waiter);

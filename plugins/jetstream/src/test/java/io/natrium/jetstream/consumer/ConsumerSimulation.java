@@ -16,6 +16,7 @@ import io.natrium.jetstream.consumer.delivery.SimpleStream;
 import io.natrium.jetstream.consumer.filter.ConsumerIndex;
 import io.natrium.jetstream.consumer.info.ConsumerEvents;
 import io.natrium.jetstream.consumer.protocol.AddedHeader;
+import io.natrium.jetstream.consumer.protocol.ConsumerAddress;
 import io.natrium.jetstream.consumer.protocol.DomainMark;
 import io.natrium.jetstream.consumer.protocol.Outlet;
 import io.natrium.jetstream.consumer.running.ConsumerHost;
@@ -123,7 +124,7 @@ final class ConsumerSimulation implements Outlet, ConsumerEvents {
     consumers =
         new StreamConsumers(
             new ConsumerHost(config, 7, context, schedule, writer), index, kept, () -> {});
-    traffic = new ConsumerTraffic(consumers, this);
+    traffic = new ConsumerTraffic(consumers, this, new ConsumerAddress());
     found.give(consumers, now);
   }
 

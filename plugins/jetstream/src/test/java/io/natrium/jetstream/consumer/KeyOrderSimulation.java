@@ -17,6 +17,7 @@ import io.natrium.jetstream.consumer.delivery.SimpleStream;
 import io.natrium.jetstream.consumer.filter.ConsumerIndex;
 import io.natrium.jetstream.consumer.info.ConsumerEvents;
 import io.natrium.jetstream.consumer.protocol.AddedHeader;
+import io.natrium.jetstream.consumer.protocol.ConsumerAddress;
 import io.natrium.jetstream.consumer.protocol.DomainMark;
 import io.natrium.jetstream.consumer.protocol.Inboxes;
 import io.natrium.jetstream.consumer.protocol.Outlet;
@@ -158,7 +159,7 @@ final class KeyOrderSimulation implements Outlet, ConsumerEvents {
     consumers =
         new StreamConsumers(
             new ConsumerHost(config, 7, context, schedule, writer), index, kept, () -> {});
-    traffic = new ConsumerTraffic(consumers, this);
+    traffic = new ConsumerTraffic(consumers, this, new ConsumerAddress());
   }
 
   private Consumer consumer() {

@@ -72,7 +72,7 @@ class CountersTest {
     assertEquals("3", counters.value());
     assertEquals(
         "NATS/1.0\r\nNats-Incr: 2\r\nNats-Counter-Sources: {\"X\":{\"s.x\":\"1\"}}\r\n\r\n",
-        new String(counters.passed().headers(), UTF_8));
+        new String(counters.takePassed().headers(), UTF_8));
   }
 
   @Test

@@ -9,7 +9,6 @@ import io.natrium.jetstream.heap.CountedHeap;
 import io.natrium.jetstream.ingest.Receiver;
 import io.natrium.jetstream.work.WorkMeter;
 import io.natrium.shared.log.RecordLog;
-import io.natrium.spi.memory.HeapMeter;
 import io.natrium.spi.memory.MemoryBudget;
 import io.natrium.spi.session.Message;
 import io.natrium.spi.session.MessageSink;
@@ -34,7 +33,7 @@ class StreamQueuesTest {
       new StreamQueues(
           LIMITS,
           CountedHeap.STREAM_QUEUES.meter(MemoryBudget.of(1 << 30)),
-          MemoryBudget.of(1 << 30).meter("spares", HeapMeter.Kind.CACHE, LIMITS.spareParcels()),
+          LIMITS.spareParcels(MemoryBudget.of(1 << 30)),
           work);
   private final List<Writer> writers = new ArrayList<>();
   private final List<String> passed = new ArrayList<>();

@@ -31,6 +31,9 @@ import org.slf4j.LoggerFactory;
 /** What the MQTT clients of the server share. Thread: any. */
 public final class MqttAccounts {
 
+  /** The greatest number of a topic alias. */
+  public static final int MOST_ALIASES = 64;
+
   private static final Logger LOG = LoggerFactory.getLogger(MqttAccounts.class);
   private static final long TICK_MILLIS = 500;
 
@@ -97,6 +100,14 @@ public final class MqttAccounts {
   /** Counts the topics that clients have given numbers to. */
   public HeapMeter aliases() {
     return aliases;
+  }
+
+  /**
+   * The greatest topic alias that a new client may use. Half of the share is left to those who have
+   * been promised aliases already.
+   */
+  public int offeredAliases() {
+    return aliases.used() < aliases.limit() / 2 ? MOST_ALIASES : 0;
   }
 
   /** Whether no request may time out, because jetstream reloads or answers what has waited. */

@@ -14,7 +14,6 @@ import io.natrium.mqtt.codec.PacketWriter;
 import io.natrium.mqtt.codec.Property;
 import io.natrium.mqtt.codec.ReasonCode;
 import io.natrium.mqtt.inbound.ClientPublishes;
-import io.natrium.mqtt.inbound.TopicAliases;
 import io.natrium.mqtt.message.MessageOrigin;
 import io.natrium.mqtt.message.PublishedMessage;
 import io.natrium.mqtt.message.Sender;
@@ -454,9 +453,7 @@ final class Login implements Occupant {
     properties
         .writeByte(Property.MAXIMUM_PACKET)
         .writeInt(Math.max(PublishedMessage.OWN_HEADERS, largest));
-    properties
-        .writeByte(Property.TOPIC_ALIAS_MAXIMUM)
-        .writeShort(TopicAliases.offered(accounts.aliases()));
+    properties.writeByte(Property.TOPIC_ALIAS_MAXIMUM).writeShort(accounts.offeredAliases());
     if (accounts.options().rejectQos2()) {
       properties.writeByte(Property.MAXIMUM_QOS).writeByte(1);
     }

@@ -1,15 +1,16 @@
 package io.natrium.mqtt.inbound;
 
+import io.natrium.mqtt.account.MqttAccounts;
 import io.natrium.mqtt.codec.PacketException;
 import io.natrium.mqtt.codec.ReasonCode;
 import io.natrium.spi.memory.HeapMeter;
 import java.util.Arrays;
 
 /** The topics that a client has given numbers to (section 3.3.2.3.4). Owned by the loop. */
-public final class TopicAliases {
+final class TopicAliases {
 
   /** The greatest number. */
-  static final int MOST = 64;
+  private static final int MOST = MqttAccounts.MOST_ALIASES;
 
   private static final int TABLE_BYTES = 280;
   private static final int BYTES_PER_TOPIC = 24;
@@ -20,14 +21,6 @@ public final class TopicAliases {
 
   TopicAliases(HeapMeter meter) {
     this.meter = meter;
-  }
-
-  /**
-   * The greatest number that a new client may use. Half of the share is left to those who have been
-   * promised numbers already.
-   */
-  public static int offered(HeapMeter meter) {
-    return meter.used() < meter.limit() / 2 ? MOST : 0;
   }
 
   /** Notes the topic of a number. */

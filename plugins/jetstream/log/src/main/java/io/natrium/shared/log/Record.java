@@ -10,6 +10,8 @@ import io.natrium.spi.session.Message;
 @SuppressWarnings("JavaLangClash") // nothing here has to do with the records of the language
 public final class Record {
 
+  private static final byte[] NONE = {};
+
   private final Message message = new Message();
   private RecordType type;
   private long stream;
@@ -19,6 +21,9 @@ public final class Record {
   private boolean isCompressible;
   private boolean isEnveloped;
   private boolean isStoredTwice;
+
+  /** Whether {@link ReadRecords} will release it. */
+  boolean isNoted;
 
   /**
    * Sets everything but subject, headers and payload, which {@link #message} has.
@@ -49,6 +54,11 @@ public final class Record {
         .headers(other.headerOffset(), other.headerLength())
         .payload(other.payloadOffset(), other.payloadLength());
     return this;
+  }
+
+  /** Lets go of the array of its message, which may be large or given up by its owner. */
+  public void release() {
+    message.wrap(NONE);
   }
 
   /** Points the record at a sealed message. */

@@ -164,6 +164,7 @@ public final class ConsumerIndex {
       }
       from = to + 1;
     }
+    probe.release();
     while (!reached.isEmpty()) {
       found(reached.remove().ending);
     }

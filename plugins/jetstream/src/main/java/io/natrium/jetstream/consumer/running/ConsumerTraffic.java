@@ -29,12 +29,14 @@ public final class ConsumerTraffic {
 
   private final StreamConsumers consumers;
   private final Outlet outlet;
-  private final ConsumerAddress address = new ConsumerAddress();
+  private final ConsumerAddress address;
 
   /** The reply subjects of pull requests during a transfer of leadership, else null. */
   private @Nullable List<byte[]> parked;
 
-  public ConsumerTraffic(StreamConsumers consumers, Outlet outlet) {
+  /** The address is that of the shard, since it keeps the last message that it has read. */
+  public ConsumerTraffic(StreamConsumers consumers, Outlet outlet, ConsumerAddress address) {
+    this.address = address;
     this.consumers = consumers;
     this.outlet = outlet;
   }

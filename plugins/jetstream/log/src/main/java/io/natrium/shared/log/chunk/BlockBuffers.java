@@ -26,9 +26,12 @@ final class BlockBuffers {
     return buffer.position(0);
   }
 
-  /** Keeps a buffer that its writer no longer uses, if there is room. */
+  /**
+   * Keeps a buffer that its writer no longer uses, if there is room. One of a large message may
+   * take a quarter of that at most.
+   */
   void give(Bytes buffer) {
-    if (bytes + buffer.array().length <= maxBytes) {
+    if (bytes + buffer.array().length <= maxBytes && buffer.array().length <= maxBytes / 4) {
       bytes += buffer.array().length;
       free.push(buffer);
     }

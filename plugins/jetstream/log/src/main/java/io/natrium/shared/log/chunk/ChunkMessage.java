@@ -4,6 +4,8 @@ import io.natrium.spi.session.Message;
 
 /** A flyweight for a message of a chunk. Belongs to one thread. */
 public final class ChunkMessage {
+  private static final byte[] NONE = {};
+
   final Bytes cursor = new Bytes();
   private final Message message = new Message();
   long sequence;
@@ -28,5 +30,11 @@ public final class ChunkMessage {
   /** Subject, headers and payload, borrowed from the block. */
   public Message message() {
     return message;
+  }
+
+  /** Lets go of the block, which its cache may give up. */
+  public void release() {
+    cursor.wrap(NONE, 0);
+    message.wrap(NONE);
   }
 }

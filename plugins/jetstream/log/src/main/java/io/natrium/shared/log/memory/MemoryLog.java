@@ -223,6 +223,7 @@ public final class MemoryLog implements RecordLog {
       }
     }
     spare = positions;
+    applied.release();
     applier.applied();
   }
 

@@ -230,8 +230,11 @@ final class ChunkReads {
       throw new CorruptRecordException("A block of the file " + chunk.file + " is damaged");
     }
     cache.copyOut(into.of(chunk.stream(), found).message());
-    if (block.isInOrder && found.message().payloadLength() >= BLOCK_BYTES) {
-      dropBehind(block);
+    if (found.message().payloadLength() >= BLOCK_BYTES) {
+      found.release();
+      if (block.isInOrder) {
+        dropBehind(block);
+      }
     }
   }
 

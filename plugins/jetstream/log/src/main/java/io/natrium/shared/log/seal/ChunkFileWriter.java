@@ -166,6 +166,9 @@ public final class ChunkFileWriter {
       to = outputs.computeIfAbsent(message.stream(), StreamOutput::new);
       recent = to;
     }
+    if (message.message().payloadLength() >= maxWaiting / 2) {
+      to.goDirect(); // at once, or the pages would grow to hold it
+    }
     int length = to.add(message, encoding, from);
     hasLargeBuffers |= length > 4 * PAGE;
     to.added += length;

@@ -63,6 +63,8 @@ public final class StoredBatches {
       if (waiting < 0) {
         throw StoreError.violation("more was applied than added");
       }
+      record.release(); // the pool may give the batch up
+      enveloped.release();
       applier.applied();
     } catch (RuntimeException e) {
       throw new ApplyError("a batch of the journal", e);
