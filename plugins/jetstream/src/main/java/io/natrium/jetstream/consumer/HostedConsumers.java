@@ -7,6 +7,7 @@ import io.natrium.jetstream.consumer.delivery.ConsumerContext;
 import io.natrium.jetstream.consumer.filter.ConsumerIndex;
 import io.natrium.jetstream.consumer.protocol.AckForm;
 import io.natrium.jetstream.consumer.protocol.AddedHeader;
+import io.natrium.jetstream.consumer.protocol.ConsumerAddress;
 import io.natrium.jetstream.consumer.protocol.DomainMark;
 import io.natrium.jetstream.consumer.protocol.Status;
 import io.natrium.jetstream.consumer.receiver.HeldSends;
@@ -57,7 +58,8 @@ public final class HostedConsumers implements ShardConsumers {
   private final ConsumerLog log;
   private final HeldSends.Pool heldSends;
   private final Record record = new Record();
-  private final AddedHeader added = new AddedHeader();
+  private final AddedHeader added;
+  private final ConsumerAddress address = new ConsumerAddress();
   private final Map<Long, Hosted> streams = new ConcurrentHashMap<>();
   private final Map<String, AccountOutlet> accounts = new HashMap<>();
   private final Map<Long, ReplicatedConsumers> replicas = new ConcurrentHashMap<>();
@@ -84,6 +86,7 @@ public final class HostedConsumers implements ShardConsumers {
       String domain,
       BiFunction<String, String, AckForm> ackForms) {
     this.shard = shard;
+    added = new AddedHeader(shard.buffers().delivered);
     this.accountStreams = accountStreams;
     this.directory = directory;
     this.domain = domain;
@@ -129,7 +132,7 @@ public final class HostedConsumers implements ShardConsumers {
         .durableListener()
         .ifPresent(listener -> host.onDurableChange(() -> listener.accept(stream.account(), name)));
     host.orderObstacle(() -> directory.orderObstacle(stream.account(), name));
-    ConsumerTraffic traffic = new ConsumerTraffic(consumers, outlet);
+    ConsumerTraffic traffic = new ConsumerTraffic(consumers, outlet, address);
     streams.put(
         number,
         new Hosted(

@@ -114,7 +114,14 @@ final class Subscriptions implements StreamTable.Listener {
     StorageUsage usage = accounts.apply(state.account()).bytes();
     Stream stream =
         new Stream(
-            number, state, shard.log(), usage, batches, options.get().domain(), shard.clock());
+            number,
+            state,
+            shard.log(),
+            usage,
+            batches,
+            options.get().domain(),
+            shard.clock(),
+            shard.buffers());
     stream.scheduleEnds().gate(() -> allows(stream, Feature.SCHEDULE_ENDS));
     stream.messages().timeline().gate(() -> allows(stream, Feature.CLOCK_STEPS));
     return stream;
@@ -225,6 +232,7 @@ final class Subscriptions implements StreamTable.Listener {
     shard.sources().removed(stream.copying());
     accounts.apply(stream.account()).remove(stream);
     shard.queues().remove(stream);
+    shard.buffers().transforms.clear();
     Interest interest = interests.remove(stream);
     if (interest != null) {
       interest.bySubject().values().forEach(each -> stream.outbox().client().drain(each));

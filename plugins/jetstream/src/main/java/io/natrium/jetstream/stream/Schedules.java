@@ -295,6 +295,9 @@ final class Schedules {
         fire(sequence, time, now);
       }
     }
+    headers.release();
+    record.release();
+    publishing.check().release();
     return waiter.isWaiting() ? Stream.NEVER : Math.max(now + 1, clock.timeOf(queue.due()));
   }
 
@@ -401,6 +404,7 @@ final class Schedules {
     }
     lines.end();
     byte[] block = Arrays.copyOf(lines.bytes(), lines.length());
+    lines.release();
     return Message.of(target, null, block, content.payload());
   }
 

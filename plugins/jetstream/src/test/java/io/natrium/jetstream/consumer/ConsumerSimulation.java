@@ -16,6 +16,7 @@ import io.natrium.jetstream.consumer.delivery.SimpleStream;
 import io.natrium.jetstream.consumer.filter.ConsumerIndex;
 import io.natrium.jetstream.consumer.info.ConsumerEvents;
 import io.natrium.jetstream.consumer.protocol.AddedHeader;
+import io.natrium.jetstream.consumer.protocol.ConsumerAddress;
 import io.natrium.jetstream.consumer.protocol.DomainMark;
 import io.natrium.jetstream.consumer.protocol.Outlet;
 import io.natrium.jetstream.consumer.running.ConsumerHost;
@@ -30,6 +31,7 @@ import io.natrium.jetstream.consumer.state.ConsumerState;
 import io.natrium.jetstream.consumer.state.PendingMessages;
 import io.natrium.jetstream.consumer.state.StartSearches;
 import io.natrium.jetstream.ingest.HeapBudget;
+import io.natrium.jetstream.ingest.ScratchBuffer;
 import io.natrium.jetstream.time.TestTime;
 import io.natrium.jetstream.work.WorkMeter;
 import io.natrium.shared.log.Record;
@@ -114,7 +116,7 @@ final class ConsumerSimulation implements Outlet, ConsumerEvents {
             () -> DomainMark.NONE,
             1 << 20,
             new Record(),
-            new AddedHeader(),
+            new AddedHeader(new ScratchBuffer()),
             new HeapBudget(MemoryBudget.of(64 << 20)),
             clock);
     StreamConfig config =
@@ -122,7 +124,7 @@ final class ConsumerSimulation implements Outlet, ConsumerEvents {
     consumers =
         new StreamConsumers(
             new ConsumerHost(config, 7, context, schedule, writer), index, kept, () -> {});
-    traffic = new ConsumerTraffic(consumers, this);
+    traffic = new ConsumerTraffic(consumers, this, new ConsumerAddress());
     found.give(consumers, now);
   }
 

@@ -17,6 +17,7 @@ import io.natrium.jetstream.consumer.delivery.SimpleStream;
 import io.natrium.jetstream.consumer.filter.ConsumerIndex;
 import io.natrium.jetstream.consumer.info.ConsumerEvents;
 import io.natrium.jetstream.consumer.protocol.AddedHeader;
+import io.natrium.jetstream.consumer.protocol.ConsumerAddress;
 import io.natrium.jetstream.consumer.protocol.DomainMark;
 import io.natrium.jetstream.consumer.protocol.Inboxes;
 import io.natrium.jetstream.consumer.protocol.Outlet;
@@ -32,6 +33,7 @@ import io.natrium.jetstream.consumer.state.ConsumerSnapshot;
 import io.natrium.jetstream.consumer.state.PendingMessages;
 import io.natrium.jetstream.consumer.state.StartSearches;
 import io.natrium.jetstream.ingest.HeapBudget;
+import io.natrium.jetstream.ingest.ScratchBuffer;
 import io.natrium.jetstream.time.TestTime;
 import io.natrium.jetstream.work.WorkMeter;
 import io.natrium.shared.log.Record;
@@ -149,7 +151,7 @@ final class KeyOrderSimulation implements Outlet, ConsumerEvents {
             () -> DomainMark.NONE,
             1 << 20,
             new Record(),
-            new AddedHeader(),
+            new AddedHeader(new ScratchBuffer()),
             new HeapBudget(MemoryBudget.of(64 << 20)),
             clock);
     StreamConfig config =
@@ -157,7 +159,7 @@ final class KeyOrderSimulation implements Outlet, ConsumerEvents {
     consumers =
         new StreamConsumers(
             new ConsumerHost(config, 7, context, schedule, writer), index, kept, () -> {});
-    traffic = new ConsumerTraffic(consumers, this);
+    traffic = new ConsumerTraffic(consumers, this, new ConsumerAddress());
   }
 
   private Consumer consumer() {

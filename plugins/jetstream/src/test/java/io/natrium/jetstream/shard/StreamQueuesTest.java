@@ -30,7 +30,11 @@ class StreamQueuesTest {
 
   private final WorkMeter work = new WorkMeter();
   private final StreamQueues queues =
-      new StreamQueues(LIMITS, CountedHeap.STREAM_QUEUES.meter(MemoryBudget.of(1 << 30)), work);
+      new StreamQueues(
+          LIMITS,
+          CountedHeap.STREAM_QUEUES.meter(MemoryBudget.of(1 << 30)),
+          LIMITS.spareParcels(MemoryBudget.of(1 << 30)),
+          work);
   private final List<Writer> writers = new ArrayList<>();
   private final List<String> passed = new ArrayList<>();
   private boolean isThrottled;
