@@ -39,11 +39,12 @@ def unsized(data):
 
 
 class Mqtt:
-    """One connection of MQTT 3.1, 3.1.1 (version 4) or 5. .code is that of CONNACK, None if none came."""
+    """One connection of MQTT 3.1, 3.1.1 (version 4) or 5. .code is that of CONNACK, None if none came. wrap puts TLS or WebSocket around the socket."""
 
-    def __init__(self, port, name="", *, version=4, clean=True, user=None, password=None, will=None, keep=0, patience=15, acks=True):
+    def __init__(self, port, name="", *, version=4, clean=True, user=None, password=None, will=None, keep=0, patience=15, acks=True, wrap=None):
         self.sock = socket.create_connection(("127.0.0.1", port), timeout=patience)
         self.sock.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+        self.sock = wrap(self.sock) if wrap else self.sock
         self.five, self.patience, self.acks = version == 5, patience, acks
         self.buffer, self.inbox, self.id, self.closed, self.reason = b"", [], 0, False, None
         flags, rest = clean << 1, text(name)

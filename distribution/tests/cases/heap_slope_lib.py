@@ -1,0 +1,126 @@
+"""Measures what a server holds and does not count, and how that grows with the number of instances. Not a case."""
+
+import collections
+import json
+import os
+import re
+import subprocess
+import time
+
+from framing_lib import payload
+from heap_peers_lib import Nats
+from peer import check, note
+from rig import http_text
+
+LIMIT = 2048
+SIZES = SMALL, MEDIUM, LARGE = 100, 60_000, (1 << 20) - 1000  # the last leaves room in max_payload for headers
+UPKEEP = 5  # seconds between two passes of the server over its idle caches
+# What zlib holds outside the heap for each of these objects.
+NATIVE = {"java.util.zip.Deflater": 256 << 10, "java.util.zip.Inflater": 40 << 10}
+# A complete collection may otherwise leave dead objects in place, and the histogram shows them as arrays.
+JAVA_OPTIONS = "-XX:+UseSerialGC -XX:MarkSweepDeadRatio=0 -XX:MarkSweepAlwaysCompactCount=1 -XX:TieredStopAtLevel=1"
+
+
+def varz(port):
+    return json.loads(http_text(port, "/varz"))
+
+
+def direct(port):
+    return varz(port)["resources"]["memory"]["buffers_used"]
+
+
+class Census:
+    """The live objects of a server, and what its budget counts."""
+
+    def __init__(self, server, port):
+        pid = server.process.pid
+        beside = os.path.join(os.path.dirname(os.path.realpath(f"/proc/{pid}/exe")), "jcmd")
+        words = [beside if os.path.exists(beside) else "jcmd", "-J-XX:TieredStopAtLevel=1", "-J-XX:+UseSerialGC", str(pid), "GC.class_histogram"]
+        for _ in range(3):  # the two figures must be of one moment, and an upkeep may come between them
+            before = varz(port)["memory_budget"]["used"]
+            histogram = subprocess.run(words, capture_output=True, text=True, timeout=120, check=True).stdout
+            figures = varz(port)
+            if abs(figures["memory_budget"]["used"] - before) < 16 << 10:
+                break
+        self.bytes, self.objects = collections.Counter(), collections.Counter()
+        for count, size, name in re.findall(r"(?m)^ *\d+: +(\d+) +(\d+) +(\S+)", histogram):
+            self.bytes[name] += int(size) + int(count) * NATIVE.get(name, 0)
+            self.objects[name] += int(count)
+        assert self.bytes, histogram
+        self.live, self.counted = sum(self.bytes.values()), figures["memory_budget"]["used"]
+        self.shares = collections.Counter({name: share["used"] for name, share in figures["memory_budget"]["shares"].items()})
+        self.direct = figures["resources"]["memory"]["buffers_used"]
+
+    def uncounted_since(self, former):
+        return self.live - former.live - (self.counted - former.counted)
+
+    def show_growth(self, former, count):
+        """Arrays take most bytes, but only the server's own classes tell who holds them."""
+        grown = (self.bytes - former.bytes).most_common()
+        own = [each for each in grown[6:] if "natrium" in each[0] and self.objects[each[0]] - former.objects[each[0]] >= count / 2]
+        for name, size in grown[:6] + own[:14]:
+            print(f"       {size // count:9} bytes in {(self.objects[name] - former.objects[name]) / count:7.1f} of {name}", flush=True)
+
+
+class Slope:
+    """Compares each scenario with the state that the one before has left, so that one histogram serves for two."""
+
+    def __init__(self, site, count, patience):
+        self.site, self.count, self.patience = site, count, patience
+        self.levellers = [Nats(site.server.port, "plain", secure=site.secure).listen(f"level.{n}") for n in range(site.processors)]
+
+    def level(self):
+        """A loop may keep buffers of its own. The same last messages on each loop make them the same in each census."""
+        for n, client in enumerate(self.levellers):
+            for size in (LARGE, MEDIUM, SMALL):
+                client.publish([f"level.{n}"], payload(size), "level", ["Level: 1"])
+                client.expect(1, payload(size))
+
+    def census(self):
+        return Census(self.site.server, self.site.http)
+
+    def settled(self, look, is_right):
+        """Looks again after each upkeep, until the result is right or the patience is at its end."""
+        end = time.monotonic() + self.patience
+        while not is_right(seen := look()) and time.monotonic() < end:
+            time.sleep(min(UPKEEP / 2, self.patience))
+        return seen
+
+    def run(self, scenarios):
+        count = self.count
+        for scenario in scenarios:
+            scenario.grow(range(count))
+        self.level()
+        # What the server gives back later must not be in the first census, or it would hide as much growth.
+        time.sleep(min(2 * UPKEEP + 1, self.patience))
+        first = last = self.census()
+        added, buffers = [], {}
+        for scenario in scenarios:
+            before = last
+            added.append(scenario.grow(range(count, 2 * count)))
+            self.level()
+            last = self.settled(self.census, lambda now, before=before: now.uncounted_since(before) <= LIMIT * count)
+            uncounted, counted = last.uncounted_since(before) // count, (last.counted - before.counted) // count
+            if not check(f"{scenario.name}: bytes for each instance", uncounted <= LIMIT, f"{uncounted} uncounted, {counted} counted"):
+                last.show_growth(before, count)
+            buffers[scenario.name] = (last.direct - before.direct) // count
+        # Blocks wait in their pool for two upkeeps. To wait for that once, all scenarios together get the limit of one.
+        grown = self.settled(lambda: direct(self.site.http) - first.direct, lambda grown: grown <= LIMIT * count) // count
+        if not check(f"{self.site.name}: bytes of direct memory for one instance of each", grown <= LIMIT, grown):
+            note("after each scenario", buffers)
+        for scenario, instances in zip(scenarios, added):
+            scenario.shrink(instances)
+        self.level()
+        self.check_return(first, count * len(scenarios))
+
+    def check_return(self, first, count):
+        def is_counted_back(now):
+            return now.counted - first.counted <= LIMIT * self.count
+
+        def is_freed(now):
+            return now.uncounted_since(first) <= LIMIT * count
+
+        last = self.settled(self.census, lambda now: is_counted_back(now) and is_freed(now))
+        check(f"{self.site.name}: deleting gives back what was counted", is_counted_back(last), dict(last.shares - first.shares))
+        if not check(f"{self.site.name}: uncounted bytes that stay of a deleted instance", is_freed(last), last.uncounted_since(first) // count):
+            last.show_growth(first, count)
