@@ -2,6 +2,7 @@
 
 import base64
 import json
+import os
 import socket
 import struct
 import time
@@ -18,6 +19,8 @@ PATIENCE = 40
 
 class Nats(Connection):
     """A client whose password is p. It answers no PING, so the server must allow many. wrap comes before INFO, and secure after it."""
+
+    inbox = ""
 
     def __init__(self, port, user, *, wrap=None, secure=None):
         super().__init__(port, timeout=PATIENCE)
@@ -56,9 +59,11 @@ class Nats(Connection):
             assert isinstance(frame, Delivery) or not frame.startswith("-ERR"), frame
 
     def request(self, subject, data=b"", headers=()):
-        """The client must listen to "answer"."""
-        self.publish([subject], data, "answer", headers)
-        while (message := self.message()).subject != "answer" and message.sid != "answer":
+        if not self.inbox:
+            self.inbox = "_INBOX." + os.urandom(6).hex()
+            self.listen(self.inbox)
+        self.publish([subject], data, self.inbox, headers)
+        while (message := self.message()).sid != self.inbox:
             pass
         return message
 

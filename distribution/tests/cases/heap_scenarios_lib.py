@@ -69,6 +69,7 @@ class Site:
         self.name, self.processors, self.accounts, self.remotes = name, processors, {}, {}
         self.http, self.websocket, self.mqtt, self.leaf, self.route, self.other, self.gateway, self.api = (port() for _ in range(8))
         self.keys, self.secure, self.servers = tempfile.mkdtemp(), None, []
+        self.has_jetstream = "jetstream" in SITES[name]
         if name == "tls":
             certificates(self.keys)
             context = ssl.create_default_context(cafile=self.keys + "/ca.crt")
@@ -78,7 +79,7 @@ class Site:
 
     def config(self, **changed):
         values = {**vars(self), "remotes": "\n".join(self.remotes.values()), **changed}
-        values["jetstream"] = "jetstream: " + ("enabled" if "jetstream" in SITES[self.name] else "disabled")
+        values["jetstream"] = "jetstream: " + ("enabled" if self.has_jetstream else "disabled")
         return (COMMON + SITES[self.name]) % values + "accounts {" + ACCOUNTS % values + "\n".join(self.accounts.values()) + "\n}\n"
 
     def start(self, processors, **changed):
@@ -91,6 +92,8 @@ class Site:
         self.server = self.start(self.processors)
         if self.name == "replicas":
             self.start(2, name="other", http=port(), route=self.other, other=self.route)
+            js, probe = self.client("plain"), json.dumps({"name": "PROBE", "num_replicas": 2}).encode()
+            until(lambda: b'"config"' in js.request("$JS.API.STREAM.CREATE.PROBE", probe).data, True, PATIENCE)
         return self
 
     def __exit__(self, *_):
@@ -301,7 +304,7 @@ class Accounts(Scenario):
         return super().open_all(numbers)
 
     def open(self, n):
-        return self.site.client(f"{self.name}{n}").listen("answer")
+        return self.site.client(f"{self.name}{n}")
 
     def use(self, n, client):
         """The client stays, because the end of its subscriptions would empty the account's caches."""
@@ -345,10 +348,7 @@ class Streams(Scenario):
         self.extra, self.keep, self.headers = extra, keep, headers
 
     def prepare(self):
-        self.js = self.site.client("plain").listen("answer")
-        if self.site.name == "replicas":
-            probe = json.dumps({"name": "PROBE", "num_replicas": 2}).encode()
-            assert until(lambda: b'"config"' in self.js.request("$JS.API.STREAM.CREATE.PROBE", probe).data, True, PATIENCE), "no meta leader"
+        self.js = self.site.client("plain")
 
     def settings(self, name):
         return json.loads(json.dumps(self.options).replace("NAME", name))
@@ -434,7 +434,7 @@ class Consumers(Readers):
 
     def prepare(self):
         super().prepare()
-        self.reader = self.site.client("plain").listen(f"to.{self.name}.>").listen("answer")
+        self.reader = self.site.client("plain").listen(f"to.{self.name}.>")
 
     def open(self, n):
         name = f"c{n}"
@@ -453,8 +453,8 @@ class Consumers(Readers):
                     acks.append(reply)
                 elif reply:  # flow control
                     self.reader.publish([reply], b"")
-            self.reader.publish(acks[1:], b"+ACK")
-            self.reader.request(acks[0], self.ack)
+            self.js.publish(acks[1:], b"+ACK")
+            self.js.request(acks[0], self.ack)
 
     def delete(self, _, name):
         self.js.api(f"CONSUMER.DELETE.{self.name}.{name}")

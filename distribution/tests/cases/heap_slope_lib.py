@@ -8,7 +8,6 @@ import subprocess
 import time
 
 from framing_lib import payload
-from heap_peers_lib import Nats
 from peer import check, note
 from rig import http_text
 
@@ -67,14 +66,22 @@ class Slope:
 
     def __init__(self, site, count, patience):
         self.site, self.count, self.patience = site, count, patience
-        self.levellers = [Nats(site.server.port, "plain", secure=site.secure).listen(f"level.{n}") for n in range(site.processors)]
+        self.levellers = [site.client("plain").listen(f"level.{n}") for n in range(site.processors)]
+        self.streams = [f"LEVEL{n}" for n in range(site.processors + 1) if site.has_jetstream]
+        for n, name in enumerate(self.streams):
+            self.levellers[0].api(f"STREAM.CREATE.{name}", name=name, storage="memory" if n else "file", allow_direct=True)
 
     def level(self):
-        """A loop may keep buffers of its own. The same last messages on each loop make them the same in each census."""
+        """A loop or shard may keep buffers of its own. The same last messages on each make them the same in each census."""
         for n, client in enumerate(self.levellers):
             for size in (LARGE, MEDIUM, SMALL):
                 client.publish([f"level.{n}"], payload(size), "level", ["Level: 1"])
                 client.expect(1, payload(size))
+        for name in self.streams:
+            for size in (LARGE, MEDIUM, SMALL):
+                stored = self.levellers[0].ask(name, payload(size), ["Level: 1"])
+                self.levellers[0].request(f"$JS.API.DIRECT.GET.{name}", b'{"seq":%d}' % stored["seq"])
+            self.levellers[0].api(f"STREAM.PURGE.{name}")
 
     def census(self):
         return Census(self.site.server, self.site.http)
@@ -103,6 +110,8 @@ class Slope:
             uncounted, counted = last.uncounted_since(before) // count, (last.counted - before.counted) // count
             if not check(f"{scenario.name}: bytes for each instance", uncounted <= LIMIT, f"{uncounted} uncounted, {counted} counted"):
                 last.show_growth(before, count)
+            elif last.live < before.live:
+                note("the heap has shrunk, which may hide growth; run this scenario alone", (last.live - before.live) // count)
             buffers[scenario.name] = (last.direct - before.direct) // count
         # Blocks wait in their pool for two upkeeps. To wait for that once, all scenarios together get the limit of one.
         grown = self.settled(lambda: direct(self.site.http) - first.direct, lambda grown: grown <= LIMIT * count) // count
