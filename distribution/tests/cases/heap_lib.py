@@ -1,17 +1,50 @@
 """What the cases heap_* share: servers with a small heap, and clients that flood them. Not a case."""
 
+import contextlib
 import os
+import resource
 import socket
 import threading
 import time
 
 from cluster_lib import Cluster, problem
-from peer import check
+from peer import Client, Server, check
+from platform_lib import Limit
 
 
 def small_heap(megabytes):
     """Gives the servers that start from now on that heap."""
     os.environ["NATRIUM_JAVA_OPTS"] = f"{os.environ.get('NATRIUM_JAVA_OPTS', '')} -Xmx{megabytes}m"
+
+
+def container(mib, processors):
+    """Gives the servers that start from now on that memory limit, and announces so many processors."""
+    Limit(mib)
+    os.environ["NATRIUM_JAVA_OPTS"] = f"{os.environ.get('NATRIUM_JAVA_OPTS', '')} -XX:ActiveProcessorCount={processors}"
+
+
+def many_sockets():
+    """Lets this process open more than the usual 1,024."""
+    most = resource.getrlimit(resource.RLIMIT_NOFILE)[1]
+    resource.setrlimit(resource.RLIMIT_NOFILE, (16000 if most == resource.RLIM_INFINITY else min(16000, most), most))
+
+
+@contextlib.contextmanager
+def outliving(config, what, **options):
+    """A server that must serve the block without an error, and a new client after it."""
+    # The run that makes the class cache would be a second JVM with the same limits.
+    with Server(config, env={"NATRIUM_CACHE": "off"}, **options) as server:
+        trouble = ""
+        try:
+            yield server
+            if not server.wait_for("OutOfMemoryError", 2):
+                Client(server.port, connect=False, timeout=30).close()
+        except (AssertionError, EOFError, OSError) as error:
+            server.wait_for("OutOfMemoryError", 3)
+            trouble = repr(error)[:300]
+        if not server.is_running() or "OutOfMemoryError" in server.log():
+            trouble += " " + server.log().splitlines()[-1][:200]
+        check(what, not trouble, trouble)
 
 
 def single(megabytes):

@@ -112,7 +112,8 @@ def uses(n, subjects):
     """(number of subjects, data, whether with a reply subject and headers). Buffers follow the last message, so that differs by turns."""
     is_full = n % 4 < 2
     last = [(1, payload(MEDIUM), is_full), (1, payload(LARGE), is_full)]
-    return [(1, payload(SMALL), False), (1, payload(SMALL), True), (subjects, payload(8), False), (1, payload(MEDIUM), not is_full), *last[::1 if n % 2 else -1]]
+    first = [(1, payload(SMALL), False), (1, payload(SMALL), True), (subjects, payload(8), False), (1, payload(MEDIUM), not is_full)]
+    return first + last[::1 if n % 2 else -1]
 
 
 def names(prefix, count):

@@ -4,10 +4,10 @@
 # case: gate=release seconds=600 cpu=400 needs=jcmd,openssl part=64 args="--processors 64"
 
 import argparse
-import resource
 import traceback
 
 from edge_lib import complaints
+from heap_lib import many_sockets
 from heap_scenarios_lib import SCENARIOS, SITES, Site
 from heap_slope_lib import UPKEEP, Slope
 from peer import check, done, note
@@ -21,7 +21,7 @@ parser.add_argument("--patience", type=float, default=3 * UPKEEP + 1, help="seco
 given = parser.parse_intermixed_args()
 if unknown := set(given.names) - {*SITES, *(each.name for each in SCENARIOS)}:
     parser.error(f"unknown: {', '.join(unknown)}")
-resource.setrlimit(resource.RLIMIT_NOFILE, (min(16000, resource.getrlimit(resource.RLIMIT_NOFILE)[1]),) * 2)
+many_sockets()
 
 for name in SITES:
     chosen = [each for each in SCENARIOS if name in each.sites and (name in given.names or name == each.sites[0] and each.name in (given.names or [each.name]))]

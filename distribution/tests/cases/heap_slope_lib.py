@@ -101,26 +101,35 @@ class Slope:
         # What the server gives back later must not be in the first census, or it would hide as much growth.
         time.sleep(min(2 * UPKEEP + 1, self.patience))
         first = last = self.census()
-        added, buffers = [], {}
+        buffers = {}
         for scenario in scenarios:
-            before = last
-            added.append(scenario.grow(range(count, 2 * count)))
-            self.level()
-            last = self.settled(self.census, lambda now, before=before: now.uncounted_since(before) <= LIMIT * count)
-            uncounted, counted = last.uncounted_since(before) // count, (last.counted - before.counted) // count
-            if not check(f"{scenario.name}: bytes for each instance", uncounted <= LIMIT, f"{uncounted} uncounted, {counted} counted"):
-                last.show_growth(before, count)
-            elif last.live < before.live:
-                note("the heap has shrunk, which may hide growth; run this scenario alone", (last.live - before.live) // count)
+            before, last = last, self.measure(scenario, last)
             buffers[scenario.name] = (last.direct - before.direct) // count
         # Blocks wait in their pool for two upkeeps. To wait for that once, all scenarios together get the limit of one.
         grown = self.settled(lambda: direct(self.site.http) - first.direct, lambda grown: grown <= LIMIT * count) // count
         if not check(f"{self.site.name}: bytes of direct memory for one instance of each", grown <= LIMIT, grown):
             note("after each scenario", buffers)
-        for scenario, instances in zip(scenarios, added):
-            scenario.shrink(instances)
+        for scenario in scenarios:
+            for instances in scenario.kept[1:]:
+                scenario.shrink(instances)
         self.level()
         self.check_return(first, count * len(scenarios))
+
+    def measure(self, scenario, last):
+        """Adds instances, judges them, and returns the new census."""
+        count = self.count
+        for start in (count, 2 * count):
+            before = last
+            scenario.grow(range(start, start + count))
+            self.level()
+            last = self.settled(self.census, lambda now, before=before: now.uncounted_since(before) <= LIMIT * count)
+            uncounted, counted = last.uncounted_since(before) // count, (last.counted - before.counted) // count
+            if last.live >= before.live or uncounted >= -LIMIT:
+                break
+            note(f"{scenario.name}: others have freed memory, which may hide growth", uncounted)
+        if not check(f"{scenario.name}: bytes for each instance", uncounted <= LIMIT, f"{uncounted} uncounted, {counted} counted"):
+            last.show_growth(before, count)
+        return last
 
     def check_return(self, first, count):
         def is_counted_back(now):
