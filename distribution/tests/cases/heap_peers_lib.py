@@ -192,7 +192,7 @@ class Thing(Device):
     """An MQTT client. With version 5 it uses topic aliases, response topics and user properties."""
 
     def __init__(self, port, name, user, *, qos=0, retain=False, **more):
-        self.qos, self.retain, self.retained = qos, retain, set()
+        self.qos, self.retain = qos, retain
         super().__init__(port, name, user=user, password="p", patience=PATIENCE, **more)
         assert self.code == 0, self.code
 
@@ -206,8 +206,6 @@ class Thing(Device):
             topic = subject.replace(".", "/")
             is_waiting = self.qos == 2 or self.qos == 1 and n == len(subjects) - 1
             assert self.pub(topic, data, self.qos, self.retain, is_waiting, properties + struct.pack("!BH", 0x23, n % 64 + 1)) is not False
-            if self.retain:
-                self.retained.add(topic)
 
     def expect(self, count, data):
         while count:
@@ -219,10 +217,7 @@ class Thing(Device):
         assert self.ping(), "no PINGRESP"
 
     def close(self):
-        for topic in self.retained:
-            self.pub(topic, "", retain=True, wait=False)
-        self.flush()
-        self.send(0xE0)
+        self.send(0xE0, b"\0" + self.properties(b"\x11" + bytes(4)) if self.five else b"")  # the session ends too
         self.sock.close()
 
 

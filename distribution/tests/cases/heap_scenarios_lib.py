@@ -199,6 +199,15 @@ class Peers(Scenario):
         one.flush()
 
 
+class Retainers(Peers):
+    def shrink(self, instances):
+        super().shrink(instances)
+        js = self.site.client("plain")
+        for n in instances:
+            js.api("STREAM.PURGE.$MQTT_rmsgs", filter=f"$MQTT.rmsgs.up.{self.name}{n}.>")
+        js.close()
+
+
 class Remotes(Peers):
     """Leaf connections that the server opens, each to a hub of its own."""
 
@@ -337,7 +346,6 @@ class Accounts(Scenario):
         thing = Thing(self.site.mqtt, name, name, version=5, qos=1, retain=True).listen(f"down.{name}.>")
         exchange(thing, client.listen("up.>"), name, n, self.subjects)
         thing.listen("up.>").expect(1, uses(n, 0)[-1][1])
-        thing.retained.clear()  # they stay
         thing.close()
 
 
@@ -435,10 +443,11 @@ class Consumers(Readers):
 
     def prepare(self):
         super().prepare()
-        self.reader = self.site.client("plain").listen(f"to.{self.name}.>")
+        self.reader = self.site.client("plain")
 
     def open(self, n):
         name = f"c{n}"
+        self.reader.listen(f"to.{self.name}.{name}")
         config = {"durable_name": name, "ack_policy": "explicit", "filter_subject": f"{self.name}.{name}.>", "max_ack_pending": 2000, **self.settings(name)}
         self.js.api(f"CONSUMER.CREATE.{self.name}.{name}", stream_name=self.name, config=config)
         return name
@@ -459,6 +468,7 @@ class Consumers(Readers):
 
     def delete(self, _, name):
         self.js.api(f"CONSUMER.DELETE.{self.name}.{name}")
+        self.reader.send(f"UNSUB to.{self.name}.{name}\r\n")
 
 
 def client(user):
@@ -511,8 +521,8 @@ SCENARIOS = [
     Peers("mqtt3", "mqtt", thing()),
     Peers("mqtt5", "mqtt short", thing("stamped", version=5), "stamped", subjects=200),
     Peers("mqtt3_qos1", "mqtt", thing(qos=1), thing(qos=1), subjects=50),
-    Peers("mqtt5_qos2_session", "mqtt", thing(version=5, qos=2, expiry=1, will=("will", "w" * MEDIUM, 0, False)), thing(version=5, qos=2), subjects=10),
-    Peers("mqtt5_retained", "mqtt", thing(version=5, retain=True), subjects=100),
+    Peers("mqtt5_qos2_session", "mqtt", thing(version=5, qos=2, expiry=3600, will=("will", "w" * MEDIUM, 0, False)), thing(version=5, qos=2), subjects=10),
+    Retainers("mqtt5_retained", "mqtt", thing(version=5, retain=True), subjects=100),
     Peers("mqtt_websocket", "mqtt", lambda site, name: Thing(site.websocket, name, "plain", wrap=lambda sock: WebSocket(sock, "/mqtt")), subjects=200),
 
     Remotes("remote_s2", "leaves", "nats"),
