@@ -167,7 +167,11 @@ public final class MatchResult {
   }
 
   private int weigh() {
-    long bytes = 112 + (keyOffset == 0 ? weigh(key) : 0) + (wires == plain ? 0 : 40) + weigh(plain);
+    long bytes =
+        (plain == NOBODY ? 88 : 108)
+            + (keyOffset == 0 ? weigh(key) : 0)
+            + (wires == plain ? 0 : 40)
+            + weigh(plain);
     for (QueueGroup group : named) {
       for (QueueGroup part = group; part != null; part = part.fallback()) {
         bytes += 96 + weigh(part.members());

@@ -162,7 +162,7 @@ final class Remote {
               new HttpTunnel.Way(tls(false), dialing.firstInfoTimeout(), next, failure),
               url,
               dialing,
-              server.context().executors().memory().spares());
+              server.context().executors().memory());
     }
     if (dialing.proxy().isPresent()) {
       RemoteUrl proxy = dialing.proxy().get();

@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.natrium.leafnode.config.RemoteOptions;
 import io.natrium.leafnode.config.RemoteUrl;
+import io.natrium.spi.memory.HeapMeter;
+import io.natrium.spi.memory.MemoryBudget;
 import io.natrium.spi.memory.SpareArrays;
 import io.natrium.spi.transport.CloseCause;
 import io.natrium.spi.transport.Outbound;
@@ -27,19 +29,25 @@ public final class WebsocketTunnel extends HttpTunnel {
   private static final String GUID = "258EAFA5-E914-47DA-95CA-C5AB0DC85B11";
   private static final String DEFLATE = "permessage-deflate";
 
+  /** What a deflater and an inflater hold outside the heap. */
+  private static final int ZLIB_BYTES = 300 << 10;
+
   private final SecureRandom random = new SecureRandom();
   private final StreamHandler inner;
   private final RemoteUrl url;
   private final RemoteOptions.Dialing dialing;
   private final String key;
   private final SpareArrays spares;
+  private final HeapMeter zlib;
+  private int counted;
   private WebsocketReader reader;
   private WebsocketWriter writer;
 
   public WebsocketTunnel(
-      Way way, RemoteUrl url, RemoteOptions.Dialing dialing, SpareArrays spares) {
+      Way way, RemoteUrl url, RemoteOptions.Dialing dialing, MemoryBudget memory) {
     super(way);
-    this.spares = spares;
+    this.spares = memory.spares();
+    this.zlib = memory.meter("leafnode_zlib", HeapMeter.Kind.LASTING, memory.total());
     byte[] bytes = new byte[16];
     random.nextBytes(bytes);
     this.inner = way.inner();
@@ -74,6 +82,8 @@ public final class WebsocketTunnel extends HttpTunnel {
       throw new IOException("compression negotiation error");
     }
     boolean masks = dialing.masks() || !"true".equals(headers.get("nats-no-masking"));
+    counted = compressed ? ZLIB_BYTES : 0;
+    zlib.add(counted);
     writer = new WebsocketWriter(inner, masks ? random : null, compressed, spares);
     reader = new WebsocketReader(inner, this::control, compressed, spares);
   }
@@ -117,6 +127,7 @@ public final class WebsocketTunnel extends HttpTunnel {
     if (reader != null) {
       reader.end();
       writer.end();
+      zlib.add(-counted);
     }
   }
 }
