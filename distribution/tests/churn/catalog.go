@@ -11,6 +11,8 @@ type kind struct {
 	settings   object
 	bursts     []burst
 	durables   []string
+	// Only with -large.
+	isLinked, isAtLeaf bool
 }
 
 // A tenant is one of a round's accounts.
@@ -59,7 +61,7 @@ func catalog() []kind {
 	simple := []burst{acknowledged, unacknowledged, withIDs}
 	varied := []burst{acknowledged, unacknowledged, withIDs, atomicBatch, fastBatch}
 	one, two := []string{plainConsumer}, []string{plainConsumer, keyedConsumer}
-	return []kind{
+	all := []kind{
 		{name: "FILE", settings: batches, bursts: varied, durables: two},
 		{name: "MIRROR", role: mirror, originName: "FILE"},
 		{name: "MEMORY", settings: with(batches, object{"storage": "memory"}), bursts: varied, durables: one},
@@ -86,6 +88,10 @@ func catalog() []kind {
 			bursts: simple, durables: one},
 		{name: "BYSTANDER", tenant: neighbor, role: bystander, settings: object{"compression": "s2"}, bursts: simple, durables: one},
 	}
+	if hasLargeMessages() {
+		return append(all, linkedKinds()...)
+	}
+	return all
 }
 
 func targetNames() (names []string) {
@@ -117,11 +123,15 @@ func (k kind) config() object {
 	if isSupercluster() {
 		config["placement"] = object{"cluster": east}
 	}
+	origin := object{"name": k.originName}
+	if k.isLinked {
+		origin["external"] = object{"api": "$JS." + domainAt(!k.isAtLeaf) + ".API"}
+	}
 	switch k.role {
 	case mirror: // with a filter, it answers no direct gets for its origin
-		config["mirror"] = object{"name": k.originName, "filter_subject": k.originName + ".k.*"}
+		config["mirror"] = with(origin, object{"filter_subject": k.originName + ".k.*"})
 	case source:
-		config["sources"] = []object{{"name": k.originName}}
+		config["sources"] = []object{origin}
 	default:
 		config["subjects"] = []string{k.name + ".>"}
 	}

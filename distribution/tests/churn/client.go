@@ -1,6 +1,7 @@
 package main
 
 import (
+	"bytes"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -34,6 +35,7 @@ const (
 	codeNoMessage      = 10037
 	codeStreamNotFound = 10059
 	codeStoreFailed    = 10077
+	codeOverloaded     = 10167
 )
 
 var errNoAnswer = errors.New("no answer")
@@ -52,10 +54,11 @@ func isIndefinite(err error) bool {
 // A client is a connection that checks that each request gets exactly one answer.
 type client struct {
 	*nats.Conn
-	verdict  *verdict
-	account  string
-	inbox    string
-	isAtLeaf bool
+	verdict *verdict
+	account string
+	inbox   string
+	// domain is set if JetStream is on the other side of a leaf node's connection.
+	domain string
 
 	lock     sync.Mutex
 	requests []sentRequest
@@ -72,11 +75,19 @@ func dial(v *verdict, s *server, account string) (*client, error) {
 		nats.IgnoreDiscoveredServers(), nats.IgnoreAuthErrorAbort(), nats.MaxReconnects(-1),
 		nats.ReconnectWait(200*time.Millisecond),
 		nats.ReconnectBufSize(-1), // a request that is buffered could take effect at any later time
-		nats.ErrorHandler(func(_ *nats.Conn, _ *nats.Subscription, err error) { v.note("client of %s: %v", account, err) }))
+		nats.ErrorHandler(func(_ *nats.Conn, _ *nats.Subscription, err error) { v.note("client of %s: %v", account, err) }),
+		nats.DisconnectErrHandler(func(_ *nats.Conn, err error) {
+			if err != nil {
+				v.noteClosed("a client of "+account+" at "+s.tag, account, err)
+			}
+		}))
 	if err != nil {
 		return nil, err
 	}
-	c := &client{Conn: connection, verdict: v, account: account, inbox: nats.NewInbox() + ".", isAtLeaf: s == s.deployment.leaf}
+	c := &client{Conn: connection, verdict: v, account: account, inbox: nats.NewInbox() + "."}
+	if s == s.deployment.leaf && isSupercluster() {
+		c.domain = domain()
+	}
 	if _, err := c.Subscribe(c.inbox+"*", c.dispatch); err != nil {
 		c.Close()
 		return nil, err
@@ -93,10 +104,10 @@ func (c *client) send(request *nats.Msg, onAnswer func(*nats.Msg)) error {
 	return c.publishRequest(request)
 }
 
-// publishRequest names the hub's domain where the API needs that.
+// publishRequest names the domain where the API needs that.
 func (c *client) publishRequest(request *nats.Msg) error {
-	if rest, isForAPI := strings.CutPrefix(request.Subject, "$JS.API."); isForAPI && c.isAtLeaf {
-		request.Subject = "$JS." + domain() + ".API." + rest
+	if rest, isForAPI := strings.CutPrefix(request.Subject, "$JS.API."); isForAPI && c.domain != "" {
+		request.Subject = "$JS." + c.domain + ".API." + rest
 	}
 	return c.PublishMsg(request)
 }
@@ -108,7 +119,8 @@ func (c *client) dispatch(answer *nats.Msg) {
 	}
 	c.lock.Lock()
 	request := c.requests[number]
-	c.requests[number].answer = answer
+	// A long round could not keep all large answers.
+	c.requests[number].answer = &nats.Msg{Header: answer.Header, Data: bytes.Clone(answer.Data[:min(len(answer.Data), 200)])}
 	c.lock.Unlock()
 	if first := request.answer; first == nil {
 		request.onAnswer(answer)
@@ -128,6 +140,9 @@ const (
 	toLeader
 )
 
+// mayMissStream says whether the client's server may send a request after a stream's subscription that has just ended elsewhere.
+func (c *client) mayMissStream() bool { return isCluster() || c.domain != "" }
+
 // await takes the next answer. It gives up early on a request that may be lost; for any other, silence is a fault.
 func (c *client) await(subject string, way route, sent instant, answers <-chan *nats.Msg) (*nats.Msg, error) {
 	for waited := time.Duration(0); ; {
@@ -139,7 +154,7 @@ func (c *client) await(subject string, way route, sent instant, answers <-chan *
 		case <-time.After(2 * time.Second):
 			waited += 2 * time.Second
 		}
-		mayBeLost := isCluster() && way == toLeader && !c.verdict.isStrict.Load() || c.verdict.hadOutage(c.account, period{sent, never})
+		mayBeLost := c.mayMissStream() && way == toLeader && !c.verdict.isStrict.Load() || c.verdict.hadOutage(c.account, period{sent, never})
 		if mayBeLost && (way == toLeader || waited >= 6*time.Second) {
 			return nil, errNoAnswer
 		}

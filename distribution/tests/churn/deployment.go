@@ -31,7 +31,7 @@ type deployment struct {
 	servers     []*server
 	idleClients []*nats.Conn
 	authority   authority // only with -logins
-	leaf        *server   // only in a supercluster
+	leaf        *server   // only in a supercluster and with -large
 	wan         rig.Relay
 	// settings replaces the configuration of a server, apart from its cluster block. Only with -workload.
 	settings func(*server) string
@@ -75,6 +75,11 @@ func newDeployment(executable string) (*deployment, error) {
 	}
 	if isSupercluster() {
 		if err := d.joinClusters(); err != nil {
+			return nil, err
+		}
+	}
+	if hasLargeMessages() {
+		if err := errors.Join(d.ports.Assign(&d.servers[0].leafnodes), d.addLeaf()); err != nil {
 			return nil, err
 		}
 	}

@@ -35,6 +35,7 @@ type publish struct {
 	subject  string
 	header   nats.Header
 	padding  int
+	size     int           // of a large payload, in place of the padding
 	lifetime time.Duration // zero if it does not expire
 	batch    []*publish    // its atomic batch
 	twin     *publish      // the other publish with its Nats-Msg-Id
@@ -66,6 +67,9 @@ func (p *publish) has(header string) bool { return p.header.Get(header) != "" }
 func (p *publish) payload() []byte {
 	if p.has(incrementHeader) {
 		return nil
+	}
+	if p.size > 0 {
+		return largePayload(p.id, p.size)
 	}
 	word := strconv.Itoa(p.id) + " "
 	return []byte(strings.Repeat(word, 1+p.padding/len(word)))

@@ -148,6 +148,8 @@ func makePlans() ([]plan, error) {
 		return nil, errors.New("-sample must not be negative")
 	case *seedCount == 0 || *turnCount <= 0 || *operatorCount <= 0 || *patience <= 0:
 		return nil, errors.New("-seeds, -turns, -operators and -patience must be positive")
+	case isGiven("large") && (*largeFor <= 0 || isCluster() || slices.ContainsFunc([]string{"turns", "fleet", "logins", "queues"}, isGiven)):
+		return nil, errors.New("-large needs a positive duration and one server, and excludes -turns, -fleet, -logins and -queues")
 	case *workloadFlag != "":
 		return makeWorkloadPlans()
 	case slices.ContainsFunc(workloadFlags, isGiven):

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"bytes"
 	"errors"
 	"fmt"
 	"strconv"
@@ -19,8 +20,11 @@ type session struct {
 	connectionLock     sync.Mutex
 	subscriber, sensor mqtt.Client
 	generation         int
+	allowance          allowance
 	// deletionEnd is the instant at which a new session worked after an MQTT stream was last deleted.
 	deletionEnd atomic.Int64
+	// replaced is the subscriber's last connection that another one has taken over.
+	replaced atomic.Value
 
 	// The round's historyLock guards the rest.
 	readings []reading
@@ -52,11 +56,26 @@ func (r reading) isAcknowledged() bool {
 	}
 }
 
+func mqttOptions(s *server, account, clientID string) *mqtt.ClientOptions {
+	options := mqtt.NewClientOptions().AddBroker("tcp://" + s.mqtt).SetProtocolVersion(4).SetClientID(clientID).
+		SetUsername(account).SetPassword(account).SetAutoReconnect(false).SetConnectTimeout(*patience).SetWriteTimeout(time.Second)
+	if hasLargeMessages() { // the server may slow a publisher down, and the client must not hang up for that
+		options.SetWriteTimeout(*patience).SetPingTimeout(*patience)
+	}
+	return options
+}
+
+// noteLoss allows the end of a connection that was taken over, or whose stream was deleted.
+func (m *session) noteLoss(c mqtt.Client, reason error) {
+	isDeleted := instant(m.deletionEnd.Load()).age() < mqttTimeout
+	if !isDeleted && c != m.replaced.Load() {
+		m.commands.noteClosed("a client of the MQTT session", m.commands.admin.account, reason)
+	}
+}
+
 func (m *session) dial(clientID string, isClean bool) (mqtt.Client, error) {
-	account := m.commands.admin.account
-	c := mqtt.NewClient(mqtt.NewClientOptions().AddBroker("tcp://" + m.commands.anyServer().mqtt).
-		SetProtocolVersion(4).SetClientID(clientID).SetCleanSession(isClean).SetUsername(account).SetPassword(account).
-		SetAutoReconnect(false).SetConnectTimeout(*patience).SetWriteTimeout(time.Second).SetDefaultPublishHandler(m.receive))
+	c := mqtt.NewClient(mqttOptions(m.commands.anyServer(), m.commands.admin.account, clientID).
+		SetCleanSession(isClean).SetDefaultPublishHandler(m.receive).SetConnectionLostHandler(m.noteLoss))
 	err := awaitToken(c.Connect())
 	m.commands.note("  MQTT connection of %s: %v", clientID, err)
 	return c, err
@@ -78,7 +97,8 @@ func hangUp(c mqtt.Client) {
 func receipt(topic, id string) string { return strings.ReplaceAll(topic, "/", ".") + " " + id }
 
 func (m *session) receive(_ mqtt.Client, message mqtt.Message) {
-	id, _, _ := strings.Cut(string(message.Payload()), " ")
+	word, _, _ := bytes.Cut(message.Payload(), []byte(" "))
+	id := string(word)
 	m.commands.count("mqtt-received", 1)
 	m.commands.record(func() { m.received[receipt(message.Topic(), id)] = true })
 }
@@ -123,9 +143,13 @@ func (m *session) publishReadings() {
 			return
 		}
 	}
+	isLarge := m.allowance.isDue()
 	for _, qos := range []byte{1, 2} {
-		sent := now()
-		token := m.sensor.Publish(readingsTopic, qos, false, strconv.Itoa(len(m.readings)))
+		sent, payload := now(), []byte(strconv.Itoa(len(m.readings)))
+		if isLarge {
+			payload = largePayload(len(m.readings), m.allowance.draw(maxMQTTPayload))
+		}
+		token := m.sensor.Publish(readingsTopic, qos, false, payload)
 		m.commands.record(func() { m.readings = append(m.readings, reading{sent, token}) })
 	}
 }
@@ -172,6 +196,7 @@ func (t turn) resumeSession() error {
 	}
 	m.publishReadings()
 	t.pause()
+	m.replaced.Store(m.subscriber)
 	return m.connectSubscriber()
 }
 

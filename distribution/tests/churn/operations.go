@@ -110,11 +110,17 @@ func availableOperations() []operation {
 			{"server-return", 3, wholeServer, nil, turn.returnRemovedServer},
 		}...)
 	}
+	if hasLargeMessages() {
+		return append(withoutRestarts(all), operation{"plugin-leaf", 2, wholeServer, nil, func(t turn) error { return t.reloadPluginOf(t.leaf) }})
+	}
 	return all
 }
 
 func (o operation) targets(chosen []string) (names []string) {
 	for _, k := range catalog() {
+		if k.isLinked && o.scope == wholeServer { // these expect the stream and its copy on one server
+			continue
+		}
 		if slices.Contains(chosen, k.name) && (o.suits == nil || o.suits(k)) {
 			names = append(names, k.name)
 		}
@@ -145,7 +151,9 @@ func (r *round) operate(operator uint64) {
 	for _, o := range r.plan.operations {
 		lots = append(lots, slices.Repeat([]operation{o}, o.weight)...)
 	}
-	for left := *turnCount; left > 0 && sleep(r.ctx, time.Duration(random.IntN(40))*time.Millisecond); left-- {
+	begin := now()
+	goesOn := func(left int) bool { return begin.age() < *largeFor || !hasLargeMessages() && left > 0 }
+	for left := *turnCount; goesOn(left) && sleep(r.ctx, time.Duration(random.IntN(40))*time.Millisecond); left-- {
 		o := pick(random, lots...)
 		target := r.streamNamed(pick(random, o.targets(r.plan.streams)...))
 		turn{stream: target, choices: rand.New(rand.NewPCG(random.Uint64(), 0))}.take(o)

@@ -114,7 +114,8 @@ func (t turn) overlapSubjects() error {
 				t.fault("%s: an update of the subjects dropped %v", t.name, p)
 				return
 			}
-			if p.reply == wantsNothing && p.outcome == unknown { // the next audit must find it
+			// The next audit must find it, unless large messages may have filled the queue: that drops what it cannot refuse.
+			if p.reply == wantsNothing && p.outcome == unknown && !hasLargeMessages() {
 				p.outcome, p.confirmed = stored, now()
 			}
 		}

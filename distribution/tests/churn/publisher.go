@@ -17,6 +17,7 @@ func (s *stream) publish(next burst) (publishes []*publish) {
 	defer s.sendLock.Unlock()
 	s.record(func() {
 		publishes = next(s, s.random)
+		s.enlarge(publishes)
 		for _, p := range publishes {
 			s.add(p, now())
 		}
@@ -55,6 +56,9 @@ func (s *stream) takeAnswer(p *publish, answer *nats.Msg) {
 	case p.sequence != 0 && (pubAck.Seq != p.sequence || pubAck.Duplicate):
 		s.fault("%s: %v was read, and then got the answer %q", s.name, p, answer.Data)
 	case p.problem != nil:
+		if hasCode(p.problem, codeOverloaded) {
+			s.count("refused-for-overload", 1)
+		}
 		for _, member := range p.unit() {
 			member.outcome = refused
 		}
@@ -129,7 +133,7 @@ func (s *stream) checkAnswers() error {
 	overtaken := never
 	for _, p := range slices.Backward(s.publishes) {
 		inFlight := period{p.sent, overtaken}
-		isUndisturbed := !isCluster() && !s.hadOutage(s.admin.account, inFlight) &&
+		isUndisturbed := !s.load.mayMissStream() && !s.hadOutage(s.admin.account, inFlight) &&
 			!slices.ContainsFunc(s.silences, func(silence *period) bool { return silence.overlaps(inFlight) })
 		switch {
 		case p.outcome == duplicate && (p.twin == nil || !p.twin.mayBeStored()):
@@ -139,6 +143,7 @@ func (s *stream) checkAnswers() error {
 		case s.feedsMQTT(): // the session's subscription suppresses "no responders"
 		case isUndisturbed && p.reply == wantsPubAck && p.answered == never && p.problem == nil:
 			return fmt.Errorf("%v got no answer", p)
+		case hasLargeMessages() && hasCode(p.problem, codeOverloaded):
 		case isUndisturbed && s.role == bystander && p.outcome == refused:
 			return fmt.Errorf("%v was refused without a reason", p)
 		case p.outcome == stored && p.batch == nil:

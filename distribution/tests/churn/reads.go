@@ -141,7 +141,7 @@ func (s *stream) checkRead() {
 		return
 	}
 	all := readKinds()
-	kind, c, sent := all[rand.IntN(len(all))], []*client{s.load, s.admin}[rand.IntN(2)], now()
+	kind, c, sent := all[rand.IntN(len(all))], []*client{s.reader(), s.admin}[rand.IntN(2)], now()
 	sequence, err := kind.read(s, c, known)
 	if err != nil {
 		return

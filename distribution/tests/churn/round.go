@@ -105,7 +105,7 @@ func (r *round) awaitHealth() {
 			return s.checkHealth()
 		})
 	}
-	if isSupercluster() {
+	if r.leaf != nil {
 		r.awaitLinks()
 	}
 	for _, s := range r.streams {
@@ -128,7 +128,7 @@ func (r *round) streamNamed(name string) *stream {
 
 // needs says whether the round has that stream. An origin and its copy come together.
 func (r *round) needs(k kind) bool {
-	return k.role == bystander || slices.ContainsFunc(catalog(), func(other kind) bool {
+	return k.role == bystander || k.isLinked || slices.ContainsFunc(catalog(), func(other kind) bool {
 		isRelated := other.name == k.name || other.name == k.originName || other.originName == k.name
 		return isRelated && slices.Contains(r.plan.streams, other.name)
 	})
@@ -142,8 +142,16 @@ func (r *round) connectStreams() {
 		}
 		s := &stream{round: r, kind: k, history: newHistory(), turnLock: &sync.Mutex{},
 			random: rand.New(rand.NewPCG(r.plan.seed, uint64(*operatorCount+i)))}
-		s.load = r.connect(pick(s.random, r.entrances(k.tenant)...), r.accountName(k.tenant))
-		s.admin = r.connect(pick(s.random, r.servers...), r.accountName(k.tenant))
+		entrance, host := pick(s.random, r.entrances(k.tenant)...), pick(s.random, r.servers...)
+		if k.isAtLeaf {
+			host = r.leaf
+		} else if k.isLinked {
+			entrance = r.leaf
+		}
+		s.load, s.admin = r.connect(entrance, r.accountName(k.tenant)), r.connect(host, r.accountName(k.tenant))
+		if k.isLinked && s.load != nil {
+			s.load.domain = domainAt(k.isAtLeaf)
+		}
 		for _, name := range k.durables {
 			s.consumers = append(s.consumers, newConsumer(s, name))
 		}
@@ -190,6 +198,12 @@ func (r *round) churn() {
 	}
 	if !r.isGuest {
 		publishers = append(publishers, every(pace, r.misdirectAnswers()), every(pace, r.forgeSenders()))
+	}
+	if hasLargeMessages() {
+		r.keepsClients.Store(true)
+		defer r.keepsClients.Store(false)
+		defer inBackground(r.ctx, every(250*time.Millisecond, r.watchProcesses()))()
+		publishers = append(publishers, r.largeTasks()...)
 	}
 	defer r.stragglers.Wait()
 	defer r.startWorkers()()
@@ -272,6 +286,9 @@ func (r *round) deleteStreams() {
 
 func (r *round) verifyLogs() {
 	for _, s := range r.processes() {
+		if hasLargeMessages() && !s.isRunning() {
+			r.fault("%s has exited", s.tag)
+		}
 		if err := s.checkLog(); err != nil {
 			r.fault("the log of %s: %v", s.tag, err)
 		}
@@ -280,7 +297,7 @@ func (r *round) verifyLogs() {
 }
 
 func (r *round) dumpThreadsIfFailed() {
-	inParallel(r.servers, func(s *server) {
+	inParallel(r.processes(), func(s *server) {
 		if r.hasFailed() && s.isRunning() {
 			r.note("thread dump of %s: %v", s.tag, s.dumpThreads())
 		}

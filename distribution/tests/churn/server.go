@@ -63,6 +63,9 @@ const javaOptions = "-Xmx512m -XX:TieredStopAtLevel=1 "
 
 func (s *server) config() []byte {
 	d := s.deployment
+	if s == d.leaf && hasLargeMessages() {
+		return fmt.Appendf(nil, edgeConfig, s.client, s.monitor, s.store(), *fileShards, domainAt(true), s.mqtt)
+	}
 	if s == d.leaf {
 		return fmt.Appendf(nil, leafConfig, s.client, s.monitor)
 	}
@@ -93,6 +96,9 @@ func (s *server) config() []byte {
 	}
 	if isSupercluster() {
 		text = append(text, s.linkConfig()...)
+	}
+	if hasLargeMessages() {
+		text = fmt.Appendf(text, "leafnodes { listen: %s }\n", s.leafnodes)
 	}
 	return text
 }
@@ -143,7 +149,7 @@ func (s *server) launch() error {
 		return err
 	}
 	// With a stream of nats-server in it, each start and plugin reload compares the two stores.
-	if *fleetSize == 0 && *workloadFlag == "" {
+	if *fleetSize == 0 && *workloadFlag == "" && s != d.leaf {
 		if err := os.MkdirAll(d.path(s.name+".store/jetstream/"+idleAccount+"/streams/LEFT"), 0o755); err != nil {
 			return err
 		}
@@ -196,7 +202,7 @@ func (s *server) log() (string, error) {
 var (
 	// The watchdog of the event loops prints stacks on a busy machine.
 	watchdogReport = regexp.MustCompile(`holds thread .*(\n\s+at .*)+`)
-	trouble        = regexp.MustCompile(`(?m)^.*(\n\s+at \S+\(|still holds its classes|\[ERR\].* (java\.lang\.|JetStream|declared|lost|corrupt)).*$`)
+	trouble        = regexp.MustCompile(`(?m)^.*(\n\s+at \S+\(|still holds its classes|OutOfMemoryError|\[ERR\].* (java\.lang\.|JetStream|declared|lost|corrupt)).*$`)
 )
 
 func (s *server) checkLog() error {

@@ -21,9 +21,10 @@ type stream struct {
 	load, admin  *client
 
 	// turnLock is held for an operation and its audit. A stream shares it with its copy.
-	turnLock *sync.Mutex
-	sendLock sync.Mutex
-	random   *rand.Rand
+	turnLock  *sync.Mutex
+	sendLock  sync.Mutex
+	random    *rand.Rand
+	allowance allowance
 	// isInDoubt is set for good when a change has an unknown outcome, because that may take effect at any later time.
 	isInDoubt atomic.Bool
 }
@@ -202,18 +203,26 @@ func (s *stream) apiQueries() []*nats.Msg {
 	}
 }
 
+// reader keeps gets off the leaf node's connection. Their answers can exceed max_payload, which closes it, as in nats-server.
+func (s *stream) reader() *client {
+	if s.isLinked {
+		return s.admin
+	}
+	return s.load
+}
+
 // query reads something. Any answer will do, and the client reports silence.
 func (s *stream) query() {
 	var err error
 	switch queries, choice := s.apiQueries(), rand.IntN(7); choice {
 	case 4:
-		_, _, err = s.load.fetch(apiRequest("DIRECT.GET."+s.name, object{"last_by_subj": s.subject(2)}), 1)
+		_, _, err = s.reader().fetch(apiRequest("DIRECT.GET."+s.name, object{"last_by_subj": s.subject(2)}), 1)
 	case 5:
-		_, _, err = s.load.fetch(apiRequest("DIRECT.GET."+s.name, object{"multi_last": []string{s.subject(2), s.subject(3)}}), 3)
+		_, _, err = s.reader().fetch(apiRequest("DIRECT.GET."+s.name, object{"multi_last": []string{s.subject(2), s.subject(3)}}), 3)
 	case 6:
-		_, _, err = s.load.fetch(apiRequest("DIRECT.GET."+s.name+"."+s.subject(2), nil), 1)
+		_, _, err = s.reader().fetch(apiRequest("DIRECT.GET."+s.name+"."+s.subject(2), nil), 1)
 	default:
-		err = s.load.ask(queries[choice], throughAPI, nil)
+		err = s.reader().ask(queries[choice], throughAPI, nil)
 	}
 	if isIndefinite(err) {
 		s.note("  query of %s: %v", s.name, err)

@@ -37,10 +37,17 @@ func clusterOf(number int) string {
 
 // domain lets the clients of the leaf node reach JetStream.
 func domain() string {
-	if isSupercluster() {
+	if isSupercluster() || hasLargeMessages() {
 		return "hub"
 	}
 	return ""
+}
+
+func domainAt(isLeaf bool) string {
+	if isLeaf {
+		return "edge"
+	}
+	return domain()
 }
 
 func (d *deployment) joinClusters() error {
@@ -52,8 +59,12 @@ func (d *deployment) joinClusters() error {
 			return err
 		}
 	}
+	return d.addLeaf()
+}
+
+func (d *deployment) addLeaf() error {
 	d.leaf = &server{deployment: d, tag: "leaf", name: "leaf"}
-	return d.ports.Assign(&d.leaf.client, &d.leaf.monitor)
+	return d.ports.Assign(&d.leaf.client, &d.leaf.monitor, &d.leaf.mqtt)
 }
 
 // processes are the servers and the leaf node.
@@ -66,7 +77,7 @@ func (d *deployment) processes() []*server {
 
 // entrances are where a tenant's publishers and workers may connect.
 func (d *deployment) entrances(t tenant) []*server {
-	if t == home {
+	if t == home && isSupercluster() {
 		return d.processes()
 	}
 	return d.servers
@@ -92,8 +103,11 @@ func (d *deployment) writeRemotes(account string) error {
 	if d.leaf == nil {
 		return nil
 	}
-	urls := d.addresses(west, func(s *server) string { return fmt.Sprintf(`"nats://%s:%[1]s@%s"`, account, s.leafnodes) })
+	urls := d.addresses(clusterOf(len(d.servers)-1), func(s *server) string { return fmt.Sprintf(`"nats://%s:%[1]s@%s"`, account, s.leafnodes) })
 	content := fmt.Appendf(nil, "leafnodes { remotes: [{account: %s, urls: [%s]}] }\n", account, strings.Join(urls, ", "))
+	if hasLargeMessages() {
+		content = fmt.Appendf(content, edgeAccounts, account)
+	}
 	return os.WriteFile(d.path("remotes.conf"), content, 0o644)
 }
 

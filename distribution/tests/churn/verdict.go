@@ -18,6 +18,8 @@ type verdict struct {
 	diary  io.Writer
 	// isStrict demands one successful answer to each request, even of a cluster.
 	isStrict atomic.Bool
+	// keepsClients makes it a fault that a server closes a connection outside an outage.
+	keepsClients atomic.Bool
 
 	lock    sync.Mutex
 	faults  int
