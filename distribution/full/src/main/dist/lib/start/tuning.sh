@@ -70,6 +70,13 @@ else
   prefer -XX:PerfDataSamplingInterval=5000 -XX:GuaranteedSafepointInterval=30000
 fi
 
+# A small container on a large node sees all its cores. The JVM would take up to 18 compiler threads
+# and glibc an arena for each thread, and each of those keeps the most memory that it has needed.
+if [ -n "$limit" ] && [ "$limit" -lt $((800 * 1048576)) ]; then
+  prefer -XX:CICompilerCount=2
+  case $given in *-Dnatrium.small=true*) ;; *) export MALLOC_ARENA_MAX="${MALLOC_ARENA_MAX:-2}" ;; esac
+fi
+
 # "natrium bundle --small" asks for the savings that are no options of every JDK.
 case $given in
   *-Dnatrium.small=true*)

@@ -13,8 +13,6 @@ public final class Outbox {
 
   private final InternalClient client;
   private final MessagePublisher publisher;
-
-  /** Whether the publisher may have borrowed memory, which also a question makes it do. */
   private boolean isTouched;
 
   public Outbox(InternalClient client) {
@@ -60,19 +58,16 @@ public final class Outbox {
 
   /** Whether anybody is subscribed to a subject. */
   public boolean hasInterest(byte[] subject) {
-    isTouched = true;
     return publisher.hasInterest(subject);
   }
 
   /** Whether anybody is subscribed to a subject in some account. */
   public boolean hasInterest(String account, byte[] subject) {
-    isTouched = true;
     return publisher.hasInterest(account, subject);
   }
 
   /** See {@link MessagePublisher#hasSubscriber}. */
   public boolean hasSubscriber(byte[] subject, byte[] queue) {
-    isTouched = true;
     return publisher.hasSubscriber(subject, queue);
   }
 

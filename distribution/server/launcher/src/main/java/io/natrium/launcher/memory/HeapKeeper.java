@@ -5,6 +5,7 @@ import java.lang.ref.Reference;
 import java.lang.ref.ReferenceQueue;
 import java.lang.ref.WeakReference;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -39,17 +40,24 @@ public final class HeapKeeper {
   private final LongSupplier activity;
   private final LongSupplier used;
   private final Runnable collection;
+  private final BooleanSupplier isNearLimit;
   private long due = System.nanoTime() + INTERVAL_NANOS;
 
   HeapKeeper(long heap, LongSupplier activity, LongSupplier used, Runnable collection) {
-    this(new HeapRule(heap), activity, used, collection);
+    this(new HeapRule(heap), activity, used, collection, ContainerLimit.ofProcess()::isNear);
   }
 
-  HeapKeeper(HeapRule rule, LongSupplier activity, LongSupplier used, Runnable collection) {
+  HeapKeeper(
+      HeapRule rule,
+      LongSupplier activity,
+      LongSupplier used,
+      Runnable collection,
+      BooleanSupplier isNearLimit) {
     this.rule = rule;
     this.activity = activity;
     this.used = used;
     this.collection = collection;
+    this.isNearLimit = isNearLimit;
   }
 
   /** Begins, if the start script wants it ({@code natrium.heap.keeper}). */
@@ -67,7 +75,12 @@ public final class HeapKeeper {
     Runnable work;
     if (mode.equals("concurrent")) {
       work =
-          new HeapKeeper(HeapRule.concurrent(heap), activity, HeapKeeper::usedHeap, System::gc)
+          new HeapKeeper(
+                  HeapRule.concurrent(heap),
+                  activity,
+                  HeapKeeper::usedHeap,
+                  System::gc,
+                  () -> false)
               ::keepPolling;
     } else if (Boolean.parseBoolean(mode)) {
       work = new HeapKeeper(heap, activity, HeapKeeper::usedHeap, fullCollection)::keepLooking;
@@ -156,7 +169,7 @@ public final class HeapKeeper {
 
   void lookAfterCollection() {
     long before = used.getAsLong();
-    if (rule.hasOutgrown(before)) {
+    if (rule.hasOutgrown(before) || (rule.hasGrown(before) && isNearLimit.getAsBoolean())) {
       collect(before);
     }
   }

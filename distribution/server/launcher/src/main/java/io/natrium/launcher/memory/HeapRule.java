@@ -79,6 +79,11 @@ final class HeapRule {
     return used - least >= allowance.applyAsLong(least);
   }
 
+  /** Whether a collection may gain enough for a process that is about to be killed. */
+  boolean hasGrown(long used) {
+    return used - least >= WORTH;
+  }
+
   /** Notes what was left after a collection. */
   void collected(long used) {
     least = used;

@@ -4,12 +4,16 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
 class HeapKeeperTest {
 
@@ -39,6 +43,27 @@ class HeapKeeperTest {
       activity += HeapRule.QUIET - 1;
       keeper.look();
     }
+  }
+
+  @Test
+  void shouldLetLessGarbageGatherNearTheLimitOfAContainer(@TempDir Path folder) throws IOException {
+    Path status = Files.writeString(folder.resolve("status"), "VmRSS:\t  300000 kB\n");
+    ContainerLimit limit = new ContainerLimit("384", status);
+    HeapKeeper inPod =
+        new HeapKeeper(
+            new HeapRule(192 * MIB), () -> 0, () -> used * MIB, this::collect, limit::isNear);
+    inPod.lookAfterCollection();
+    used = 26;
+    inPod.lookAfterCollection();
+    assertEquals(0, collections);
+
+    Files.writeString(status, "VmHWM:\t  1 kB\nVmRSS:\t  330000 kB\n");
+    inPod.lookAfterCollection();
+    used = 25;
+    inPod.lookAfterCollection();
+    assertEquals(1, collections);
+    assertFalse(new ContainerLimit(null, status).isNear());
+    assertFalse(new ContainerLimit("384", folder.resolve("none")).isNear());
   }
 
   @Test
