@@ -45,7 +45,7 @@ public interface InternalClient extends AutoCloseable {
   /**
    * Subscribes. Messages are copied and passed to the sink one after another on the executor.
    * Publishers pause while more than 4 MiB wait; over 64 MiB the newest messages are dropped, which
-   * the log says.
+   * the log says. Both come earlier with a small heap: all such queues share a quarter of it.
    *
    * @param queue queue group, null for none
    * @throws IllegalArgumentException if the subject is not valid

@@ -360,7 +360,7 @@ final class HostedPlugin {
     reason = "";
     PluginThreads threads =
         new PluginThreads(id, loader, meter, environment.spawner(), kernel.memory());
-    PluginPause pause = environment.pauses().of(id, kernel.sessions(), kernel.memory().total());
+    PluginPause pause = environment.pauses().of(id, kernel.sessions(), kernel.memory());
     pause.beforeStart();
     scope = StartScope.of(id, threads, meter, environment.loops(), pause);
     scope.fault().thenRun(() -> environment.faulted().accept(id));

@@ -1,6 +1,7 @@
 package io.natrium.kernel.plugin.pause;
 
 import io.natrium.kernel.interest.MeteredSink;
+import io.natrium.spi.memory.HeapMeter;
 import io.natrium.spi.session.Message;
 import io.natrium.spi.session.Sessions;
 import java.util.ArrayDeque;
@@ -42,7 +43,7 @@ final class HeldMessages {
   private record Held(Slot slot, Message message) {}
 
   private final String plugin;
-  private final long maxBytes;
+  private final HeapMeter heap;
   private final Sessions sessions;
   private final Refusals refusals;
   private final Map<String, Long> bytesByAccount = new HashMap<>();
@@ -52,9 +53,9 @@ final class HeldMessages {
   private long bytes;
   private long overflow;
 
-  HeldMessages(String plugin, long maxBytes, Sessions sessions) {
+  HeldMessages(String plugin, HeapMeter heap, Sessions sessions) {
     this.plugin = plugin;
-    this.maxBytes = maxBytes;
+    this.heap = heap;
     this.sessions = sessions;
     refusals = new Refusals(sessions);
   }
@@ -93,7 +94,8 @@ final class HeldMessages {
       if (state == State.OFF) {
         return false;
       }
-      if (bytesByAccount.getOrDefault(slot.account(), 0L) + size <= maxBytes - bytes) {
+      long room = Math.min(heap.max() - bytes, heap.free());
+      if (bytesByAccount.getOrDefault(slot.account(), 0L) + size <= room) {
         waiting.add(new Held(slot, message.copy()));
         count(slot, size);
         return true;
@@ -123,6 +125,7 @@ final class HeldMessages {
 
   private void count(Slot slot, long more) {
     bytes += more;
+    heap.add(more);
     bytesByAccount.merge(slot.account(), more, Long::sum);
   }
 

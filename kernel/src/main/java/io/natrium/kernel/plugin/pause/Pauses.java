@@ -1,5 +1,7 @@
 package io.natrium.kernel.plugin.pause;
 
+import io.natrium.spi.memory.HeapMeter;
+import io.natrium.spi.memory.MemoryBudget;
 import io.natrium.spi.session.Sessions;
 import java.time.Duration;
 import java.util.Map;
@@ -20,11 +22,12 @@ public final class Pauses implements AutoCloseable {
     timer.setRemoveOnCancelPolicy(true);
   }
 
-  /** The pause of a plugin, in a server with so many bytes of heap. */
-  public PluginPause of(String plugin, Sessions sessions, long heap) {
+  /** The pause of a plugin, in a server with a memory budget. */
+  public PluginPause of(String plugin, Sessions sessions, MemoryBudget memory) {
+    long max = Math.min(MAX_BYTES, memory.total() / 8);
+    HeapMeter heap = memory.meter("plugin_pauses", HeapMeter.Kind.EACH, max);
     return byPlugin.computeIfAbsent(
-        plugin,
-        any -> new PluginPause(plugin, sessions, Math.min(MAX_BYTES, heap / 8), MAX_TIME, timer));
+        plugin, any -> new PluginPause(plugin, sessions, heap, MAX_TIME, timer));
   }
 
   /** Ends the pauses of the plugins that will not come back by themselves. Blocks. */

@@ -3,6 +3,7 @@ package io.natrium.kernel.plugin.pause;
 import io.natrium.kernel.interest.MeteredSink;
 import io.natrium.spi.Registration;
 import io.natrium.spi.account.Accounts;
+import io.natrium.spi.memory.HeapMeter;
 import io.natrium.spi.session.Pause;
 import io.natrium.spi.session.Sessions;
 import java.time.Duration;
@@ -55,13 +56,13 @@ public final class PluginPause implements Pause {
   PluginPause(
       String plugin,
       Sessions sessions,
-      long maxBytes,
+      HeapMeter heap,
       Duration maxTime,
       ScheduledExecutorService timer) {
     this.plugin = plugin;
     this.maxTime = maxTime;
     this.timer = timer;
-    held = new HeldMessages(plugin, maxBytes, sessions);
+    held = new HeldMessages(plugin, heap, sessions);
     subscriptions = new LastingSubscriptions(held);
   }
 

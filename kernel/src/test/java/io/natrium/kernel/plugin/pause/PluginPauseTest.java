@@ -3,6 +3,8 @@ package io.natrium.kernel.plugin.pause;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import io.natrium.spi.memory.HeapMeter;
+import io.natrium.spi.memory.MemoryBudget;
 import java.time.Duration;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -15,7 +17,8 @@ class PluginPauseTest {
   void shouldEndByItselfAtItsLimit() throws Exception {
     ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
     try {
-      PluginPause pause = new PluginPause("slow", null, 0, Duration.ofMillis(20), timer);
+      HeapMeter none = MemoryBudget.of(1 << 20).meter("none", HeapMeter.Kind.EACH, 0);
+      PluginPause pause = new PluginPause("slow", null, none, Duration.ofMillis(20), timer);
       AtomicInteger closed = new AtomicInteger();
       pause.begin();
       pause.keep(closed::incrementAndGet).close();
