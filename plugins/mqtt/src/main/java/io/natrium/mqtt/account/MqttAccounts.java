@@ -46,7 +46,7 @@ public final class MqttAccounts {
   private final Encoders encoders = new Encoders();
   private final WaitingPackets waiting;
   private final AccountHeap shares;
-  private final HeapMeter aliases;
+  private final HeapMeter clients;
   private final AccountDiscovery discovery;
   private volatile boolean draining;
   private final Map<IoLoop, LoopMemory> memories = new ConcurrentHashMap<>();
@@ -64,7 +64,7 @@ public final class MqttAccounts {
     MemoryBudget memory = context.executors().memory();
     long heap = memory.total();
     waiting = new WaitingPackets(memory.meter("mqtt_packets", HeapMeter.Kind.LASTING, heap / 8));
-    aliases = memory.meter("mqtt_aliases", HeapMeter.Kind.LASTING, heap / 4);
+    clients = memory.meter("mqtt_clients", HeapMeter.Kind.LASTING, heap / 4);
     shares = AccountHeap.of(memory);
     String name = context.server().name();
     server =
@@ -97,9 +97,9 @@ public final class MqttAccounts {
     return waiting;
   }
 
-  /** Counts the topics that clients have given numbers to. */
-  public HeapMeter aliases() {
-    return aliases;
+  /** Counts what connected clients have left with the server: wills and topic aliases. */
+  public HeapMeter clientHeap() {
+    return clients;
   }
 
   /**
@@ -107,7 +107,7 @@ public final class MqttAccounts {
    * been promised aliases already.
    */
   public int offeredAliases() {
-    return aliases.used() < aliases.limit() / 2 ? MOST_ALIASES : 0;
+    return clients.used() < clients.limit() / 2 ? MOST_ALIASES : 0;
   }
 
   /** Whether no request may time out, because jetstream reloads or answers what has waited. */

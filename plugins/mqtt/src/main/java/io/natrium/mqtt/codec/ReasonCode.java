@@ -38,7 +38,7 @@ public final class ReasonCode {
       case SUCCESS -> 0;
       case UNSUPPORTED_VERSION -> 1;
       case CLIENT_ID_NOT_VALID -> 2;
-      case SERVER_UNAVAILABLE -> 3;
+      case SERVER_UNAVAILABLE, QUOTA_EXCEEDED -> 3;
       case BAD_USER_OR_PASSWORD -> 4;
       case NOT_AUTHORIZED, BAD_AUTHENTICATION_METHOD -> 5;
       case QOS_NOT_SUPPORTED -> 0x10; // nats-server has a code of its own

@@ -58,6 +58,9 @@ public final class MqttConnection implements StreamHandler, PacketFramer.Packets
 
   private static final int MAX_SHOWN_ID = 128;
 
+  /** A will that takes no more is never refused, since the number of connections bounds them. */
+  private static final int SMALL_WILL_BYTES = 1024;
+
   private final MqttAccounts accounts;
   private final Endpoint endpoint;
   private final PacketFramer framer = new PacketFramer(this);
@@ -78,6 +81,7 @@ public final class MqttConnection implements StreamHandler, PacketFramer.Packets
   private int version;
   private long maxPacket = Long.MAX_VALUE;
   private long heardAt;
+  private long willBytes;
   private int holds;
   private boolean startedTls;
   private boolean paused;
@@ -224,9 +228,23 @@ public final class MqttConnection implements StreamHandler, PacketFramer.Packets
     version = ConnectPacket.version(reader.on(bytes, offset, length));
     ConnectPacket connect = ConnectPacket.read(reader.on(bytes, offset, length));
     maxPacket = connect.properties().maximumPacket();
+    if (connect.will().isPresent()) {
+      count(connect.will().get());
+    }
     login = new Login(this, accounts, connect);
     clientId = login.id();
     login.begin();
+  }
+
+  /** A will is kept twice: as it came, and as the message that its session would publish. */
+  private void count(ConnectPacket.Will will) throws PacketException {
+    long bytes = 2L * (will.topic().length + will.properties().length + will.payload().length);
+    if (bytes > SMALL_WILL_BYTES && bytes > accounts.clientHeap().free()) {
+      throw new PacketException(
+          ReasonCode.QUOTA_EXCEEDED, "the server's memory budget has no room for the will");
+    }
+    accounts.clientHeap().add(bytes);
+    willBytes = bytes;
   }
 
   /** The client has its CONNACK; packets go to it from now on. */
@@ -437,6 +455,8 @@ public final class MqttConnection implements StreamHandler, PacketFramer.Packets
               : cause == CloseCause.LOCAL ? "Closed by the Server" : "Connection Lost");
     } finally {
       framer.clear();
+      accounts.clientHeap().add(-willBytes);
+      willBytes = 0;
       session.ended(cause);
     }
   }

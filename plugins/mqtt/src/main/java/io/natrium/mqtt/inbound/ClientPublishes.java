@@ -79,7 +79,7 @@ public final class ClientPublishes implements LoopPublisher.Listener {
     session = client.connection().session();
     memory = client.accounts().memory(client.connection().loop());
     streams = client.streams();
-    aliases = new TopicAliases(client.accounts().aliases());
+    aliases = new TopicAliases(client.accounts().clientHeap());
     answers = new PublishAnswers(client.wire());
     session.onJudged(
         result -> {

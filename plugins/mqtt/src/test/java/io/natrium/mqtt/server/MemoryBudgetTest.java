@@ -1,19 +1,23 @@
 package io.natrium.mqtt.server;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.natrium.testkit.Await;
 import io.natrium.testkit.MqttPeer;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What happens when the retained topics fill their share of the memory budget. */
+/** What happens when retained topics or wills fill their share of the memory budget. */
 @Timeout(60)
-class RetainedBudgetTest {
+class MemoryBudgetTest {
   /** A stream stores a common prefix once, so the topics fill their share before it does. */
   private static final String PREFIX = "long".repeat(1000) + '/';
 
@@ -49,5 +53,37 @@ class RetainedBudgetTest {
       panel.subscribe(PREFIX + (topics - 1), 0);
       assertTrue(panel.receive().retain());
     }
+  }
+
+  @Test
+  void shouldRefuseLargeWillsUntilOthersHaveLeft(@TempDir Path store) throws IOException {
+    try (MqttServer server = start(store)) {
+      List<MqttPeer> devices = new ArrayList<>();
+      do {
+        devices.add(withWill(server, 60_000));
+      } while (devices.size() < 100 && devices.get(devices.size() - 1).connack().at(1) == 0);
+      try (MqttPeer refused = devices.remove(devices.size() - 1);
+          MqttPeer small = withWill(server, 10)) {
+        assertEquals(QUOTA_EXCEEDED, refused.connack().at(1));
+        assertEquals(0, small.connack().at(1));
+      }
+      for (MqttPeer device : devices) {
+        device.leave();
+        device.close();
+      }
+      Await.until(
+          "there is room again",
+          () ->
+              assertDoesNotThrow(
+                  () -> {
+                    try (MqttPeer device = withWill(server, 60_000)) {
+                      return device.connack().at(1) == 0;
+                    }
+                  }));
+    }
+  }
+
+  private static MqttPeer withWill(MqttServer server, int length) throws IOException {
+    return server.connect(5).will("gone", "w".repeat(length)).open("");
   }
 }
