@@ -1,5 +1,7 @@
 package io.natrium.jetstream.host;
 
+import io.natrium.spi.memory.HeapMeter;
+import io.natrium.spi.memory.MemoryBudget;
 import io.natrium.spi.session.InternalClient;
 import io.natrium.spi.session.Sessions;
 import java.util.ArrayList;
@@ -17,6 +19,10 @@ final class AccountClients {
 
   private static final Logger LOG = LoggerFactory.getLogger(AccountClients.class);
 
+  /** A client with its outbox and its table of subscriptions, beside what the kernel counts. */
+  private static final int CLIENT_BYTES = 4 << 10;
+
+  private final HeapMeter heap;
   private final Sessions sessions;
   private final Predicate<String> isEntitled;
   private final Map<String, List<AccountClient>> byAccount = new HashMap<>();
@@ -29,7 +35,8 @@ final class AccountClients {
    *
    * @param isEntitled whether an account is there and may use JetStream
    */
-  AccountClients(Sessions sessions, Predicate<String> isEntitled) {
+  AccountClients(Sessions sessions, MemoryBudget memory, Predicate<String> isEntitled) {
+    heap = memory.meter("jetstream_accounts", HeapMeter.Kind.LASTING, memory.total() / 8);
     this.sessions = sessions;
     this.isEntitled = isEntitled;
   }
@@ -40,6 +47,7 @@ final class AccountClients {
    */
   synchronized InternalClient open(String account) {
     AccountClient client = new AccountClient();
+    heap.add(CLIENT_BYTES); // never refused: the account may have stored streams
     byAccount.computeIfAbsent(account, name -> new ArrayList<>()).add(client);
     try {
       client.resume(() -> connect(account));

@@ -151,7 +151,8 @@ public final class StreamHost extends ReplicaHost implements HealthCheck {
     this.options = options;
     this.directory = directory;
     clients =
-        new AccountClients(sessions, account -> !isPaused && limits.apply(account).isPresent());
+        new AccountClients(
+            sessions, budget, account -> !isPaused && limits.apply(account).isPresent());
     this.executors = executors;
     heapSize = budget.total();
     this.limits = limits;

@@ -37,6 +37,9 @@ public final class MqttAccounts {
   private static final Logger LOG = LoggerFactory.getLogger(MqttAccounts.class);
   private static final long TICK_MILLIS = 500;
 
+  /** An account with its feeds, requests and subscriptions, beside its streams. */
+  private static final int ACCOUNT_BYTES = 24 << 10;
+
   private final Sessions sessions;
   private final Accounts known;
   private final String server;
@@ -47,6 +50,7 @@ public final class MqttAccounts {
   private final WaitingPackets waiting;
   private final AccountHeap shares;
   private final HeapMeter clients;
+  private final HeapMeter accountHeap;
   private final AccountDiscovery discovery;
   private volatile boolean draining;
   private final Map<IoLoop, LoopMemory> memories = new ConcurrentHashMap<>();
@@ -65,6 +69,7 @@ public final class MqttAccounts {
     long heap = memory.total();
     waiting = new WaitingPackets(memory.meter("mqtt_packets", HeapMeter.Kind.LASTING, heap / 8));
     clients = memory.meter("mqtt_clients", HeapMeter.Kind.LASTING, heap / 4);
+    accountHeap = memory.meter("mqtt_accounts", HeapMeter.Kind.LASTING, heap / 8);
     shares = AccountHeap.of(memory);
     String name = context.server().name();
     server =
@@ -139,6 +144,7 @@ public final class MqttAccounts {
     byName.forEach(
         (name, account) -> {
           if (known.spec(name).isEmpty() && byName.remove(name, account)) {
+            accountHeap.add(-ACCOUNT_BYTES);
             account.abandon();
           }
         });
@@ -245,17 +251,22 @@ public final class MqttAccounts {
 
   /** An account by its name. */
   public MqttAccount of(String name) {
-    return byName.computeIfAbsent(
-        name,
-        first ->
-            new MqttAccount(
-                name,
-                server,
-                new MqttAccount.Clients(
-                    sessions.internal(name, "mqtt"), sessions.onBehalf(name, "mqtt"), false),
-                options,
-                this::isPatient,
-                shares,
-                thread));
+    return byName.computeIfAbsent(name, this::open);
+  }
+
+  /** Never refuses, since the account may have stored sessions. */
+  private MqttAccount open(String name) {
+    MqttAccount account =
+        new MqttAccount(
+            name,
+            server,
+            new MqttAccount.Clients(
+                sessions.internal(name, "mqtt"), sessions.onBehalf(name, "mqtt"), false),
+            options,
+            this::isPatient,
+            shares,
+            thread);
+    accountHeap.add(ACCOUNT_BYTES);
+    return account;
   }
 }
