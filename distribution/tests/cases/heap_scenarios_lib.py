@@ -69,7 +69,7 @@ class Site:
         self.name, self.processors, self.accounts, self.remotes = name, processors, {}, {}
         self.http, self.websocket, self.mqtt, self.leaf, self.route, self.other, self.gateway, self.api = (port() for _ in range(8))
         self.keys, self.secure, self.servers = tempfile.mkdtemp(), None, []
-        self.has_jetstream = "jetstream" in SITES[name]
+        self.has_jetstream, self.is_short = "jetstream" in SITES[name], name == "short"
         if name == "tls":
             certificates(self.keys)
             context = ssl.create_default_context(cafile=self.keys + "/ca.crt")
@@ -124,10 +124,10 @@ class Scenario:
     """A kind of instance. A subclass has open(n) and use(n, instance), and may have prepare() and delete(n, instance)."""
 
     def __init__(self, name, sites, subjects=1000, **options):
-        self.name, self.sites, self.subjects, self.options, self.kept = name, sites.split(), subjects, options, []
+        self.name, self.sites, self.most_subjects, self.options = name, sites.split(), subjects, options
 
     def begin(self, site):
-        self.site = site
+        self.site, self.kept = site, []
         self.prepare()
         return self
 
@@ -138,12 +138,15 @@ class Scenario:
         """Connections that are opened in a row reach all loops."""
         return {n: self.open(n) for n in numbers}
 
-    def grow(self, numbers):
-        instances = self.open_all(numbers)
-        self.kept.append(instances)
+    def grow(self, count, is_brief):
+        """Adds instances and uses each, with only one subject if it is to be brief."""
+        self.subjects, start = 1 if is_brief else self.most_subjects, count * len(self.kept)
+        self.kept.append(self.open_all(range(start, start + count)))
+        self.use_all(self.kept[-1])
+
+    def use_all(self, instances):
         for n, instance in instances.items():
             self.use(n, instance)
-        return instances
 
     def shrink(self, instances):
         for n, instance in instances.items():
@@ -180,12 +183,11 @@ class Peers(Scenario):
         one.listen(f"down.{self.name}{n}.>")
         return one
 
-    def grow(self, numbers):
+    def use_all(self, instances):
         # The partner is there only for the time of the uses, or it would get the messages of other scenarios.
         self.other = (self.site.client(self.partner) if isinstance(self.partner, str) else self.partner(self.site, "partner")).listen("up.>")
-        instances = super().grow(numbers)
+        super().use_all(instances)
         self.other.close()
-        return instances
 
     def open_all(self, numbers):
         instances = super().open_all(numbers)
@@ -212,13 +214,14 @@ class Remotes(Peers):
     """Leaf connections that the server opens, each to a hub of its own."""
 
     def __init__(self, name, sites, scheme):
-        super().__init__(name, sites, self.accept, far=True)
+        super().__init__(name, sites, None, far=True)
         self.scheme, self.listeners = scheme, {}
 
-    def accept(self, _, name):
+    def open(self, n):
+        name = f"{self.name}{n}"
         with self.listeners.pop(name) as listener:
             listener.settimeout(PATIENCE)
-            return Hub(listener, name, websocket=self.scheme == "ws")
+            return Hub(listener, name, websocket=self.scheme == "ws").listen(f"down.{name}.>")
 
     def open_all(self, numbers):
         for name in (f"{self.name}{n}" for n in numbers):
@@ -414,11 +417,10 @@ class Readers(Streams):
         for name in (self.name, self.name + "_dead"):
             self.js.api(f"STREAM.CREATE.{name}", name=name, subjects=[name + ".>"], num_replicas=replicas)
 
-    def grow(self, numbers):
-        instances = super().grow(numbers)
+    def use_all(self, instances):
+        super().use_all(instances)
         for name in (self.name, self.name + "_dead"):
             self.js.api(f"STREAM.PURGE.{name}")
-        return instances
 
 
 class Copies(Readers):

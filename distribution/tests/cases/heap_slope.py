@@ -4,6 +4,7 @@
 # case: gate=release seconds=600 cpu=400 needs=jcmd,openssl part=64 args="--processors 64"
 
 import argparse
+import copy
 import traceback
 
 from edge_lib import complaints
@@ -28,7 +29,7 @@ for name in SITES:
     if chosen:
         with Site(name, given.processors) as site:
             try:
-                Slope(site, max(given.instances, given.processors), given.patience).run([each.begin(site) for each in chosen])
+                Slope(site, max(given.instances, given.processors), given.patience).run([copy.copy(each).begin(site) for each in chosen])
             except (AssertionError, EOFError, OSError):
                 check(f"{name}: the server serves every instance", False, traceback.format_exc())
                 note("its log", complaints(site.server)[-5:])

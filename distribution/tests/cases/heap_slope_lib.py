@@ -14,6 +14,7 @@ from rig import http_text
 LIMIT = 2048
 SIZES = SMALL, MEDIUM, LARGE = 100, 60_000, (1 << 20) - 1000  # the last leaves room in max_payload for headers
 UPKEEP = 5  # seconds between two passes of the server over its idle caches
+MATCHES, SPARES = "match_results", "spare_arrays"  # shares of the budget that the upkeep empties
 # What zlib holds outside the heap for each of these objects.
 NATIVE = {"java.util.zip.Deflater": 256 << 10, "java.util.zip.Inflater": 40 << 10}
 # A complete collection may otherwise leave dead objects in place, and the histogram shows them as arrays.
@@ -48,6 +49,7 @@ class Census:
         assert self.bytes, histogram
         self.live, self.counted = sum(self.bytes.values()), figures["memory_budget"]["used"]
         self.shares = collections.Counter({name: share["used"] for name, share in figures["memory_budget"]["shares"].items()})
+        self.cached = figures["memory_budget"].get("kinds", {}).get("cache", 0)
         self.direct = figures["resources"]["memory"]["buffers_used"]
 
     def uncounted_since(self, former):
@@ -86,59 +88,81 @@ class Slope:
     def census(self):
         return Census(self.site.server, self.site.http)
 
-    def settled(self, look, is_right):
-        """Looks again after each upkeep, until the result is right or the patience is at its end."""
+    def settled(self, look, is_right, pause=UPKEEP / 2):
+        """Looks again until the result is right or the patience is at its end."""
         end = time.monotonic() + self.patience
         while not is_right(seen := look()) and time.monotonic() < end:
-            time.sleep(min(UPKEEP / 2, self.patience))
+            time.sleep(pause)
         return seen
 
+    def await_drop(self, *names):
+        """Waits until the upkeep has emptied these shares."""
+        def held():
+            return sum(share["used"] for name, share in varz(self.site.http)["memory_budget"]["shares"].items() if name in names)
+        self.settled(held, lambda used: used <= LIMIT * self.count, 0.25)
+
+    def rest(self):
+        """When the spare arrays of the levellers are gone, two upkeeps have passed, and the pool of direct memory is trimmed too."""
+        self.await_drop(MATCHES, SPARES)
+
     def run(self, scenarios):
-        count = self.count
+        """Many subjects cost the wait for two upkeeps, so in the short form only the last scenario uses them."""
         for scenario in scenarios:
-            scenario.grow(range(count))
+            scenario.grow(self.count, self.site.is_short)
         self.level()
-        # What the server gives back later must not be in the first census, or it would hide as much growth.
-        time.sleep(min(2 * UPKEEP + 1, self.patience))
+        self.rest()
         first = last = self.census()
-        buffers = {}
         for scenario in scenarios:
-            before, last = last, self.measure(scenario, last)
-            buffers[scenario.name] = (last.direct - before.direct) // count
-        # Blocks wait in their pool for two upkeeps. To wait for that once, all scenarios together get the limit of one.
-        grown = self.settled(lambda: direct(self.site.http) - first.direct, lambda grown: grown <= LIMIT * count) // count
-        if not check(f"{self.site.name}: bytes of direct memory for one instance of each", grown <= LIMIT, grown):
-            note("after each scenario", buffers)
+            last = self.measure(scenario, last, self.site.is_short and scenario is not scenarios[-1])
+        self.check_direct(scenarios, first.direct)
         for scenario in scenarios:
             for instances in scenario.kept[1:]:
                 scenario.shrink(instances)
         self.level()
-        self.check_return(first, count * len(scenarios))
+        self.check_return(first, self.count * len(scenarios))
 
-    def measure(self, scenario, last):
+    def measure(self, scenario, last, is_brief):
         """Adds instances, judges them, and returns the new census."""
         count = self.count
-        for start in (count, 2 * count):
+        for _ in range(2):
             before = last
-            scenario.grow(range(start, start + count))
+            scenario.grow(count, is_brief)
             self.level()
+            # The budget estimates match results generously. That would hide growth while they are there, and look like growth when they go.
+            self.await_drop(MATCHES)
             last = self.settled(self.census, lambda now, before=before: now.uncounted_since(before) <= LIMIT * count)
             uncounted, counted = last.uncounted_since(before) // count, (last.counted - before.counted) // count
-            if last.live >= before.live or uncounted >= -LIMIT:
+            if last.live - last.shares[SPARES] >= before.live - before.shares[SPARES] - LIMIT * count or uncounted >= -LIMIT:
                 break
             note(f"{scenario.name}: others have freed memory, which may hide growth", uncounted)
+        counted -= (last.shares[SPARES] - before.shares[SPARES]) // count  # they belong to threads
         if not check(f"{scenario.name}: bytes for each instance", uncounted <= LIMIT, f"{uncounted} uncounted, {counted} counted"):
             last.show_growth(before, count)
         return last
 
+    def check_direct(self, scenarios, before):
+        """Blocks wait in their pool for two upkeeps, so this is judged once for all scenarios."""
+        count = self.count * len(scenarios)
+        self.rest()
+        after = direct(self.site.http)
+        if after - before > LIMIT * count:
+            # Netty's pool grows in large steps while it adapts to the traffic. What the instances hold grows with each round.
+            note("direct memory has grown, so there is another round", (after - before) // count)
+            for scenario in scenarios:
+                scenario.grow(self.count, True)
+            self.level()
+            self.rest()
+            before, after = after, self.settled(lambda: direct(self.site.http), lambda now: now - after <= LIMIT * count)
+        check(f"{self.site.name}: bytes of direct memory for each instance", after - before <= LIMIT * count, (after - before) // count)
+
     def check_return(self, first, count):
         def is_counted_back(now):
-            return now.counted - first.counted <= LIMIT * self.count
+            return now.counted - now.cached - (first.counted - first.cached) <= LIMIT * self.count
 
         def is_freed(now):
             return now.uncounted_since(first) <= LIMIT * count
 
         last = self.settled(self.census, lambda now: is_counted_back(now) and is_freed(now))
-        check(f"{self.site.name}: deleting gives back what was counted", is_counted_back(last), dict(last.shares - first.shares))
+        check(f"{self.site.name}: deleting gives back what was counted, but for caches", is_counted_back(last), dict(last.shares - first.shares))
         if not check(f"{self.site.name}: uncounted bytes that stay of a deleted instance", is_freed(last), last.uncounted_since(first) // count):
             last.show_growth(first, count)
