@@ -95,15 +95,13 @@ class Slope:
             time.sleep(pause)
         return seen
 
-    def await_drop(self, *names):
-        """Waits until the upkeep has emptied these shares."""
-        def held():
-            return sum(share["used"] for name, share in varz(self.site.http)["memory_budget"]["shares"].items() if name in names)
-        self.settled(held, lambda used: used <= LIMIT * self.count, 0.25)
-
     def rest(self):
-        """When the spare arrays of the levellers are gone, two upkeeps have passed, and the pool of direct memory is trimmed too."""
-        self.await_drop(MATCHES, SPARES)
+        """Waits for the upkeep to drop the levellers' spare arrays. By then it has trimmed the pool of direct memory too.
+
+        Match results must go as well: their estimate is generous, which hides growth while they are there, and fakes it when they go."""
+        def held():
+            return sum(share["used"] for name, share in varz(self.site.http)["memory_budget"]["shares"].items() if name in (MATCHES, SPARES))
+        self.settled(held, lambda used: used <= LIMIT * self.count, 0.25)
 
     def run(self, scenarios):
         """Many subjects cost the wait for two upkeeps, so in the short form only the last scenario uses them."""
@@ -124,19 +122,21 @@ class Slope:
     def measure(self, scenario, last, is_brief):
         """Adds instances, judges them, and returns the new census."""
         count = self.count
-        for _ in range(2):
+        for is_second in (False, True):
             before = last
             scenario.grow(count, is_brief)
             self.level()
-            # The budget estimates match results generously. That would hide growth while they are there, and look like growth when they go.
-            self.await_drop(MATCHES)
+            if is_second or not is_brief:
+                self.rest()
             last = self.settled(self.census, lambda now, before=before: now.uncounted_since(before) <= LIMIT * count)
-            uncounted, counted = last.uncounted_since(before) // count, (last.counted - before.counted) // count
-            if last.live - last.shares[SPARES] >= before.live - before.shares[SPARES] - LIMIT * count or uncounted >= -LIMIT:
+            uncounted, counted = last.uncounted_since(before) // count, (last.counted - last.cached - before.counted + before.cached) // count
+            # A thread's buffer comes or goes once, and may fake or hide growth. What the instances hold grows in each round.
+            has_shrunk = last.live - last.shares[SPARES] < before.live - before.shares[SPARES] - LIMIT * count
+            if uncounted <= LIMIT and not has_shrunk:
                 break
-            note(f"{scenario.name}: others have freed memory, which may hide growth", uncounted)
-        counted -= (last.shares[SPARES] - before.shares[SPARES]) // count  # they belong to threads
-        if not check(f"{scenario.name}: bytes for each instance", uncounted <= LIMIT, f"{uncounted} uncounted, {counted} counted"):
+            if has_shrunk or not is_second:
+                note(f"{scenario.name}: round {1 + is_second} is in doubt, because the heap has {'shrunk' if has_shrunk else 'grown'}", uncounted)
+        if not check(f"{scenario.name}: bytes for each instance", uncounted <= LIMIT, f"{uncounted} uncounted, {counted} counted without caches"):
             last.show_growth(before, count)
         return last
 
