@@ -38,7 +38,7 @@ public final class MqttAccounts {
   private static final long TICK_MILLIS = 500;
 
   /** An account with its feeds, requests and subscriptions, beside its streams. */
-  private static final int ACCOUNT_BYTES = 24 << 10;
+  private static final int ACCOUNT_BYTES = 32 << 10;
 
   private final Sessions sessions;
   private final Accounts known;
