@@ -13,7 +13,7 @@ machine=$1 tester=$2 installation=$(dirname "$(dirname "$(realpath "$3")")")
 # machine/nats-server reads these settings, except for the shards, which the testers put into their configurations.
 case $machine in
   standard) exec "${@:2}" ;;
-  device) settings=(heap_mib=32) ;;
+  device) settings=(heap_mib=60) ;;
   pod) settings=(processors=32 memory_mib=384 cluster_memory_mib=448) ;;
   large) settings=(processors=32) && export RIG_FILE_SHARDS=8 ;;
   slow-disk) settings=(fsync_us=5000) ;;

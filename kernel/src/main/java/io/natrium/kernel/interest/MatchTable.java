@@ -75,7 +75,9 @@ final class MatchTable {
 
   /** Remembers a result if there is memory for it. */
   void put(MatchResult result) {
-    if (count > results.length / 2 && results.length < largest && fits(results.length * PLACE)) {
+    if (count > results.length / 2
+        && results.length < largest
+        && fits((long) results.length * PLACE)) {
       grow();
     }
     int place = placeFor(result.hash());

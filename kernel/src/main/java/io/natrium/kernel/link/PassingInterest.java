@@ -50,7 +50,7 @@ final class PassingInterest {
   }
 
   private static long weight(SubscriptionEntry entry) {
-    return OVERHEAD + entry.subjectBytes().length;
+    return (long) OVERHEAD + entry.subjectBytes().length;
   }
 
   /** Removes those of a link that has ended, which would take messages from its successor. */

@@ -78,7 +78,7 @@ class MemoryBudgetTest {
     for (int round = 0; round < 3; round++) {
       caches.forEach(cache -> cache.add(cache.free()));
     }
-    assertEquals(32 * MIB, caches.stream().mapToLong(HeapMeter::used).sum(), 2.0 * MIB);
+    assertEquals(32 * MIB, (double) caches.stream().mapToLong(HeapMeter::used).sum(), 2.0 * MIB);
     caches.forEach(cache -> assertTrue(cache.used() >= 32 * MIB / number - 1));
   }
 

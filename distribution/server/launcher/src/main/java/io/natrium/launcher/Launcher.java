@@ -198,7 +198,6 @@ final class Launcher {
       return FAILED;
     }
     OwnFiles.open();
-    HeapKeeper.begin(process::activity);
     ClassCache.ofInstallation().ifPresent(ClassCache::refreshInBackground);
     if (Training.wanted()) {
       return train(server, plugins, logger);
@@ -208,6 +207,7 @@ final class Launcher {
     } catch (IOException e) {
       logger.error("systemd was not told that the server is ready: {}", e.getMessage());
     }
+    HeapKeeper.keep(process::activity, process.closed());
     process.awaitEnd();
     log.flush();
     return process.hasFailed() ? FAILED : 0;
@@ -219,6 +219,7 @@ final class Launcher {
    */
   private int train(NatsServer server, List<Path> plugins, Logger logger) {
     FormerCaches.removeDuringTraining();
+    HeapKeeper.beginForCommand();
     try {
       Training.run(
           server, file -> servers.describe(file.toString(), Training.overlay(), plugins).build());

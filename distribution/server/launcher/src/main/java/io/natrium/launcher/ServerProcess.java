@@ -12,6 +12,8 @@ import io.natrium.launcher.os.ProcessFiles;
 import io.natrium.launcher.os.SignalActions;
 import java.io.IOException;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import org.slf4j.Logger;
 import org.slf4j.MarkerFactory;
 
@@ -26,6 +28,7 @@ final class ServerProcess implements SignalActions {
   private final ProcessFiles files;
   private final Object reloadLock = new Object();
   private final Object followLock = new Object();
+  private final CompletableFuture<Void> closed = new CompletableFuture<>();
   private volatile boolean hasFailed;
   private volatile String pidFile;
   private volatile String portsDirectory;
@@ -72,6 +75,7 @@ final class ServerProcess implements SignalActions {
 
           @Override
           public void closed() {
+            closed.complete(null);
             removePorts();
           }
         });
@@ -107,6 +111,11 @@ final class ServerProcess implements SignalActions {
 
   boolean hasFailed() {
     return hasFailed;
+  }
+
+  /** Completes shortly before {@link #awaitEnd} returns. */
+  CompletionStage<Void> closed() {
+    return closed;
   }
 
   /** Waits for the end of the server. */

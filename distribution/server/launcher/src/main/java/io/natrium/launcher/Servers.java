@@ -1,6 +1,8 @@
 package io.natrium.launcher;
 
 import io.natrium.kernel.NatsServer;
+import io.natrium.kernel.ServerStartException;
+import io.natrium.launcher.memory.HeapBudget;
 import io.natrium.launcher.plugins.BuiltInPlugins;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,6 +27,11 @@ class Servers {
     String outbound = System.getenv(OUTBOUND_MIB);
     if (outbound != null && outbound.matches("[1-9][0-9]{0,8}")) {
       builder.outboundBudget(Long.parseLong(outbound) << 20);
+    }
+    try {
+      HeapBudget.ofJvm().ifPresent(builder::memoryBudget);
+    } catch (IllegalArgumentException malformed) {
+      throw new ServerStartException(malformed.getMessage(), malformed);
     }
     if (configFile != null) {
       builder.configFile(Path.of(configFile));

@@ -4,6 +4,10 @@ import io.natrium.spi.memory.MemoryBudget;
 import java.lang.ref.Reference;
 import java.lang.ref.ReferenceQueue;
 import java.lang.ref.WeakReference;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
@@ -43,10 +47,6 @@ public final class HeapKeeper {
   private final BooleanSupplier isNearLimit;
   private long due = System.nanoTime() + INTERVAL_NANOS;
 
-  HeapKeeper(long heap, LongSupplier activity, LongSupplier used, Runnable collection) {
-    this(new HeapRule(heap), activity, used, collection, ContainerLimit.ofProcess()::isNear);
-  }
-
   HeapKeeper(
       HeapRule rule,
       LongSupplier activity,
@@ -60,36 +60,48 @@ public final class HeapKeeper {
     this.isNearLimit = isNearLimit;
   }
 
-  /** Begins, if the start script wants it ({@code natrium.heap.keeper}). */
-  public static void begin(LongSupplier activity) {
-    begin(MemoryBudget.ofJvm().total(), activity, HeapKeeper::stopAndCollect);
+  /**
+   * Keeps a server's heap until the server has ended, if the start script wants that ({@code
+   * natrium.heap.keeper}). It takes the calling thread, because a small device has few.
+   */
+  public static void keep(LongSupplier activity, CompletionStage<?> end) {
+    long heap = MemoryBudget.ofJvm().total();
+    OptionalLong budget = HeapBudget.ofJvm();
+    HeapRule rule = budget.isPresent() ? HeapRule.within(budget.getAsLong()) : new HeapRule(heap);
+    work(heap, rule, activity, HeapKeeper::stopAndCollect, end).ifPresent(Runnable::run);
   }
 
   /** Begins for a command. No client waits for its collections, so it keeps little garbage. */
   public static void beginForCommand() {
-    begin(COMMAND_HEAP, System::nanoTime, System::gc);
+    HeapRule rule = new HeapRule(COMMAND_HEAP);
+    work(COMMAND_HEAP, rule, System::nanoTime, System::gc, new CompletableFuture<>())
+        .ifPresent(
+            work -> {
+              Thread thread = new Thread(work, "natrium-heap");
+              thread.setDaemon(true);
+              thread.start();
+            });
   }
 
-  private static void begin(long heap, LongSupplier activity, Runnable fullCollection) {
+  private static Optional<Runnable> work(
+      long heap,
+      HeapRule serialRule,
+      LongSupplier activity,
+      Runnable fullCollection,
+      CompletionStage<?> end) {
     String mode = System.getProperty("natrium.heap.keeper", "");
-    Runnable work;
+    LongSupplier used = HeapKeeper::usedHeap;
     if (mode.equals("concurrent")) {
-      work =
-          new HeapKeeper(
-                  HeapRule.concurrent(heap),
-                  activity,
-                  HeapKeeper::usedHeap,
-                  System::gc,
-                  () -> false)
-              ::keepPolling;
-    } else if (Boolean.parseBoolean(mode)) {
-      work = new HeapKeeper(heap, activity, HeapKeeper::usedHeap, fullCollection)::keepLooking;
-    } else {
-      return;
+      HeapKeeper keeper =
+          new HeapKeeper(HeapRule.concurrent(heap), activity, used, System::gc, () -> false);
+      return Optional.of(() -> keeper.keepPolling(end));
     }
-    Thread thread = new Thread(work, "natrium-heap");
-    thread.setDaemon(true);
-    thread.start();
+    if (!Boolean.parseBoolean(mode)) {
+      return Optional.empty();
+    }
+    BooleanSupplier isNearLimit = ContainerLimit.ofProcess()::isNear;
+    HeapKeeper keeper = new HeapKeeper(serialRule, activity, used, fullCollection, isNearLimit);
+    return Optional.of(() -> keeper.keepLooking(end));
   }
 
   /**
@@ -116,41 +128,56 @@ public final class HeapKeeper {
    * Wakes after each collection, which clears a weak reference, and else once in an interval. A
    * timer alone would wake an idle server, or let a busy one promote gigabytes between two looks.
    */
-  void keepLooking() {
+  void keepLooking(CompletionStage<?> end) {
     ReferenceQueue<Object> cleared = new ReferenceQueue<>();
-
+    Reference<Object> ended = enqueuedAt(end, cleared);
     boolean hasCollected = false;
     try {
       while (true) {
         Reference<Object> sentinel = new WeakReference<>(new Object(), cleared);
         long left = Math.max(1, TimeUnit.NANOSECONDS.toMillis(due - System.nanoTime()) + 1);
-        hasCollected = cleared.remove(hasCollected ? Math.min(left, RENEWAL_MILLIS) : left) != null;
+        Reference<?> woken = cleared.remove(hasCollected ? Math.min(left, RENEWAL_MILLIS) : left);
         Reference.reachabilityFence(sentinel);
+        if (woken == ended) {
+          return;
+        }
+        hasCollected = woken != null;
         if (hasCollected) {
           lookAfterCollection();
         }
         lookIfDue();
       }
-    } catch (InterruptedException end) {
+    } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
     }
   }
 
   /** For G1, which under load may promote a sentinel instead of clearing it. */
-  void keepPolling() {
-
+  void keepPolling(CompletionStage<?> end) {
+    ReferenceQueue<Object> ended = new ReferenceQueue<>();
+    enqueuedAt(end, ended);
     long former = 0;
     try {
       while (true) {
         long now = used.getAsLong();
-        Thread.sleep(Math.abs(now - former) < STILL_BYTES ? IDLE_POLL_MILLIS : RENEWAL_MILLIS);
+        boolean isStill = Math.abs(now - former) < STILL_BYTES;
+        if (ended.remove(isStill ? IDLE_POLL_MILLIS : RENEWAL_MILLIS) != null) {
+          return;
+        }
         former = now;
         lookAfterCollection();
         lookIfDue();
       }
-    } catch (InterruptedException end) {
+    } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
     }
+  }
+
+  private static Reference<Object> enqueuedAt(
+      CompletionStage<?> end, ReferenceQueue<Object> queue) {
+    Reference<Object> signal = new WeakReference<>(HeapKeeper.class, queue);
+    end.whenComplete((result, failure) -> signal.enqueue());
+    return signal;
   }
 
   private void lookIfDue() {

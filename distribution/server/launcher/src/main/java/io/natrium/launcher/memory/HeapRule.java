@@ -47,6 +47,11 @@ final class HeapRule {
     this.allowance = allowance;
   }
 
+  /** For a heap that is to grow beyond so many bytes only if what is alive needs that. */
+  static HeapRule within(long budget) {
+    return new HeapRule(live -> Math.max(budget / 4, budget * 7 / 8 - live));
+  }
+
   /** For collections that stop nobody. They come sooner, and must end before the heap is full. */
   static HeapRule concurrent(long heap) {
     return new HeapRule(

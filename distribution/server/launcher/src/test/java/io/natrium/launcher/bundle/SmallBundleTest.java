@@ -40,7 +40,7 @@ class SmallBundleTest {
     List<String> lines = jvmOptions();
     assertEquals(
         List.of("-Dnatrium.plugins.signers=/etc/signers.pem", "-Xmx4g"), lines.subList(0, 2));
-    assertTrue(lines.contains("-Xmx32m"), lines::toString);
+    assertTrue(lines.contains("-Xmx60m"), lines::toString);
   }
 
   @ParameterizedTest
@@ -51,7 +51,7 @@ class SmallBundleTest {
             folder.resolve("own"), "\uFEFF-Xmx64m\r\n-Dsite=Köln", Charset.forName(encoding));
     List<String> lines = jvmOptions("--jvm-options", own.toString());
     assertEquals(List.of("-Xmx64m", "-Dsite=Köln"), lines.subList(lines.size() - 2, lines.size()));
-    assertTrue(lines.contains("-Xmx32m"), lines::toString);
+    assertTrue(lines.contains("-Xmx60m"), lines::toString);
   }
 
   @Test

@@ -2,12 +2,15 @@ package io.natrium.launcher.memory;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -24,7 +27,8 @@ class HeapKeeperTest {
   private long live = 10;
   private int collections;
   private final HeapKeeper keeper =
-      new HeapKeeper(256 * MIB, () -> activity, () -> used * MIB, this::collect);
+      new HeapKeeper(
+          new HeapRule(256 * MIB), () -> activity, () -> used * MIB, this::collect, () -> false);
 
   private void collect() {
     collections++;
@@ -116,6 +120,39 @@ class HeapKeeperTest {
   }
 
   @Test
+  void shouldKeepTheHeapOfASmallBundleWithinItsBudgetUnlessMoreIsAlive() {
+    Map.of(8, 28, 20, 28, 40, 48)
+        .forEach(
+            (alive, due) -> {
+              HeapRule rule = HeapRule.within(32 * MIB);
+              rule.collected(alive * MIB);
+              assertFalse(rule.hasOutgrown((due - 1) * MIB));
+              assertTrue(rule.hasOutgrown(due * MIB));
+            });
+  }
+
+  @Test
+  void shouldGiveASmallBundleItsBudgetOnlyWithItsOwnHeap() {
+    assertEquals(OptionalLong.of(32 * MIB), HeapBudget.of("32/60", 60 * MIB));
+    assertEquals(OptionalLong.of(32 * MIB), HeapBudget.of("32/60", 60 * MIB - 196_608));
+    for (long heap : new long[] {32, 48, 59, 61, 128}) {
+      assertEquals(OptionalLong.empty(), HeapBudget.of("32/60", heap * MIB));
+    }
+    for (String wrong : new String[] {"32m", "16/60", "60/60", "32/"}) {
+      assertThrows(IllegalArgumentException.class, () -> HeapBudget.of(wrong, 60 * MIB));
+    }
+  }
+
+  @Test
+  @Timeout(8)
+  void shouldNotWaitForAServerThatHasEnded() {
+    CompletableFuture<Void> ended = CompletableFuture.completedFuture(null);
+    keeper.keepLooking(ended);
+    keeper.keepPolling(ended);
+    assertEquals(0, collections);
+  }
+
+  @Test
   void shouldMeasureGarbageByWhatIsAlive() {
     promoteUpTo(10);
     live = 400;
@@ -143,18 +180,20 @@ class HeapKeeperTest {
     CountDownLatch collected = new CountDownLatch(1);
     HeapKeeper waking =
         new HeapKeeper(
-            256 * MIB,
+            new HeapRule(256 * MIB),
             () -> 0,
             () -> growing.addAndGet(HeapRule.MIN_GARBAGE),
-            collected::countDown);
-    Thread thread = new Thread(waking::keepLooking);
+            collected::countDown,
+            () -> false);
+    CompletableFuture<Void> end = new CompletableFuture<>();
+    Thread thread = new Thread(() -> waking.keepLooking(end));
     thread.start();
     try {
       do {
         System.gc();
       } while (!collected.await(20, TimeUnit.MILLISECONDS));
     } finally {
-      thread.interrupt();
+      end.complete(null);
       thread.join();
     }
     assertTrue(growing.get() >= 2 * HeapRule.MIN_GARBAGE, "it has looked twice");
