@@ -9,7 +9,6 @@ import static io.natrium.kernel.outbound.OutboundBuffer.STALLED;
 
 import io.natrium.kernel.account.Account;
 import io.natrium.kernel.account.Traffic;
-import io.natrium.kernel.interest.LinkReceiver;
 import io.natrium.kernel.interest.MatchCache;
 import io.natrium.kernel.interest.MatchResult;
 import io.natrium.kernel.interest.MatchResult.Target;
@@ -22,7 +21,6 @@ import io.natrium.kernel.outbound.OutboundBuffer;
 import io.natrium.kernel.subject.Origin;
 import io.natrium.kernel.trace.MessageTrace;
 import io.natrium.spi.account.ReadLimit;
-import io.natrium.spi.link.LinkRole;
 import io.natrium.spi.session.Message;
 import java.util.List;
 import java.util.function.IntFunction;
@@ -46,7 +44,6 @@ import org.slf4j.LoggerFactory;
 public final class FanOut {
 
   private static final Logger LOG = LoggerFactory.getLogger(FanOut.class);
-  private static final int MOST_IMPORTS = 16;
 
   /** Messages up to this size are encoded on the heap first; larger ones are copied only once. */
   private static final int LARGEST_ENCODED = 1 << 10;
@@ -55,8 +52,7 @@ public final class FanOut {
   private final SentCounts sent;
   private final OriginGuard origins;
   private final LoopContext context;
-  private final ImportRoute[] imports = new ImportRoute[MOST_IMPORTS];
-  private final Publication[] rooms = new Publication[MOST_IMPORTS];
+  private final ImportChain imports;
   private final TracedDelivery traced;
   private final MessageRun run = new MessageRun();
   private final BatchMemory memory;
@@ -74,7 +70,6 @@ public final class FanOut {
   private Publisher runPublisher;
   private boolean runHeaders;
   private int random = (int) System.nanoTime() | 1;
-  private int importDepth;
   private Backlog behind;
   private boolean stalled;
   private int withheld;
@@ -87,6 +82,7 @@ public final class FanOut {
     BatchMemory.Borrower ofRun = run::clear;
     runMemory = least -> memory.lend(least, ofRun);
     longestRun = owner.longestRun;
+    imports = new ImportChain(memory);
     frames = new FrameWriter(memory);
     row = new FrameRow(memory);
     sinks = new SinkCalls(memory, owner.receivers);
@@ -209,7 +205,7 @@ public final class FanOut {
   /** True if no receiver is left out, and none gets a frame of another form. */
   private boolean isSameForAll(Publisher publisher, MatchResult match) {
     for (Target target : match.plain()) {
-      if (isEcho(publisher, target.entry()) || origin(publisher, target.entry()) != null) {
+      if (isEcho(publisher, target.entry()) || imports.origin(publisher, target.entry()) != null) {
         return false;
       }
     }
@@ -218,34 +214,7 @@ public final class FanOut {
 
   /** True if a message would return to where it is not wanted, or reach an isolated leaf node. */
   boolean isEcho(Publisher publisher, SubscriptionEntry entry) {
-    if (importDepth > 0 && entry.link() != null && imports[importDepth - 1].isOnlyHere()) {
-      return false; // the server that sent it has not seen it in this account
-    }
-    if (entry.outbound() == publisher.outbound() && !publisher.echo()) {
-      return true;
-    }
-    LinkReceiver to = entry.link();
-    LinkReceiver from = to == null ? null : publisher.link();
-    if (from == null) {
-      return false;
-    }
-    if (importDepth == 0 && to.isIsolatedFrom(from)) {
-      return true;
-    }
-    boolean imported = importDepth > 0 || entry.isShadow();
-    // One entry of a route stands for all its subscribers outside queue groups, of any origin.
-    boolean mixed = to.role() == LinkRole.ROUTE && entry.queueBytes() == null;
-    return (imported || !mixed) && to.leadsBack(from, imported);
-  }
-
-  /** The origin cluster that another server learns with a message of a leaf node, null for none. */
-  private byte[] origin(Publisher publisher, SubscriptionEntry entry) {
-    LinkReceiver to = entry.link();
-    if (to == null || importDepth > 0) {
-      return null;
-    }
-    LinkReceiver from = publisher.link();
-    return from == null ? null : from.originFor(to);
+    return imports.isEcho(publisher, entry);
   }
 
   /** Appends the noted messages to their receivers. */
@@ -335,7 +304,10 @@ public final class FanOut {
   public boolean send(Publisher publisher, SubscriptionEntry link, Publication publication) {
     endRun();
     return append(
-        publisher, link, publication, frames.write(link, publication, origin(publisher, link)));
+        publisher,
+        link,
+        publication,
+        frames.write(link, publication, imports.origin(publisher, link)));
   }
 
   /** A random number from 0 to 2^32 - 1. */
@@ -354,7 +326,7 @@ public final class FanOut {
     }
     if (!entry.isWire()) {
       return entry.importTarget() instanceof ImportRoute route
-          ? cross(route, publisher, publication)
+          ? imports.cross(this, route, publisher, publication)
           : !withholds(entry, publication) && deliverToSink(target, publication, publisher);
     }
     if (publisher.dropsWhenStalled() && outbound.stalled()) {
@@ -364,7 +336,7 @@ public final class FanOut {
         publisher,
         entry,
         publication,
-        frames.write(target, publication, origin(publisher, target.entry())));
+        frames.write(target, publication, imports.origin(publisher, target.entry())));
   }
 
   /**
@@ -377,7 +349,8 @@ public final class FanOut {
             publisher,
             link.entry(),
             publication,
-            frames.write(link, publication, origin(publisher, link.entry()), names, namesLength));
+            frames.write(
+                link, publication, imports.origin(publisher, link.entry()), names, namesLength));
   }
 
   private boolean append(
@@ -428,40 +401,9 @@ public final class FanOut {
     entry.owner().logDelivery(line, message.buffer(), start, shown, size);
   }
 
-  /**
-   * Continues in another account, unless a route under way leads there already. The depth is
-   * bounded, so that no cycle of accounts is endless.
-   */
-  private boolean cross(ImportRoute route, Publisher publisher, Publication publication) {
-    int depth = importDepth;
-    if (depth == MOST_IMPORTS) {
-      return false;
-    }
-    for (int i = 0; i < depth; i++) {
-      if (route.repeats(imports[i])) {
-        return false;
-      }
-    }
-    if (rooms[depth] == null) {
-      rooms[depth] = new Publication(memory);
-    }
-    imports[depth] = route;
-    importDepth = depth + 1;
-    memory.pin();
-    rooms[depth].inherit(publication);
-    try {
-      return route.cross(this, publisher, publication.message(), rooms[depth]);
-    } finally {
-      memory.unpin();
-      rooms[depth].clear();
-      imports[depth] = null;
-      importDepth = depth;
-    }
-  }
-
   /** The route by which the message came to the current one, null for none. */
   public ImportRoute outer() {
-    return importDepth < 2 ? null : imports[importDepth - 2];
+    return imports.outer();
   }
 
   /** Delivers a traced message in an account at once; true if it has receivers. */
