@@ -4,9 +4,8 @@ import static io.natrium.kernel.subject.WellKnownSubjects.JS_ACK;
 
 import io.natrium.spi.link.LinkRole;
 import java.util.Arrays;
-import java.util.Objects;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 
 /**
  * The match results of one loop for one account, so that a publish on a known subject costs a probe
@@ -201,13 +200,17 @@ public final class MatchCache {
     }
   }
 
-  private Stream<MatchTable> tables() {
-    return Stream.of(subjects, replies).filter(Objects::nonNull);
-  }
-
   /** Forgets all results. Thread: any. */
   public void drop() {
-    tables().forEach(MatchTable::drop);
+    eachTable(MatchTable::drop);
+  }
+
+  private void eachTable(Consumer<MatchTable> action) {
+    for (MatchTable table : new MatchTable[] {subjects, replies}) {
+      if (table != null) {
+        action.accept(table);
+      }
+    }
   }
 
   public boolean isEmpty() {
@@ -237,15 +240,23 @@ public final class MatchCache {
 
   /** Removes some results that are no longer valid, see {@link MatchTable#sweep}. */
   public void sweep() {
-    tables().forEach(MatchTable::sweep);
+    eachTable(MatchTable::sweep);
   }
 
   /** True if one sweep does not cover the table. */
   public boolean isLarge() {
-    return tables().anyMatch(MatchTable::isLarge);
+    return isLarge(subjects) || isLarge(replies);
+  }
+
+  private static boolean isLarge(MatchTable table) {
+    return table != null && table.isLarge();
   }
 
   int room() {
-    return tables().mapToInt(MatchTable::room).sum();
+    return room(subjects) + room(replies);
+  }
+
+  private static int room(MatchTable table) {
+    return table == null ? 0 : table.room();
   }
 }

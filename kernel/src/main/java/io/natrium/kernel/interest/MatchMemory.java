@@ -2,9 +2,9 @@ package io.natrium.kernel.interest;
 
 import io.natrium.spi.memory.HeapMeter;
 import io.natrium.spi.memory.MemoryBudget;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.NullMarked;
@@ -61,14 +61,14 @@ public final class MatchMemory {
       return;
     }
     hasRefused = false;
-    // The sizes are read once, because they change during the sort.
-    List<Map.Entry<MatchTable, Long>> largest =
-        tables.stream()
-            .map(table -> Map.entry(table, table.counted()))
-            .sorted(Map.Entry.comparingByValue(Comparator.reverseOrder()))
-            .toList();
+    List<Sized> largest = new ArrayList<>();
+    tables.forEach(table -> largest.add(new Sized(table, table.counted())));
+    largest.sort(Comparator.comparingLong(Sized::bytes).reversed());
     for (int i = 0; i < largest.size() && meter.free() < meter.limit() / 4; i++) {
-      largest.get(i).getKey().drop();
+      largest.get(i).table().drop();
     }
   }
+
+  /** A size is read once, because it changes during a sort. */
+  private record Sized(MatchTable table, long bytes) {}
 }

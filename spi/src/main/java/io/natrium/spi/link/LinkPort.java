@@ -12,7 +12,7 @@ import java.util.function.Predicate;
  */
 @Stable
 @DoNotImplement
-public interface LinkPort {
+public interface LinkPort extends LinkInput {
 
   /** The number of the connection, unique in the server. Thread: any. */
   long id();
@@ -58,15 +58,6 @@ public interface LinkPort {
 
   /** The outbound buffer that the protocol's stream handler shows to the transport. */
   Outbound outbound();
-
-  /**
-   * Says what the protocol keeps of a frame whose end has not come, as {@link
-   * io.natrium.spi.session.PeerInput#hold} does for a client. Only a leaf node that has connected
-   * to this server is paused or closed when memory is short.
-   *
-   * @since 1.4
-   */
-  void hold(int held, int whole);
 
   /** Ends a batch of reads: receivers of everything published since are asked to send. */
   void endBatch();
