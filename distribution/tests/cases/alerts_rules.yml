@@ -225,6 +225,15 @@ tests:
       - {expr: *firing, eval_time: 2m, exp_samples: [{labels: '{alertname="NatriumMessagesLost"}', value: 1}]}
       - {expr: *firing, eval_time: 4m, exp_samples: []}
 
+  - name: a stream drops messages once
+    interval: 1m
+    input_series:
+      - {series: 'natrium_stream_last_drop_timestamp_seconds{job="nats", instance="a", stream_name="ORDERS"}', values: _ 50+0x20}
+    promql_expr_test:
+      - {expr: *firing, eval_time: 0m, exp_samples: []}
+      - {expr: *firing, eval_time: 1m, exp_samples: [{labels: '{alertname="NatriumMessagesDropped"}', value: 1}]}
+      - {expr: *firing, eval_time: 16m, exp_samples: []}
+
   - name: two replicas of a full stream
     interval: 1m
     input_series:

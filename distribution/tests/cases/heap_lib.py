@@ -4,8 +4,12 @@ import contextlib
 import os
 import resource
 import socket
+import subprocess
+import sys
+import tempfile
 import threading
 import time
+from pathlib import Path
 
 from cluster_lib import Cluster, problem
 from peer import Client, Server, check
@@ -15,6 +19,14 @@ from platform_lib import Limit
 def small_heap(megabytes):
     """Gives the servers that start from now on that heap."""
     os.environ["NATRIUM_JAVA_OPTS"] = f"{os.environ.get('NATRIUM_JAVA_OPTS', '')} -Xmx{megabytes}m"
+
+
+def small_bundle(plugins):
+    """Makes one from the server under test, and returns its executable."""
+    folder = tempfile.mkdtemp() + "/device"
+    natrium = Path(sys.argv[1]).resolve().with_name("natrium")
+    subprocess.run([natrium, "bundle", "--small", "--plugins", plugins, "--output", folder], check=True, stdout=subprocess.DEVNULL)
+    return folder + "/bin/nats-server"
 
 
 def container(mib, processors):

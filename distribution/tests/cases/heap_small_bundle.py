@@ -6,14 +6,12 @@
 import contextlib
 import os
 import ssl
-import subprocess
 import sys
 import tempfile
-from pathlib import Path
 
 from cluster_lib import Worker, port, until
 from edge_lib import Mqtt, certificates
-from heap_lib import outliving
+from heap_lib import outliving, small_bundle
 from peer import Server, done, note
 
 SITE = """server_name: site1, listen: "127.0.0.1:@PORT@"
@@ -23,21 +21,14 @@ mqtt { listen: "127.0.0.1:@WS@"
 """
 
 
-def small(plugins):
-    folder = tempfile.mkdtemp() + "/device"
-    natrium = Path(sys.argv[1]).resolve().with_name("natrium")
-    subprocess.run([natrium, "bundle", "--small", "--plugins", plugins, "--output", folder], check=True, stdout=subprocess.DEVNULL)
-    return folder + "/bin/nats-server"
-
-
 def devices():
-    with outliving(SITE % "", "300 devices each send one report of 60 KB and stay connected", exe=small("jetstream,mqtt")) as site:
+    with outliving(SITE % "", "300 devices each send one report of 60 KB and stay connected", exe=small_bundle("jetstream,mqtt")) as site:
         fleet = [Mqtt(site.ws, f"device-{n}") for n in range(300)]
         note("acknowledged", sum(device.pub("reports/daily", b"x" * 60_000, 1) for device in fleet))
 
 
 def retained():
-    with outliving(SITE % "", "one client retains 200 pictures of 200 KB, and another reads them", exe=small("jetstream,mqtt")) as site:
+    with outliving(SITE % "", "one client retains 200 pictures of 200 KB, and another reads them", exe=small_bundle("jetstream,mqtt")) as site:
         camera = Mqtt(site.ws, "camera")
         note("acknowledged", sum(camera.pub(f"pictures/{n}", os.urandom(200_000), 1, retain=True) for n in range(200)))
         viewer = Mqtt(site.ws, "viewer")
@@ -61,7 +52,7 @@ def both_ways(reference):
         note(f"messages in {name}", until(lambda: js.state(name).get("messages"), count, 35))
 
     what = "pictures of 1 MB go to the hub over TLS, and as many come back"
-    with Server(hub_config, exe=reference) as hub, outliving(config, what, exe=small("jetstream,mqtt,leafnode")) as site:
+    with Server(hub_config, exe=reference) as hub, outliving(config, what, exe=small_bundle("jetstream,mqtt,leafnode")) as site:
         Worker(site, None).stream("UP", subjects=["pictures"])
         with contextlib.suppress(EOFError, OSError):  # a refusal
             camera = Mqtt(site.ws, "camera", clean=False, wrap=lambda sock: context.wrap_socket(sock, server_hostname="localhost"))

@@ -39,19 +39,34 @@ def done():
     sys.exit(1 if BAD else 0)
 
 
+def _preloaded(source, variable):
+    """Compiles a shim. Returns the variables that load it, and the descriptor of the file that controls it."""
+    folder = tempfile.mkdtemp(prefix="case-")
+    shim = os.path.join(os.path.dirname(__file__), "../rig", source)
+    subprocess.run(["cc", "-shared", "-fPIC", "-o", f"{folder}/shim.so", shim, "-ldl"], check=True)
+    return {"LD_PRELOAD": f"{folder}/shim.so", variable: f"{folder}/value"}, os.open(f"{folder}/value", os.O_RDWR | os.O_CREAT)
+
+
 class Clock:
     """The system clock of the servers that start with its variables. Needs cc."""
 
     def __init__(self):
-        folder = tempfile.mkdtemp(prefix="case-")
-        shim = os.path.join(os.path.dirname(__file__), "../rig/clock/step.c")
-        subprocess.run(["cc", "-shared", "-fPIC", "-o", f"{folder}/step.so", shim, "-ldl"], check=True)
-        self.variables = {"LD_PRELOAD": f"{folder}/step.so", "CLOCK_STEP_FILE": f"{folder}/clock"}
-        self.file = os.open(f"{folder}/clock", os.O_RDWR | os.O_CREAT)
+        self.variables, self.file = _preloaded("clock/step.c", "CLOCK_STEP_FILE")
         self.set_ahead(0)
 
     def set_ahead(self, seconds):
         os.pwrite(self.file, seconds.to_bytes(8, sys.byteorder, signed=True), 0)
+
+
+class Disk:
+    """The time of an fsync for the servers that start with its variables. Needs cc."""
+
+    def __init__(self):
+        self.variables, self.file = _preloaded("machine/slow_fsync.c", "FSYNC_US_FILE")
+        self.delay(0)
+
+    def delay(self, seconds):
+        os.pwrite(self.file, round(seconds * 1e6).to_bytes(8, sys.byteorder), 0)
 
 
 class Server(ServerProcess):

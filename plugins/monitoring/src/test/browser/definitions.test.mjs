@@ -110,6 +110,15 @@ scenario('the overview lists declarations that are missing or differ', async () 
   await see(page, '2 warnings');
 });
 
+scenario('the overview lists a stream that drops messages', async () => {
+  const dropping = await startServer({
+    accounts: `accounts { APP { jetstream { streams: [{name: FULL, max_msgs: 1, discard: new}] }, users: [{user: app, password: ${PASSWORD}}] } }`,
+  });
+  await dropping.cli('app', 'pub', 'FULL', 'x', '--count=3');
+  const page = await openAs(dropping, 'app');
+  for (const text of ['Stream FULL has dropped 2 messages', 'maximum messages exceeded']) await see(page, text);
+});
+
 scenario('an import has the permissions of its user', async () => {
   const page = await importing('reader');
   await review(page, { 'new.json': '{"name":"DENIED"}' });

@@ -123,6 +123,14 @@ groups:
           summary: 'Damage has taken messages of {{ $labels.account }} > {{ $labels.stream_name }}; its state.lost lists the sequences'
           runbook_url: docs/operations/troubleshooting.md#natriummessageslost
 
+      - alert: NatriumMessagesDropped
+        expr: |
+          max by (job, account, stream_name) (natrium_stream_last_drop_timestamp_seconds) > time() - 900
+        labels: {severity: warning}
+        annotations:
+          summary: 'Stream {{ $labels.account }} > {{ $labels.stream_name }} has dropped messages without telling their publishers'
+          runbook_url: docs/operations/troubleshooting.md#natriummessagesdropped
+
       - alert: NatriumServerUnhealthy
         expr: |
           count by (job, instance) (

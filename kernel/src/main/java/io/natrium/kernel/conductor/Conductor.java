@@ -33,6 +33,7 @@ import io.natrium.kernel.route.LoopContexts;
 import io.natrium.kernel.session.AnswerThreads;
 import io.natrium.kernel.session.Connections;
 import io.natrium.kernel.session.InputBudget;
+import io.natrium.kernel.session.OverdraftBudget;
 import io.natrium.kernel.session.PendingLogins;
 import io.natrium.kernel.session.ServerSessions;
 import io.natrium.kernel.session.SessionEnvironment;
@@ -153,6 +154,7 @@ public final class Conductor {
             connections,
             pendingLogins,
             new InputBudget(memory),
+            new OverdraftBudget(memory),
             blocks,
             traffic,
             loops,

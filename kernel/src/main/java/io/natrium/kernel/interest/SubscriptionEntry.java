@@ -244,7 +244,7 @@ public final class SubscriptionEntry extends DeliveryGate implements Subscriptio
     stream = name;
   }
 
-  boolean feedsStream() {
+  public boolean feedsStream() {
     return !stream.isEmpty();
   }
 

@@ -9,9 +9,11 @@ import io.natrium.kernel.interest.SubscriptionEntry;
 import io.natrium.kernel.route.Publication;
 import io.natrium.kernel.session.Session;
 import io.natrium.kernel.session.Shadows;
+import io.natrium.kernel.session.StreamWaits;
 import io.natrium.kernel.subject.Origin;
 import io.natrium.spi.link.LeafTerms;
 import io.natrium.spi.link.LinkAccount;
+import io.natrium.spi.link.LinkRole;
 import io.natrium.spi.session.Message;
 import io.natrium.spi.session.PublishResult;
 import java.util.Arrays;
@@ -25,6 +27,7 @@ import java.util.function.Predicate;
 final class LeafAccount implements LinkAccount {
 
   private final Session session;
+  private final StreamWaits waits;
   private final LinkSession link;
   private final Account account;
   private final LinkedAccount linked;
@@ -47,6 +50,13 @@ final class LeafAccount implements LinkAccount {
     shadows = new Shadows(heap);
     this.solicited = terms.solicited();
     this.account = session.account();
+    // The link to a hub carries other people's traffic, and that of the system account Raft.
+    boolean canWait =
+        !solicited && terms.role() == LinkRole.LEAF && !session.binding().isInSystem();
+    waits = canWait ? session.pausable() : null;
+    if (canWait) {
+      session.channel().throttle(waits);
+    }
     this.imports = account.streamImports();
     this.guard =
         session.authorization().guard() == null
@@ -54,6 +64,11 @@ final class LeafAccount implements LinkAccount {
             : new LeafGuard(session, terms.checksStreamSubjects());
 
     this.linked = link.bind(this, terms, account);
+  }
+
+  /** Null if it must never wait for a stream. */
+  StreamWaits waits() {
+    return waits;
   }
 
   boolean isSolicited() {

@@ -34,6 +34,7 @@ import io.natrium.spi.session.Message;
 import io.natrium.spi.session.WireSink;
 import io.natrium.spi.transport.StreamChannel;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -378,6 +379,11 @@ final class LinkSession implements LinkPort, SubscriptionOwner, WriteDeadline.Pe
   }
 
   @Override
+  public Duration sincePause() {
+    return leaf == null ? ChronoUnit.FOREVER.getDuration() : leaf.session().pauses().sincePause();
+  }
+
+  @Override
   public void endBatch() {
     context.fanOut().endBatch();
     flushCounts();
@@ -391,6 +397,9 @@ final class LinkSession implements LinkPort, SubscriptionOwner, WriteDeadline.Pe
 
       if (leaf != null) {
         leaf.session().received(messages, bytes);
+        if (leaf.waits() != null) {
+          leaf.waits().published(bytes);
+        }
       }
       messagesBefore += messages;
       bytesBefore += bytes;

@@ -13,6 +13,7 @@ import io.natrium.kernel.interest.SubscriptionTable;
 import io.natrium.kernel.outbound.OutboundBuffer;
 import io.natrium.kernel.permission.LimitedReads;
 import io.natrium.kernel.route.FanOut;
+import io.natrium.kernel.route.Pausable;
 import io.natrium.kernel.route.Publication;
 import io.natrium.kernel.route.Publisher;
 import io.natrium.kernel.subject.Origin;
@@ -426,6 +427,11 @@ final class LinkedAccount implements LinkAccount, Publisher {
   @Override
   public boolean isLimitedIn(Account other) {
     return link.readLimit(other) != null;
+  }
+
+  @Override
+  public Pausable pausable() {
+    return link.leaf() == null ? null : link.leaf().waits();
   }
 
   @Override

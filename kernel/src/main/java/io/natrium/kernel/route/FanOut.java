@@ -476,7 +476,13 @@ public final class FanOut {
     if (bits == 0) {
       return false;
     }
-    sinks.pass(target, publication);
+    Pausable peer = publisher.pausable();
+    Pausable former = peer == null ? null : CurrentPeer.swap(peer);
+    try {
+      sinks.pass(target, publication);
+    } finally {
+      leave(peer, former);
+    }
     settle(bits, entry, publisher);
     return true;
   }
@@ -485,8 +491,20 @@ public final class FanOut {
     SubscriptionEntry entry = target.entry();
     int bits = admit(entry, messages.count(), messages.bodyBytes());
     if (bits != 0) {
-      messages.deliver(sinks, target, bits >>> COUNT_SHIFT);
+      Pausable peer = publisher.pausable();
+      Pausable former = peer == null ? null : CurrentPeer.swap(peer);
+      try {
+        messages.deliver(sinks, target, bits >>> COUNT_SHIFT);
+      } finally {
+        leave(peer, former);
+      }
       settle(bits, entry, publisher);
+    }
+  }
+
+  private static void leave(Pausable peer, Pausable former) {
+    if (peer != null) {
+      CurrentPeer.swap(former);
     }
   }
 

@@ -31,6 +31,11 @@ public interface Publisher {
     return false;
   }
 
+  /** What makes it wait for a stream; null if it must never wait. */
+  default Pausable pausable() {
+    return null;
+  }
+
   /** Describes the publisher as JSON for services in other accounts; null for the server itself. */
   default String requestInfo(boolean detailed, boolean server) {
     return null;

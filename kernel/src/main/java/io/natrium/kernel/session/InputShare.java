@@ -187,6 +187,11 @@ public final class InputShare {
     received.setOpaque(received.getPlain() + count);
   }
 
+  /** The client has waited for a stream, which does not count against its message. */
+  void excuse() {
+    since = System.nanoTime();
+  }
+
   /** The connection is closed. Messages that wait for a verdict count until they have it. */
   void end() {
     ended = true;
@@ -228,6 +233,9 @@ public final class InputShare {
 
   /** True if the message has made no progress, or too little, since {@code from}. */
   boolean stands(long now, long from) {
+    if (session.pausable().isWaiting()) {
+      return false;
+    }
     long come = received.getOpaque();
     if (seenAt - since < 0 || come - seen >= LEAST_PROGRESS) {
       seen = come;

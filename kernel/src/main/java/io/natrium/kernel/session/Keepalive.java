@@ -47,6 +47,11 @@ public final class Keepalive {
     heardAt = System.nanoTime();
   }
 
+  /** The client was paused, so its answers may wait behind its messages. */
+  void excuse() {
+    unanswered = 0;
+  }
+
   /** The client answered a ping. */
   public void answered() {
     unanswered = 0;
@@ -95,7 +100,7 @@ public final class Keepalive {
     long now = System.nanoTime();
     boolean measured = measuredAt != 0 && now - measuredAt < ROUND_TRIP_VALID;
     boolean quiet = now - heardAt >= interval();
-    if ((quiet || !measured) && !session.isPaused()) {
+    if ((quiet || !measured) && !session.pauses().isPaused()) {
       if (unanswered + 1 > session.limits().pingMax()) {
         session.stale();
         return;

@@ -196,6 +196,21 @@ final class ProtocolSession implements ClientSession, PeerInput, PublishPipeline
   }
 
   @Override
+  public boolean acknowledges() {
+    return true;
+  }
+
+  @Override
+  public void dropped(String reason) {
+    refusal = reason;
+  }
+
+  @Override
+  public Duration sincePause() {
+    return session.pauses().sincePause();
+  }
+
+  @Override
   public String refusal() {
     return refusal;
   }

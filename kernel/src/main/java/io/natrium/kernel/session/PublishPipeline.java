@@ -52,6 +52,14 @@ public final class PublishPipeline {
     /** A message goes to its receivers, after mappings and interceptors. */
     default void routing(Message message) {}
 
+    /** Whether the result of a publish must tell that a stream has not taken it. */
+    default boolean acknowledges() {
+      return false;
+    }
+
+    /** A stream has not taken a message; only if {@link #acknowledges}. */
+    default void dropped(String reason) {}
+
     /** Nobody is subscribed to the subject of a message. */
     default void unheard(Message message) {}
 
@@ -295,6 +303,7 @@ public final class PublishPipeline {
 
   private PublishResult route(MatchResult match, Publication publication, MessageTrace traced) {
     peer.routing(publication.message());
+    session.pausable().takeDropped(); // of an earlier message that a sink has passed on
     boolean delivered;
     if (traced == null) {
       delivered = !match.isEmpty() && session.route(match, publication);
@@ -303,10 +312,25 @@ public final class PublishPipeline {
       traces.end(traced);
     }
     if (delivered) {
-      return PublishResult.DELIVERED;
+      return peer.acknowledges() ? confirm(match) : PublishResult.DELIVERED;
     }
     peer.unheard(publication.message());
     return PublishResult.NO_INTEREST;
+  }
+
+  /** A stream gets the messages of a run at its end, which is too late for their results. */
+  private PublishResult confirm(MatchResult match) {
+    for (MatchResult.Target sink : match.sinks()) {
+      if (sink.entry().feedsStream()) {
+        session.endRun();
+      }
+    }
+    String reason = session.pausable().takeDropped();
+    if (reason.isEmpty()) {
+      return PublishResult.DELIVERED;
+    }
+    peer.dropped(reason);
+    return PublishResult.OVER_QUOTA;
   }
 
   /** Acts on the verdict of the interceptors; null rejects. */

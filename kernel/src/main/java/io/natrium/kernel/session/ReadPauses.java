@@ -4,7 +4,7 @@ import io.natrium.kernel.outbound.Backlog;
 import java.time.Duration;
 
 /** Pauses a client's reads for verdicts and slow receivers. Owned by the connection's loop. */
-final class ReadPauses {
+public final class ReadPauses {
 
   private static final Duration LONGEST_WAIT = Duration.ofMillis(5);
 
@@ -12,6 +12,7 @@ final class ReadPauses {
   private int pauses;
   private int waits;
   private int waiting;
+  private long resumedAt = System.nanoTime() - Long.MAX_VALUE / 4; // never
   private volatile long stalls;
 
   ReadPauses(Session session) {
@@ -27,12 +28,18 @@ final class ReadPauses {
 
   void resume() {
     if (--pauses == 0 && !session.isClosing()) {
+      resumedAt = System.nanoTime();
       session.channel().resumeReads();
     }
   }
 
   boolean isPaused() {
     return pauses > 0;
+  }
+
+  /** How long the peer has been read without a pause; zero during one. */
+  public Duration sincePause() {
+    return isPaused() ? Duration.ZERO : Duration.ofNanos(System.nanoTime() - resumedAt);
   }
 
   /** Pauses until the receiver has caught up, for some milliseconds at most. */

@@ -2,6 +2,7 @@ package io.natrium.kernel.session;
 
 import io.natrium.kernel.account.Account;
 import io.natrium.kernel.subject.Origin;
+import io.natrium.spi.session.Backpressure;
 import io.natrium.spi.session.ClientSession;
 import io.natrium.spi.session.InternalClient;
 import io.natrium.spi.session.SessionSpec;
@@ -43,6 +44,11 @@ public record ServerSessions(SessionEnvironment environment, boolean keepsSender
         Objects.requireNonNull(name, "name"),
         Origin::ofPlugin,
         keepsSenders);
+  }
+
+  @Override
+  public Backpressure backpressure() {
+    return environment.overdrafts().open();
   }
 
   private Account owner(String account) {

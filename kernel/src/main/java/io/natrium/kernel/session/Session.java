@@ -66,6 +66,7 @@ public final class Session implements SubscriptionOwner, Publisher {
   private volatile long lastActivityNanos = Instant.EPOCH.until(started, NANOS);
   private volatile long lastLinkMillis;
   private final InputShare input;
+  private final StreamWaits waits;
   private boolean echo = true;
   private boolean dropsWhenStalled;
   private final Authorization authorization = new Authorization();
@@ -77,6 +78,7 @@ public final class Session implements SubscriptionOwner, Publisher {
     this.environment = environment;
     this.channel = channel;
     this.input = new InputShare(environment.input(), this);
+    this.waits = new StreamWaits(this, environment.overdrafts());
     this.id = environment.connections().nextId();
     this.outbound = new OutboundBuffer(environment.blocks(), limits().maxPending());
     this.writeDeadline = new WriteDeadline(channel, outbound, slowConsumer);
@@ -110,6 +112,7 @@ public final class Session implements SubscriptionOwner, Publisher {
 
   /** Adds the session to the server's connections; false if the server is full. */
   public boolean enter() {
+    channel.throttle(waits);
     return environment.connections().enter(this, limits().maxConnections());
   }
 
@@ -388,6 +391,7 @@ public final class Session implements SubscriptionOwner, Publisher {
       messagesIn += messages;
       bytesIn += bytes;
       environment.traffic().received(messages, bytes);
+      waits.published(bytes);
     }
     if (active) {
       keepalive.heard();
@@ -420,8 +424,13 @@ public final class Session implements SubscriptionOwner, Publisher {
     pauses.resume();
   }
 
-  boolean isPaused() {
-    return pauses.isPaused();
+  public ReadPauses pauses() {
+    return pauses;
+  }
+
+  @Override
+  public StreamWaits pausable() {
+    return waits;
   }
 
   // ---- subscriptions
@@ -578,11 +587,6 @@ public final class Session implements SubscriptionOwner, Publisher {
   /** Bytes of headers and payloads taken from the client. */
   public long bytesIn() {
     return bytesIn;
-  }
-
-  /** How often the client's reads were paused for a slow receiver. */
-  long stalls() {
-    return pauses.stalls();
   }
 
   public int subscriptionCount() {

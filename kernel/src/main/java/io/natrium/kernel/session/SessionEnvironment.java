@@ -16,6 +16,7 @@ public record SessionEnvironment(
     Connections connections,
     PendingLogins pendingLogins,
     InputBudget input,
+    OverdraftBudget overdrafts,
     BlockPool blocks,
     Traffic traffic,
     LoopContexts loops,

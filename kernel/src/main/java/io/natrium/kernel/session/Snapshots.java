@@ -75,7 +75,7 @@ public final class Snapshots {
         session.bytesIn(),
         session.outbound().messages(),
         session.outbound().bytes(),
-        session.stalls());
+        session.pauses().stalls());
   }
 
   private static Subscribed ended(SubscriptionEntry entry) {

@@ -184,6 +184,7 @@ final class RunningJetStream {
     describeIn(context.monitoring());
 
     services.add(api.serve(context, disk));
+    services.add(kernel.accounts().observe(api::onAccountChanged));
     services.add(context.publish(JetStreamSandbox.class, sandboxes));
     if (returning.isEmpty()) {
       finish("take over", streams.reload().takeOver(), MAX_STEP);
@@ -284,6 +285,7 @@ final class RunningJetStream {
   private void describeIn(Monitoring monitoring) {
     services.add(monitoring.describe("journal", meter::describe));
     services.add(monitoring.describe("jetstream_heap", streams.heap()::describe));
+    services.add(monitoring.describe("stream_drops", streams.drops()::describe));
     services.add(monitoring.describe("archive", streams.archiving()::describe));
     services.add(monitoring.describe("declarations", declarations::describe));
     services.add(monitoring.health("journal", meter));

@@ -2,6 +2,7 @@ package io.natrium.spi.link;
 
 import io.natrium.spi.DoNotImplement;
 import io.natrium.spi.Stable;
+import java.time.Duration;
 
 /**
  * What comes from the other server of a link. The kernel pauses or closes only a leaf node that has
@@ -18,4 +19,7 @@ public interface LinkInput {
    * io.natrium.spi.session.PeerInput#hold} does for a client.
    */
   void hold(int held, int whole);
+
+  /** See {@link io.natrium.spi.session.PeerInput#sincePause}. */
+  Duration sincePause();
 }

@@ -26,7 +26,8 @@ public interface MessageSink {
 
   /**
    * Asks for a call when there is room again. Publishers wait a few milliseconds at most, and some
-   * cannot wait at all, so a sink also needs a bound of its own. Thread: any.
+   * cannot wait at all, so a sink also needs a bound of its own, or {@link Backpressure}. Thread:
+   * any.
    *
    * @param resume to be run once, on any thread
    * @return false if there is room already; {@code resume} is not run then

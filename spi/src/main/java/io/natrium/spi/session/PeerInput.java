@@ -2,6 +2,7 @@ package io.natrium.spi.session;
 
 import io.natrium.spi.DoNotImplement;
 import io.natrium.spi.Stable;
+import java.time.Duration;
 
 /** What comes from the peer of a {@link ClientSession}. Thread: the peer's loop. */
 @Stable
@@ -22,6 +23,14 @@ public interface PeerInput {
   void pause(boolean pause);
 
   /**
+   * How long the peer has been read without a pause; zero during one. A keep-alive must not count
+   * more silence than this, because the peer's bytes wait in its socket meanwhile.
+   *
+   * @since 1.4
+   */
+  Duration sincePause();
+
+  /**
    * The message of the last publish or verdict as subscribers got it, after mappings and
    * interceptors. Valid until the next publish or flush, and only if the message was not refused.
    */
@@ -30,7 +39,8 @@ public interface PeerInput {
   /**
    * The reason that an interceptor gave the peer for the last publish or verdict, whose result is
    * then {@link PublishResult#DENIED}; empty if it gave none. One short line of printable text.
-   * Valid until the next publish or flush. Since SPI 1.3.
+   * With {@link PublishResult#OVER_QUOTA} it says which stream has not taken the message, and is
+   * empty if a limiter has refused it. Valid until the next publish or flush. Since SPI 1.3.
    */
   String refusal();
 }

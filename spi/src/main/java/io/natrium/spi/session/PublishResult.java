@@ -20,6 +20,9 @@ public enum PublishResult {
   HELD,
   /** An interceptor dropped it; the publisher must not learn that. */
   DROPPED,
-  /** The limiter refused it; the publisher may try again later. */
+  /**
+   * The limiter refused it, or an overloaded stream of this server did not take it. The publisher
+   * may try again later; in the second case subscribers then get it twice.
+   */
   OVER_QUOTA
 }

@@ -35,6 +35,15 @@ public interface Sessions {
     throw new UnsupportedOperationException("only the server's sessions act for users");
   }
 
+  /**
+   * Opens a way for inline sinks to make publishers wait. Thread: any.
+   *
+   * @since 1.4
+   */
+  default Backpressure backpressure() {
+    return Backpressure.NONE;
+  }
+
   /** The pause of the calling plugin. Thread: any. */
   default Pause pause() {
     throw new UnsupportedOperationException("only the sessions of a plugin can pause");

@@ -30,6 +30,14 @@ public interface StreamChannel {
   void resumeReads();
 
   /**
+   * Sets what limits the size of reads. A transport that ignores it lets many peers that send at
+   * the same moment overload a stream sooner. Thread: loop.
+   *
+   * @since 1.4
+   */
+  default void throttle(ReadThrottle throttle) {}
+
+  /**
    * Encrypts the channel. What the outbound buffer held at the call is sent in clear first; what is
    * written later is encrypted. Reads resume when the handshake is over. Thread: loop.
    *

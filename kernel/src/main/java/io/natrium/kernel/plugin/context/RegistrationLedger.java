@@ -34,6 +34,7 @@ public final class RegistrationLedger {
     SERVICE("service"),
     SERVICE_LISTENER("listener for a service"),
     CLIENT("internal client"),
+    BACKPRESSURE("backpressure"),
     LINK("link"),
     SUBSCRIPTION("subscription");
 

@@ -5,12 +5,14 @@ import io.natrium.kernel.interest.MeteredSink;
 import io.natrium.kernel.plugin.context.RegistrationLedger.Kind;
 import io.natrium.kernel.plugin.pause.LastingSubscriptions;
 import io.natrium.spi.Registration;
+import io.natrium.spi.session.Backpressure;
 import io.natrium.spi.session.ClientSession;
 import io.natrium.spi.session.InternalClient;
 import io.natrium.spi.session.LastingSink;
 import io.natrium.spi.session.Message;
 import io.natrium.spi.session.MessagePublisher;
 import io.natrium.spi.session.MessageSink;
+import io.natrium.spi.session.Overdraft;
 import io.natrium.spi.session.Pause;
 import io.natrium.spi.session.PublishResult;
 import io.natrium.spi.session.SessionSpec;
@@ -46,6 +48,31 @@ record SessionsView(Sessions sessions, StartScope scope) implements Sessions {
   @Override
   public InternalClient onBehalf(String account, String name) {
     return enter(account, name, () -> sessions.onBehalf(account, name));
+  }
+
+  @Override
+  public Backpressure backpressure() {
+    Backpressure opened = sessions.backpressure();
+    return new BackpressureView(opened, scope.ledger().enter(Kind.BACKPRESSURE, "", () -> opened));
+  }
+
+  /** The overdrafts of a plugin end with it. */
+  private record BackpressureView(Backpressure target, Registration entry) implements Backpressure {
+
+    @Override
+    public Overdraft overdraft(String account) {
+      return target.overdraft(account);
+    }
+
+    @Override
+    public void dropped(String reason) {
+      target.dropped(reason);
+    }
+
+    @Override
+    public void close() {
+      entry.close();
+    }
   }
 
   @Override

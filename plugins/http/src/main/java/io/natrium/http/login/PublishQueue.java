@@ -108,7 +108,15 @@ final class PublishQueue {
                       + " bytes"));
       default -> {
         String reason = session.input().refusal();
-        call.refuse(reason.isEmpty() ? new Problem(403, denial) : new Problem(422, reason));
+        if (reason.isEmpty()) {
+          call.refuse(new Problem(403, denial));
+        } else if (result != PublishResult.OVER_QUOTA) {
+          call.refuse(new Problem(422, reason));
+        } else if (entry.reply == null) {
+          call.refuse(new Problem(429, reason));
+        } else {
+          call.awaitReply(loop); // the stream says so itself, unless a service answers
+        }
       }
     }
   }
@@ -126,7 +134,8 @@ final class PublishQueue {
           .call
           .refuse(
               new Problem(
-                  429, "the message was not sent: a quota or an interceptor holds earlier ones"));
+                  429,
+                  "the message was not sent: a quota, an interceptor or a stream holds earlier ones"));
     }
   }
 

@@ -11,21 +11,15 @@ import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 
 /** All accounts, and what they have reserved together. Thread: any. */
 final class ApiAccounts implements ToLongFunction<Storage> {
 
-  private static final int CHECKS_PER_ADDITION = 32;
-
   private final Function<String, Optional<JetStreamAccount>> served;
   private final Map<String, ApiAccount> accounts = new ConcurrentHashMap<>();
-  private final AtomicInteger additions = new AtomicInteger();
-  private volatile Predicate<String> isRemoved = name -> false;
   private volatile String system = "";
   private volatile Function<String, Optional<AccountSpec>> specs = name -> Optional.empty();
 
@@ -40,18 +34,13 @@ final class ApiAccounts implements ToLongFunction<Storage> {
     if (former != null) {
       former.close();
     }
-    if (additions.incrementAndGet() > accounts.size() / CHECKS_PER_ADDITION) {
-      additions.set(0);
-      leaveRemoved();
-    }
   }
 
-  /** New accounts take the room of removed ones, which keep only their counts, for the totals. */
-  private void leaveRemoved() {
-    for (ApiAccount account : accounts.values()) {
-      if (isRemoved.test(account.name())) {
-        account.leave();
-      }
+  /** A removed account keeps only its counts, for the totals. */
+  void changed(String name) {
+    ApiAccount account = accounts.get(name);
+    if (account != null && specs.apply(name).isEmpty()) {
+      account.leave();
     }
   }
 
@@ -67,7 +56,6 @@ final class ApiAccounts implements ToLongFunction<Storage> {
 
   void specifyBy(Accounts inServer) {
     specs = inServer::spec;
-    isRemoved = name -> inServer.spec(name).isEmpty();
   }
 
   /** The name of an account for people. */

@@ -177,6 +177,11 @@ public final class JetStreamApi {
     client.subscribe(ApiSubjects.PREFIX + '>', null, sink(account, ApiSubjects.PREFIX.length()));
   }
 
+  /** Frees the clients of an account if the change has removed it. */
+  public void onAccountChanged(String account) {
+    accounts.changed(account);
+  }
+
   private List<Registration> offer(Accounts inServer) {
     accounts.systemIs(inServer.system());
     accounts.specifyBy(inServer);

@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.IntConsumer;
 import java.util.function.Supplier;
 
 /**
@@ -22,6 +23,7 @@ import java.util.function.Supplier;
 public final class AccountClient implements InternalClient {
 
   private final Set<Interest> interests = new LinkedHashSet<>();
+  private final IntConsumer presence;
 
   /** The client in the account; null while this is suspended. */
   private volatile InternalClient client;
@@ -30,7 +32,14 @@ public final class AccountClient implements InternalClient {
   private boolean isClosed;
 
   /** Makes a client that is suspended. */
-  public AccountClient() {}
+  public AccountClient() {
+    this(change -> {});
+  }
+
+  /** Likewise; the listener gets 1 when it enters its account, and -1 when it leaves. */
+  AccountClient(IntConsumer presence) {
+    this.presence = presence;
+  }
 
   /** Leaves the account. */
   synchronized void suspend() {
@@ -38,6 +47,7 @@ public final class AccountClient implements InternalClient {
     if (client != null) {
       client.close();
       client = null;
+      presence.accept(-1);
     }
   }
 
@@ -45,6 +55,7 @@ public final class AccountClient implements InternalClient {
   synchronized void resume(Supplier<InternalClient> clients) {
     if (isSuspended && !isClosed) {
       client = clients.get();
+      presence.accept(1);
       isSuspended = false;
       interests.forEach(Interest::subscribe);
     }

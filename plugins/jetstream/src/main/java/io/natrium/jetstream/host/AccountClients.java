@@ -46,8 +46,8 @@ final class AccountClients {
    * user.
    */
   synchronized InternalClient open(String account) {
-    AccountClient client = new AccountClient();
-    heap.add(CLIENT_BYTES); // never refused: the account may have stored streams
+    // It is never refused, because the account may have stored streams.
+    AccountClient client = new AccountClient(change -> heap.add((long) change * CLIENT_BYTES));
     byAccount.computeIfAbsent(account, name -> new ArrayList<>()).add(client);
     try {
       client.resume(() -> connect(account));

@@ -3,8 +3,10 @@ package io.natrium.jetstream.host;
 import io.natrium.jetstream.archive.Archiving;
 import io.natrium.jetstream.ingest.OpenBatches;
 import io.natrium.jetstream.options.JetStreamOptions;
+import io.natrium.jetstream.shard.Overload;
 import io.natrium.jetstream.shard.Shard;
 import io.natrium.jetstream.shard.ShardReplicas;
+import io.natrium.jetstream.shard.ShardSetting;
 import io.natrium.jetstream.shard.ShardSources;
 import io.natrium.jetstream.stream.ShardConsumers;
 import io.natrium.jetstream.stream.Stream;
@@ -42,6 +44,7 @@ record ShardSettings(
     Function<Shard, ShardConsumers> consumers,
     Function<Shard, ShardSources> sources,
     ClockSteps clockSteps,
+    Overload overload,
     Reload reload,
     FeatureGate features) {
 
@@ -57,7 +60,7 @@ record ShardSettings(
   }
 
   /** The setting of a memory shard; without replicas unless the server is in a cluster. */
-  Shard.Setting ofMemory(MemoryLog log, @Nullable HostedReplicas replicas) {
+  ShardSetting ofMemory(MemoryLog log, @Nullable HostedReplicas replicas) {
     return new Common(replicas, Shard.MEMORY_SHARDS) {
       @Override
       public RecordLog open(Executor owner) {
@@ -68,7 +71,7 @@ record ShardSettings(
   }
 
   /** The setting of one of so many file shards that share the heap. */
-  Shard.Setting ofFiles(FileLog log, @Nullable HostedReplicas replicas, int sharing) {
+  ShardSetting ofFiles(FileLog log, @Nullable HostedReplicas replicas, int sharing) {
     return new Common(replicas, sharing) {
       @Override
       public RecordLog open(Executor owner) throws IOException {
@@ -87,7 +90,7 @@ record ShardSettings(
     };
   }
 
-  private abstract class Common implements Shard.Setting {
+  private abstract class Common implements ShardSetting {
 
     private final @Nullable HostedReplicas replicas;
     private final int groupHosts;
@@ -100,6 +103,11 @@ record ShardSettings(
     @Override
     public MemoryBudget memory() {
       return memory;
+    }
+
+    @Override
+    public Overload overload() {
+      return overload;
     }
 
     @Override

@@ -12,8 +12,10 @@ import io.natrium.jetstream.ingest.StorageUsage;
 import io.natrium.jetstream.options.JetStreamOptions;
 import io.natrium.jetstream.peer.Environment;
 import io.natrium.jetstream.replica.Replicas;
+import io.natrium.jetstream.shard.Overload;
 import io.natrium.jetstream.shard.Shard;
 import io.natrium.jetstream.shard.ShardSources;
+import io.natrium.jetstream.shard.StreamDrops;
 import io.natrium.jetstream.stream.AccountStreams;
 import io.natrium.jetstream.stream.ShardConsumers;
 import io.natrium.jetstream.stream.Stream;
@@ -113,6 +115,8 @@ public final class StreamHost extends ReplicaHost implements HealthCheck {
 
   private final ClockSteps clockSteps = new ClockSteps();
   private final Future<?> stepChecks;
+  private final Future<?> dropReports;
+  private final Overload overload;
 
   private UncleanElection.Policy uncleanElections = UncleanElection.Policy.SILENT;
   private volatile FeatureGate features = (account, stream, feature) -> true;
@@ -158,6 +162,9 @@ public final class StreamHost extends ReplicaHost implements HealthCheck {
     this.limits = limits;
     watchdogs = executors.pool("watchdog", 1);
     stepChecks = watchdogs.scheduleWithFixedDelay(clockSteps, 1, 1, TimeUnit.SECONDS);
+    overload = new Overload(sessions.backpressure(), new StreamDrops());
+    dropReports =
+        watchdogs.scheduleWithFixedDelay(overload.drops()::report, 1, 1, TimeUnit.SECONDS);
     int maxReaders = (int) Math.max(1, Math.min(MAX_READERS, heapSize / HEAP_PER_READER - 1));
     readers = executors.pool("store-reader", maxReaders);
     left = new LeftState(handover);
@@ -185,6 +192,7 @@ public final class StreamHost extends ReplicaHost implements HealthCheck {
             consumers,
             sources,
             clockSteps,
+            overload,
             reload,
             (account, stream, feature) -> features.allows(account, stream, feature));
   }
@@ -192,6 +200,11 @@ public final class StreamHost extends ReplicaHost implements HealthCheck {
   /** Sets what tells which features the replicas of a stream support. */
   public void gateFeatures(FeatureGate isSupported) {
     features = isSupported;
+  }
+
+  /** The messages that were neither stored nor refused. */
+  public StreamDrops drops() {
+    return overload.drops();
   }
 
   /** What notices the loss of the store. The file shards then stop. */
@@ -346,8 +359,7 @@ public final class StreamHost extends ReplicaHost implements HealthCheck {
 
   private void watch(Shard shard) {
     shards.add(shard);
-    Future<?> checks =
-        watchdogs.scheduleWithFixedDelay(shard.watchdog()::check, 1, 1, TimeUnit.SECONDS);
+    Future<?> checks = watchdogs.scheduleWithFixedDelay(shard::check, 1, 1, TimeUnit.SECONDS);
     shard.whenEnded().whenComplete((ended, failure) -> checks.cancel(false));
   }
 
@@ -507,6 +519,7 @@ public final class StreamHost extends ReplicaHost implements HealthCheck {
   public synchronized CompletionStage<Void> close() {
     isClosed = true;
     stepChecks.cancel(false);
+    dropReports.cancel(false);
     watchdogs.shutdown();
     inspections.cancel(false);
     List<CompletableFuture<Void>> closed = new ArrayList<>();
@@ -521,6 +534,8 @@ public final class StreamHost extends ReplicaHost implements HealthCheck {
     return CompletableFuture.allOf(closed.toArray(new CompletableFuture<?>[0]))
         .whenComplete(
             (done, failure) -> {
+              overload.backpressure().close();
+              overload.drops().reportAll();
               readers.shutdown();
               archiving.close();
             });

@@ -47,12 +47,14 @@ public final class HeapBudget {
   private static final int TOKEN = 200;
 
   private final HeapMeter meter;
+  private final long total;
   private final long max;
   private final long maxInMemory;
   private final long maxReplicated;
 
   public HeapBudget(MemoryBudget memory) {
     meter = CountedHeap.STREAMS.meter(memory);
+    total = memory.total();
     max = meter.max();
     maxInMemory = CappedHeap.MEMORY_STREAMS.of(memory.total());
     maxReplicated = Math.max(max / 4 * 5, maxInMemory / 8 * 9);
@@ -64,6 +66,11 @@ public final class HeapBudget {
    */
   public long limit() {
     return meter.limit();
+  }
+
+  /** Bytes of the server's whole budget. */
+  public long total() {
+    return total;
   }
 
   /** Bytes that they take. */

@@ -9,24 +9,23 @@ import io.natrium.jetstream.config.ErrorCode;
 import io.natrium.jetstream.config.StreamConfig;
 import io.natrium.jetstream.index.Lookup;
 import io.natrium.jetstream.ingest.Publishing.Outcome;
-import io.natrium.jetstream.time.Monotonic;
 import io.natrium.shared.log.Packed;
 import io.natrium.shared.log.Record;
 import io.natrium.shared.log.RecordLog;
 import io.natrium.spi.session.Message;
-import io.natrium.spi.wire.Quoted;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Takes what clients publish to a stream: single messages, and those of batches. Owner: the shard.
  */
 public final class Ingest {
 
-  private static final Logger LOG = LoggerFactory.getLogger(Ingest.class);
-  private static final long WARNING_INTERVAL = 10_000_000_000L;
+  /** Learns of messages that are not stored, and whose publishers are not told. */
+  public interface Drops {
+    void dropped(long count, String reason);
+  }
+
   private static final byte[] NO_SUBJECT = {};
   private static final int EMPTY_HEADERS = "NATS/1.0\r\n\r\n".length();
 
@@ -46,7 +45,11 @@ public final class Ingest {
 
   private StreamAddress address;
   private Advisories advisories;
-  private long nextWarning = Monotonic.nanos();
+  private Drops drops = (count, reason) -> {};
+
+  /** The sequence of the last message whose publisher gets no answer. */
+  private long lastUnanswered;
+
   private LongConsumer onDue = time -> {};
 
   public Ingest(
@@ -90,6 +93,10 @@ public final class Ingest {
   /** Sets who is told when a batch may have to be abandoned. */
   public void onDue(LongConsumer newListener) {
     onDue = newListener;
+  }
+
+  public void onDrop(Drops listener) {
+    drops = listener;
   }
 
   private void abandoned(String batch, String reason) {
@@ -177,6 +184,10 @@ public final class Ingest {
     }
     if (message.replyLength() > 0 && (isAddressed || !stream.config().noAck())) {
       answers.add(stream, message);
+    } else if (answer.error() != null) {
+      drops.dropped(1, answer.error().description());
+    } else if (outcome == Outcome.STORE) {
+      lastUnanswered = answer.sequence;
     }
     return true;
   }
@@ -263,7 +274,7 @@ public final class Ingest {
   /** Tells a publisher that too much waits for the stream already. */
   public void refuse(Message publish) {
     if (!answers(publish)) {
-      warnOfDrop();
+      drops.dropped(1, ErrorCode.STREAM_TOO_MANY_REQUESTS.with().description());
       return;
     }
     byte[] body = new Answer().rejected(ErrorCode.STREAM_TOO_MANY_REQUESTS.with()).body(stream);
@@ -271,20 +282,20 @@ public final class Ingest {
     stream.outbox().send(Message.of(publish.reply(), null, block, body));
   }
 
-  private void warnOfDrop() {
-    long now = Monotonic.nanos();
-    if (now - nextWarning >= 0) {
-      nextWarning = now + WARNING_INTERVAL;
-      LOG.warn(
-          "Dropping messages due to excessive ingest rate on stream {}", Quoted.of(stream.name()));
-    }
-  }
-
   /** Tells a publisher "no responders", after which clients try the next leader. */
   public void redirect(Message publish) {
     if (answers(publish) && stream.outbox() != null) {
       byte[] block = "NATS/1.0 503\r\n\r\n".getBytes(UTF_8);
       stream.outbox().send(Message.of(publish.reply(), null, block, new byte[0]));
+    } else {
+      lostLead(publish);
+    }
+  }
+
+  /** Counts a publish that this server gives up because it no longer leads the stream. */
+  public void lostLead(Message publish) {
+    if (!answers(publish)) {
+      drops.dropped(1, "this server has stopped leading it");
     }
   }
 
@@ -293,6 +304,8 @@ public final class Ingest {
     if (publish.replyLength() > 0 && !stream.config().noAck()) {
       answers.next().rejected(error);
       answers.add(stream, publish);
+    } else {
+      drops.dropped(1, error.description());
     }
   }
 
@@ -317,6 +330,10 @@ public final class Ingest {
   /** Nothing behind a sequence was stored. */
   public void rejected(long last) {
     fast.rejected(last);
+    if (lastUnanswered > last) {
+      drops.dropped(lastUnanswered - last, "this server could not commit them");
+    }
+    lastUnanswered = 0;
   }
 
   /** The stream is gone. */

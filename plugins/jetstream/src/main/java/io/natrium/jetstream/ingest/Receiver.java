@@ -26,6 +26,11 @@ public interface Receiver {
     return false;
   }
 
+  /** Whether the sender of a message is told if it is turned away. Thread: any. */
+  default boolean tellsRefusal(Message message) {
+    return message.replyLength() > 0;
+  }
+
   /**
    * Learns of a message that was dropped because too many wait.
    *

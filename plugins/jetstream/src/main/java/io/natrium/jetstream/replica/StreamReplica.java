@@ -174,7 +174,11 @@ final class StreamReplica implements ReplicatedState, Replica {
 
     if (!decides()) {
       turnAway(message);
-      return role != Role.FOUNDER;
+      if (role == Role.FOUNDER) {
+        return false;
+      }
+      stream.ingest().lostLead(message);
+      return true;
     }
     if (!settled.isEmpty() && stream.changes().displaces(stream.config())) {
       writeSettled(); // or a limit could remove another message although there is room

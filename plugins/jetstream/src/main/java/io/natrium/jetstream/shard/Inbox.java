@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Copies the messages for a shard on the threads of their publishers, into a mailbox for each
- * stream, and bounds their heap. Thread: any. The lock is held for one copy.
+ * stream, and bounds their heap. A publish without room is refused if it gets an answer. Otherwise
+ * its publisher waits, or it is counted as dropped. Thread: any. The lock is held for one copy.
  */
 @NullMarked
 final class Inbox {
@@ -29,6 +30,7 @@ final class Inbox {
      */
     volatile boolean isStalled;
 
+    private final WaitingPublishers publishers = new WaitingPublishers();
     private @Nullable Parcel first;
     private @Nullable Parcel last;
     private @Nullable List<Runnable> pausedPublishers;
@@ -107,8 +109,15 @@ final class Inbox {
   /** Smaller changes are not told to the meter, which all shards share. */
   private static final long STEP = 64 << 10;
 
+  private static final String MQTT_STREAMS = "$MQTT_";
+  private static final String NOT_TAKEN = "an overloaded stream has not stored the message";
+  private static final String TOO_FAST = "they came faster than it could store them";
+  private static final String STUCK = "it makes no progress; check its disk and its quorum";
+  private static final String STOPPED = "it has stopped";
+
   private final ShardLimits limits;
   private final HeapMeter meter;
+  private final Overload overload;
 
   /** Bytes that may wait before the publishers of the longest queues do. */
   private final long pauseBytes;
@@ -118,6 +127,8 @@ final class Inbox {
   private volatile boolean hasArrivals;
   private volatile boolean wasHalfFull;
   private volatile long waiting;
+  private volatile int busyMailboxes;
+  private boolean hasEnded;
   private int filledMailboxes;
   private long metered;
 
@@ -126,7 +137,8 @@ final class Inbox {
   private long takenHeap;
   private long refused;
 
-  Inbox(ShardLimits limits, HeapMeter meter, HeapMeter spares) {
+  Inbox(ShardLimits limits, HeapMeter meter, HeapMeter spares, Overload overload) {
+    this.overload = overload;
     this.meter = meter;
     this.limits = limits;
     pauseBytes = limits.pause();
@@ -158,7 +170,10 @@ final class Inbox {
       entrance.messages = 0;
       entrance.bytes = 0;
     }
-    if (hasRoom(entrance, length)) {
+    boolean hasRoom = !hasEnded && hasRoom(entrance, length);
+    if ((!hasRoom || isBehind(box)) && overdraws(entrance, message, length, hasRoom)) {
+      reserve(box, length).add(entrance.receiver, message);
+    } else if (hasRoom) {
       entrance.messages++;
       entrance.bytes += length;
       reserve(box, length).add(entrance.receiver, message);
@@ -168,17 +183,57 @@ final class Inbox {
       if (!wasHalfFull && !box.isStalled && isHalfFull(entrance)) {
         wasHalfFull = true;
       }
-    } else if (message.replyLength() > 0
-        && HeapMeter.isFair(box.refused, limits.refusals() - refused)) {
-      box.refused += message.replyLength() + OVERHEAD;
-      refused += message.replyLength() + OVERHEAD;
-      reserve(box, message.replyLength()).refuse(entrance.receiver, message);
-    } else {
+    } else if (!turnAway(entrance, message)) {
       return;
     }
     if (!box.isAnnounced) {
       announce(entrance.queue);
     }
+  }
+
+  /**
+   * Has the publisher wait for this message. That begins while there is still room, which keeps the
+   * wait short and leaves the room to those who cannot wait. MQTT's own publishes get answers, but
+   * its clients could do nothing with a refusal.
+   */
+  private boolean overdraws(Entrance entrance, Message message, int length, boolean hasRoom) {
+    Receiver receiver = entrance.receiver;
+    if (hasEnded || receiver.stream().isEmpty() || length > limits.message()) {
+      return false;
+    }
+    boolean isAnswered = receiver.tellsRefusal(message);
+    if (isAnswered && (hasRoom || !receiver.stream().startsWith(MQTT_STREAMS))) {
+      return false;
+    }
+    StreamQueue queue = entrance.queue;
+    return queue
+        .mailbox()
+        .publishers
+        .borrow(overload.backpressure(), queue, length + OVERHEAD, isAnswered);
+  }
+
+  /** Refuses or drops a message; true if a refusal waits for the shard. */
+  private boolean turnAway(Entrance entrance, Message message) {
+    Mailbox box = entrance.queue.mailbox();
+    Receiver receiver = entrance.receiver;
+    boolean isRefused =
+        !hasEnded
+            && receiver.tellsRefusal(message)
+            && HeapMeter.isFair(box.refused, limits.refusals() - refused);
+    if (isRefused) {
+      box.refused += message.replyLength() + OVERHEAD;
+      refused += message.replyLength() + OVERHEAD;
+      reserve(box, message.replyLength()).refuse(receiver, message);
+    }
+    if (!receiver.stream().isEmpty()) { // a source asks again, and so does a consumer's client
+      overload.backpressure().dropped(NOT_TAKEN);
+      if (!isRefused) {
+        String reason =
+            hasEnded ? STOPPED : box.publishers.isStuck(entrance.queue) ? STUCK : TOO_FAST;
+        overload.drops().add(entrance.queue.account().name, receiver.stream(), 1, reason);
+      }
+    }
+    return isRefused;
   }
 
   private boolean hasRoom(Entrance entrance, int length) {
@@ -260,7 +315,8 @@ final class Inbox {
     }
   }
 
-  private void announce(StreamQueue queue) {
+  private synchronized void announce(StreamQueue queue) {
+    busyMailboxes++;
     queue.mailbox().isAnnounced = true;
     arrivals.add(queue);
     hasArrivals = true;
@@ -318,6 +374,7 @@ final class Inbox {
     // Capped, so that one large message does not shut all others out.
     box.takenHeap = Math.min(limits.inbox(), box.heap + box.refused);
     takenHeap += box.takenHeap;
+    box.publishers.taken();
     box.takenCharged = box.charged;
     box.charged = 0;
     box.first = null;
@@ -343,8 +400,10 @@ final class Inbox {
     box.takenHeap = 0;
     queue.account().inboxBytes -= box.takenCharged;
     box.takenCharged = 0;
+    box.publishers.drained();
     meter();
     box.isAnnounced = false;
+    busyMailboxes--;
     if (box.first != null) {
       announce(queue);
     }
@@ -355,6 +414,23 @@ final class Inbox {
   synchronized long drainsBehindWaiting(StreamQueue queue) {
     Mailbox box = queue.mailbox();
     return box.first == null ? box.generation : box.generation + 1;
+  }
+
+  /** Whether no mailbox has messages, and the shard has passed all that it took. */
+  boolean isIdle() {
+    return busyMailboxes == 0;
+  }
+
+  /** Lets the publishers of a queue go on if it is stuck. Call it once a second. */
+  synchronized void check(StreamQueue queue) {
+    if (queue.mailbox().isAnnounced) {
+      queue.mailbox().publishers.check(queue);
+    }
+  }
+
+  /** Takes no further message, because the shard ends. */
+  synchronized void end() {
+    hasEnded = true;
   }
 
   /** Frees the spare parcels. */

@@ -117,6 +117,11 @@ final class Intake implements Receiver, Parking.Target {
   }
 
   @Override
+  public boolean tellsRefusal(Message publish) {
+    return answers(publish);
+  }
+
+  @Override
   public void fail(Message publish, ApiError error) {
     stream.ingest().reject(publish, error, answers);
   }

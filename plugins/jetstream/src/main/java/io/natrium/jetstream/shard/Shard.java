@@ -3,7 +3,6 @@ package io.natrium.jetstream.shard;
 import io.natrium.jetstream.config.ApiException;
 import io.natrium.jetstream.config.ErrorCode;
 import io.natrium.jetstream.heap.CountedHeap;
-import io.natrium.jetstream.index.IndexCache;
 import io.natrium.jetstream.index.ReadQueue;
 import io.natrium.jetstream.ingest.Answer;
 import io.natrium.jetstream.ingest.Answers;
@@ -25,7 +24,6 @@ import io.natrium.shared.log.StoreError;
 import io.natrium.shared.log.task.SlowStep;
 import io.natrium.spi.memory.HeapMeter;
 import io.natrium.spi.memory.MemoryBudget;
-import io.natrium.spi.session.InternalClient;
 import io.natrium.spi.session.MessageSink;
 import java.io.IOException;
 import java.util.Optional;
@@ -46,56 +44,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class Shard implements Executor {
 
-  /** How a shard works. */
-  public interface Setting {
-
-    /**
-     * Opens the log. May block.
-     *
-     * @param owner runs tasks on the thread of the shard
-     */
-    RecordLog open(Executor owner) throws IOException;
-
-    /** Opens a client inside the server for an account, which may come later. */
-    InternalClient client(String account);
-
-    /** The heap of the server. */
-    MemoryBudget memory();
-
-    /** Makes what has the consumers. */
-    ShardConsumers consumers(Shard shard);
-
-    /** Makes what copies other streams into those of the shard. */
-    default ShardSources sources(Shard shard) {
-      return ShardSources.NONE;
-    }
-
-    /** Makes what learns of streams that come and go. */
-    StreamTable.Listener listener(Shard shard);
-
-    /** Makes the replicas in front of the log; null if the server is in no cluster. */
-    default ShardReplicas replicas(Shard shard, RecordLog journal) {
-      return null;
-    }
-
-    /** How many file shards share the heap with this one, itself included; 1 in memory. */
-    default int fileShards() {
-      return 1;
-    }
-
-    /** Makes the limit for the index entries of sealed messages. */
-    default IndexCache indexCache() {
-      return IndexCache.forHeap(memory().total(), fileShards());
-    }
-
-    /** The log has given its streams, which do not run yet. */
-    default void recovered(Shard shard) {}
-
-    default ShardClock clock() {
-      return new ShardClock();
-    }
-  }
-
   public static final int MEMORY_SHARDS = ShardLimits.memoryShardsOfJvm();
 
   private static final Logger LOG = LoggerFactory.getLogger(Shard.class);
@@ -112,7 +60,7 @@ public final class Shard implements Executor {
   /** For so many ns a closing shard waits for the commits that waiting publishes need. */
   private static final long CLOSE_DELAY = 1_000_000_000;
 
-  private final Setting setting;
+  private final ShardSetting setting;
   private final boolean takesGuests;
   private final ShardLimits limits;
   private final Turn turn;
@@ -157,7 +105,7 @@ public final class Shard implements Executor {
    *
    * @param takesGuests whether publishers may do the work
    */
-  public Shard(Setting setting, boolean takesGuests, ThreadFactory threads) {
+  public Shard(ShardSetting setting, boolean takesGuests, ThreadFactory threads) {
     this.setting = setting;
     this.takesGuests = takesGuests;
     int shards = takesGuests ? MEMORY_SHARDS : fileShards();
@@ -167,7 +115,8 @@ public final class Shard implements Executor {
     answers = new Answers(buffers);
     limits = ShardLimits.of(heapSize(), shards, fileShards());
     HeapMeter waiting = CountedHeap.STREAM_QUEUES.meter(setting.memory());
-    queues = new StreamQueues(limits, waiting, limits.spareParcels(memory), readers.meter());
+    HeapMeter spares = limits.spareParcels(memory);
+    queues = new StreamQueues(limits, waiting, spares, readers.meter(), setting.overload());
     outboxes = new Outboxes(setting::client);
     clock = setting.clock();
     turn = new Turn(new TurnWork(), threads, !takesGuests);
@@ -329,6 +278,8 @@ public final class Shard implements Executor {
   /** Makes what takes the publishes to a stream. */
   public MessageSink entrance(Stream stream, int maxMessages, long maxBytes) {
     queues.add(stream.number(), stream.account(), stream::bytesInFlight, () -> proposed(stream));
+    StreamDrops drops = setting.overload().drops();
+    stream.ingest().onDrop((count, why) -> drops.add(stream.account(), stream.name(), count, why));
     return queues.entrance(
         stream.number(), new Intake(queues, stream, answers), wake, maxMessages, maxBytes);
   }
@@ -369,6 +320,12 @@ public final class Shard implements Executor {
   /** Thread: any. */
   public Watchdog watchdog() {
     return watchdog;
+  }
+
+  /** Looks for stalls. Call it once a second, always on one thread that is not the shard's. */
+  public void check() {
+    queues.findStuck();
+    watchdog.check();
   }
 
   /** Makes a result for the shard to complete, which fails if the shard ends first. Thread: any. */

@@ -9,8 +9,7 @@ import org.jspecify.annotations.NullMarked;
 /**
  * The bytes of heap that the messages on their way through one shard may take.
  *
- * @param inbox for messages that the shard has not taken yet, since publishers pause for a few
- *     milliseconds only
+ * @param inbox for messages that the shard has not taken yet, beside those whose publishers wait
  * @param message for a single one, which may be larger than the inbox
  * @param refusals for the reply subjects of those who are told that too much waits
  * @param parking for messages that wait for a read or a commit

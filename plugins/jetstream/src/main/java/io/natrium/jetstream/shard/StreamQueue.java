@@ -2,6 +2,7 @@ package io.natrium.jetstream.shard;
 
 import io.natrium.jetstream.ingest.Parcel;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -19,6 +20,7 @@ final class StreamQueue {
 
   private final Inbox.Mailbox mailbox = new Inbox.Mailbox();
   private final WriteWindow.Writer writer = new WriteWindow.Writer();
+  private final AtomicLong passed = new AtomicLong();
   private @Nullable Parcel parcel;
   private int index;
   private long drains;
@@ -53,6 +55,11 @@ final class StreamQueue {
   /** How often it has become empty. */
   long drains() {
     return drains;
+  }
+
+  /** How many messages it has passed. Thread: any. */
+  long passed() {
+    return passed.getOpaque();
   }
 
   /** The parcel of the next message. */
@@ -94,6 +101,7 @@ final class StreamQueue {
   @Nullable Parcel advance() {
     Parcel current = parcel();
     deficit -= cost();
+    passed.setOpaque(passed.getPlain() + 1);
     if (stallTime != NEVER) {
       stallTime = NEVER;
       mailbox.isStalled = false;

@@ -45,8 +45,9 @@ public final class StreamQueues {
   private RoundRobin.Stop lastStop = RoundRobin.Stop.EMPTY;
   private long trimTime = Long.MAX_VALUE;
 
-  StreamQueues(ShardLimits limits, HeapMeter meter, HeapMeter spares, WorkMeter work) {
-    inbox = new Inbox(limits, meter, spares);
+  StreamQueues(
+      ShardLimits limits, HeapMeter meter, HeapMeter spares, WorkMeter work, Overload overload) {
+    inbox = new Inbox(limits, meter, spares, overload);
     roomForTransfers = new AtomicLong(limits.parking());
     roundRobin = new RoundRobin(inbox, work);
     parking = new Parking(limits.parking(), meter, work);
@@ -119,6 +120,13 @@ public final class StreamQueues {
   /** Bytes that the shard has not taken yet. Thread: any. */
   long waiting() {
     return inbox.waiting();
+  }
+
+  /** See {@link Inbox#check}. Thread: not the shard, which may be stuck itself. */
+  void findStuck() {
+    if (!inbox.isIdle()) {
+      byStream.values().forEach(inbox::check);
+    }
   }
 
   /** Whether the last round has left messages. */
@@ -195,6 +203,7 @@ public final class StreamQueues {
 
   /** Answers all messages with an error, because the shard ends. */
   void failAll(ApiError error) {
+    inbox.end();
     parking.failAll(error);
     roundRobin.failAll(error);
   }

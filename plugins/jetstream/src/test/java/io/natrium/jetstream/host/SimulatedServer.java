@@ -23,6 +23,7 @@ import io.natrium.jetstream.replica.LocalReplicas;
 import io.natrium.jetstream.replica.Replicas;
 import io.natrium.jetstream.shard.Shard;
 import io.natrium.jetstream.shard.ShardReplicas;
+import io.natrium.jetstream.shard.ShardSetting;
 import io.natrium.jetstream.stream.ShardConsumers;
 import io.natrium.jetstream.stream.Stream;
 import io.natrium.jetstream.stream.StreamState;
@@ -56,7 +57,7 @@ import java.util.function.Function;
 import java.util.function.LongConsumer;
 
 /** One process of a server: a real shard with streams, consumers and groups, but no thread. */
-final class SimulatedServer implements SimulatedWorld.Node, Shard.Setting {
+final class SimulatedServer implements SimulatedWorld.Node, ShardSetting {
 
   static final String STREAM = "S";
 

@@ -13,7 +13,7 @@ import io.natrium.spi.memory.MemoryBudget;
 import io.natrium.spi.session.InternalClient;
 
 /** A shard with streams of the account A, without limits and consumers. */
-abstract class BareSetting implements Shard.Setting, StreamTable.Listener {
+abstract class BareSetting implements ShardSetting, StreamTable.Listener {
   private final StorageUsage usage =
       new StorageUsage(MemoryBudget.of(1 << 30), (kind, copies) -> -1);
   private Shard shard;

@@ -87,7 +87,7 @@ class ShardTest {
     }
   }
 
-  private final class Setting implements Shard.Setting {
+  private final class Setting implements ShardSetting {
 
     @Override
     public RecordLog open(Executor owner) {

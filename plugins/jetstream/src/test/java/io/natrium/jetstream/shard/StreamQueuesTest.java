@@ -10,6 +10,7 @@ import io.natrium.jetstream.ingest.Receiver;
 import io.natrium.jetstream.work.WorkMeter;
 import io.natrium.shared.log.RecordLog;
 import io.natrium.spi.memory.MemoryBudget;
+import io.natrium.spi.session.Backpressure;
 import io.natrium.spi.session.Message;
 import io.natrium.spi.session.MessageSink;
 import java.lang.reflect.Proxy;
@@ -34,7 +35,8 @@ class StreamQueuesTest {
           LIMITS,
           CountedHeap.STREAM_QUEUES.meter(MemoryBudget.of(1 << 30)),
           LIMITS.spareParcels(MemoryBudget.of(1 << 30)),
-          work);
+          work,
+          new Overload(Backpressure.NONE, new StreamDrops()));
   private final List<Writer> writers = new ArrayList<>();
   private final List<String> passed = new ArrayList<>();
   private boolean isThrottled;

@@ -51,6 +51,18 @@ record AlertMetrics(Gauges gauges, Labels server) {
     }
   }
 
+  void drops(JsonObject varz) {
+    for (JsonObject stream : varz.object("stream_drops").objects("streams")) {
+      Labels labels =
+          server.add("account", stream.text("account")).add("stream_name", stream.text("stream"));
+      gauges.add("stream_dropped_messages", labels, stream.number("dropped"));
+      gauges.add(
+          "stream_last_drop_timestamp_seconds",
+          labels,
+          Instant.parse(stream.text("last")).getEpochSecond());
+    }
+  }
+
   /** A stream that discards old messages is meant to be full, so it has no such metric. */
   void streams(JsonObject jsz) {
     for (JsonObject account : jsz.objects("account_details")) {

@@ -190,6 +190,7 @@ public final class MetricsPage {
     AlertMetrics alerts = new AlertMetrics(own, Labels.of("server_id", server));
     alerts.gateways(varz, gatewayz);
     alerts.certificates(varz);
+    alerts.drops(varz);
     alerts.problems(read("HEALTHZ", AlertMetrics.HEALTH_OPTIONS));
     HealthMetrics.add(gauges, "healthz", read("HEALTHZ", Map.of()), server);
     for (String scope : List.of("js-enabled-only", "js-server-only")) {

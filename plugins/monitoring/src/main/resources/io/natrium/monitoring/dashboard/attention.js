@@ -50,6 +50,14 @@ function declarationNotes() {
   ];
 }
 
+/** As long as the alert NatriumMessagesDropped fires. */
+const DROPS_SHOWN_MILLIS = 15 * 60_000;
+
+const dropNotes = () => (live.varz.stream_drops?.streams ?? []).filter(one => new Date(live.varz.now) - new Date(one.last) < DROPS_SHOWN_MILLIS).map(one => ({
+  tone: 'warn', href: '#/streams', title: `${one.stream ? 'Stream ' + one.stream : 'A stream'} has dropped ${plural(one.dropped, 'message')}`,
+  text: [one.account && `account ${one.account}`, one.reason, ago(one.last)].filter(Boolean).join(' · '),
+}));
+
 function serverNotes(plugins, outage) {
   const causes = outageNotes(outage);
   return [
@@ -65,6 +73,7 @@ function serverNotes(plugins, outage) {
     ...(plugins?.refused ?? [])
       .map(one => ({ tone: 'warn', title: `Plugin file ${one.source.split(/[\\/]/).at(-1)} is refused`, text: `${one.reason} · ${plugins.plugins.some(running => running.source === one.source) ? 'replace' : 'replace or remove'} it before the next start`, href: '#/server' })),
     ...declarationNotes(),
+    ...dropNotes(),
   ];
 }
 

@@ -100,10 +100,6 @@ final class ConnectedClient {
         });
   }
 
-  boolean awaitsVerdict() {
-    return publishes.awaitsVerdict();
-  }
-
   /** Ends a read: sends what came of it to the streams. */
   void endBatch() {
     subscriptions.endBatch();

@@ -4,6 +4,7 @@ import io.natrium.spi.config.TlsOptions;
 import io.natrium.spi.transport.Endpoint;
 import io.natrium.spi.transport.IoLoop;
 import io.natrium.spi.transport.PeerInfo;
+import io.natrium.spi.transport.ReadThrottle;
 import io.natrium.spi.transport.StreamChannel;
 import io.natrium.spi.transport.TlsInfo;
 import java.util.Optional;
@@ -55,6 +56,11 @@ record MqttChannel(StreamChannel channel, PeerInfo peer) implements StreamChanne
   @Override
   public void resumeReads() {
     channel.resumeReads();
+  }
+
+  @Override
+  public void throttle(ReadThrottle throttle) {
+    channel.throttle(throttle);
   }
 
   @Override

@@ -195,7 +195,6 @@ public final class MqttConnection implements StreamHandler, PacketFramer.Packets
     boolean wait = framer.isWaiting() || (client != null && client.isBehind());
     if (wait != paused) {
       paused = wait;
-      heardAt = Monotonic.nanos();
       session.input().pause(wait);
     }
   }
@@ -258,8 +257,8 @@ public final class MqttConnection implements StreamHandler, PacketFramer.Packets
 
   /** Closes the connection when nothing has come for one and a half times the keep alive. */
   private void watch(long patience) {
-    long left =
-        paused || client.awaitsVerdict() ? patience : heardAt + patience - Monotonic.nanos();
+    long silence = Math.min(Monotonic.nanos() - heardAt, session.input().sincePause().toNanos());
+    long left = patience - silence;
     if (left <= 0) {
       end(
           ReasonCode.KEEP_ALIVE_TIMEOUT,

@@ -225,8 +225,10 @@ public final class ClientPublishes implements LoopPublisher.Listener {
     return result == PublishResult.OVER_QUOTA && qos > 0 && client.version() != 5;
   }
 
-  private static PacketException overQuota() {
-    return new PacketException(ReasonCode.QUOTA_EXCEEDED, "quota exceeded");
+  private PacketException overQuota() {
+    String reason = session.input().refusal();
+    return new PacketException(
+        ReasonCode.QUOTA_EXCEEDED, reason.isEmpty() ? "quota exceeded" : reason);
   }
 
   /** Stores a publish as its subscribers got it: after mappings and interceptors. */
@@ -246,7 +248,7 @@ public final class ClientPublishes implements LoopPublisher.Listener {
     } else if (result == PublishResult.DROPPED) {
       answers.done(ticket);
     } else if (result == PublishResult.OVER_QUOTA) {
-      refuse(ticket, id, ReasonCode.QUOTA_EXCEEDED, "");
+      refuse(ticket, id, ReasonCode.QUOTA_EXCEEDED, session.input().refusal());
     } else {
       String text = session.input().refusal();
       int reason =
@@ -369,11 +371,6 @@ public final class ClientPublishes implements LoopPublisher.Listener {
   @Override
   public void notStored(String why) {
     client.connection().fail("a publish was not stored: " + why);
-  }
-
-  /** Whether a limiter or an interceptor holds a publish, so that the server reads nothing. */
-  public boolean awaitsVerdict() {
-    return !held.isEmpty();
   }
 
   /** Completes when the publishes that are held now have their verdicts. */

@@ -5,6 +5,7 @@ import io.natrium.spi.config.TlsOptions;
 import io.natrium.spi.transport.CloseCause;
 import io.natrium.spi.transport.PeerInfo;
 import io.natrium.spi.transport.ReadTarget;
+import io.natrium.spi.transport.ReadThrottle;
 import io.natrium.spi.transport.StreamChannel;
 import io.natrium.spi.transport.StreamHandler;
 import io.natrium.spi.transport.TlsInfo;
@@ -19,7 +20,6 @@ import java.io.IOException;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.channels.NotYetConnectedException;
-import java.util.ArrayDeque;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.RejectedExecutionException;
@@ -95,9 +95,8 @@ public final class NettyStream extends ChannelInboundHandlerAdapter implements S
   /** Link of the loop's stack; belongs to whoever set {@code flushRequested}. */
   NettyStream nextDirty;
 
-  private final ArrayDeque<ByteBuf> held = new ArrayDeque<>(0);
-  private Backlog backlog = Backlog.NONE;
-  private long toldHeld;
+  private final HeldInput held = new HeldInput();
+  private final ReceiveBuffers buffers = new ReceiveBuffers(this);
   private ChannelHandlerContext context;
   private SocketChannel channel;
   private RawSocket socket;
@@ -175,12 +174,17 @@ public final class NettyStream extends ChannelInboundHandlerAdapter implements S
       return;
     }
     paused = false;
-    if (isNothingHeld() && !endOfInput) {
+    if (held.isEmpty() && !endOfInput) {
       applyReads();
     } else {
       // Not from here: the caller may be inside onBytes, with the loop's array in use.
       loop.execute(this::deliverHeld);
     }
+  }
+
+  @Override
+  public void throttle(ReadThrottle throttle) {
+    buffers.throttle(throttle);
   }
 
   @Override
@@ -277,22 +281,13 @@ public final class NettyStream extends ChannelInboundHandlerAdapter implements S
 
   /** Makes a codec known that keeps bytes. Thread: loop, before the first. */
   public void backlog(Backlog kept) {
-    backlog = kept;
-  }
-
-  private boolean isNothingHeld() {
-    return held.isEmpty() && !backlog.isReady();
+    held.backlog(kept);
   }
 
   /** Tells the handler how much is kept of its peer, if that has changed. Thread: loop. */
   public void tellHeldBack() {
-    long now = backlog.bytes();
-    for (ByteBuf bytes : held) {
-      now += bytes.readableBytes();
-    }
-    if (now != toldHeld && state == State.OPEN) {
-      toldHeld = now;
-      handler.onHeldBack(now);
+    if (state == State.OPEN) {
+      held.tell(handler);
     }
   }
 
@@ -304,7 +299,7 @@ public final class NettyStream extends ChannelInboundHandlerAdapter implements S
             boolean handshaking = upgrade != null && !upgrade.done();
             yield handshaking
                 ? upgrade.installed() && !upgrade.judging()
-                : !paused && isNothingHeld();
+                : !paused && held.isEmpty();
           }
           case LINGERING -> true;
           case FLUSHING, CLOSED -> false;
@@ -315,7 +310,7 @@ public final class NettyStream extends ChannelInboundHandlerAdapter implements S
   /** The handshake is over: the handler reads again, whatever it had asked for before. */
   void upgraded() {
     paused = false;
-    if (isNothingHeld()) {
+    if (held.isEmpty()) {
       applyReads();
     } else {
       loop.execute(this::deliverHeld);
@@ -330,7 +325,7 @@ public final class NettyStream extends ChannelInboundHandlerAdapter implements S
     channel = (SocketChannel) added.channel();
     socket = Sockets.raw(channel);
     if (!framed) {
-      channel.config().setRecvByteBufAllocator(new ReceiveBuffers(this));
+      channel.config().setRecvByteBufAllocator(buffers);
     }
     if (framed && channel.isActive()) {
       open();
@@ -366,7 +361,7 @@ public final class NettyStream extends ChannelInboundHandlerAdapter implements S
       if (state != State.OPEN) {
         return;
       }
-      if (paused || !held.isEmpty() || (upgrade != null && upgrade.judging())) {
+      if (paused || held.hasBuffers() || (upgrade != null && upgrade.judging())) {
         held.add(kept(bytes));
       } else {
         deliver(bytes);
@@ -412,16 +407,15 @@ public final class NettyStream extends ChannelInboundHandlerAdapter implements S
 
   @Override
   public void channelReadComplete(ChannelHandlerContext from) {
-    if (toldHeld != 0 || !held.isEmpty()) {
+    if (held.isToBeTold()) {
       tellHeldBack();
     }
   }
 
   private void deliverHeld() {
-    while (!paused && !isNothingHeld()) {
-      ByteBuf bytes = held.poll();
+    while (!paused && !held.isEmpty()) {
+      ByteBuf bytes = held.next();
       if (bytes == null) {
-        backlog.readOn();
         continue;
       }
       try {
@@ -467,7 +461,7 @@ public final class NettyStream extends ChannelInboundHandlerAdapter implements S
       cutOff();
     } else if (upgrade != null && !upgrade.done()) {
       shut(CloseCause.TLS_HANDSHAKE, false);
-    } else if (isNothingHeld() && !(paused && handler.holdsMessages())) {
+    } else if (held.isEmpty() && !(paused && handler.holdsMessages())) {
       shut(CloseCause.PEER, true);
     }
   }
@@ -511,9 +505,7 @@ public final class NettyStream extends ChannelInboundHandlerAdapter implements S
     state = State.CLOSED;
     noteCause(CloseCause.PEER);
     cancelTimer();
-    while (!held.isEmpty()) {
-      held.poll().release();
-    }
+    held.release();
     if (upgrade != null) {
       upgrade.abandon();
     }

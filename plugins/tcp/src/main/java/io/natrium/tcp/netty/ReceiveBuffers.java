@@ -1,5 +1,6 @@
 package io.natrium.tcp.netty;
 
+import io.natrium.spi.transport.ReadThrottle;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.ChannelConfig;
@@ -30,6 +31,8 @@ final class ReceiveBuffers implements RecvByteBufAllocator, RecvByteBufAllocator
   private static final long MAX_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
   private final NettyStream stream;
+  private ReadThrottle throttle;
+  private int limit;
   private int attempted;
   private int last;
   private int reads;
@@ -44,15 +47,22 @@ final class ReceiveBuffers implements RecvByteBufAllocator, RecvByteBufAllocator
     return this;
   }
 
+  void throttle(ReadThrottle newThrottle) {
+    throttle = newThrottle;
+  }
+
   @Override
   public ByteBuf allocate(ByteBufAllocator allocator) {
-    if (!stream.readsStraight()) {
-      return allocator.directBuffer(POOLED_SIZE, POOLED_SIZE);
-    }
-    if (stream.readsHeldBack()) {
+    if (stream.readsStraight() && stream.readsHeldBack()) {
       throw ReadsPaused.SIGNAL;
     }
-    return stream.loop().receiveBuffer();
+    limit = throttle == null ? Integer.MAX_VALUE : throttle.limit();
+    int size = Math.min(limit, guess());
+    if (!stream.readsStraight()) {
+      return allocator.directBuffer(size, size);
+    }
+    int start = TcpLoop.READ_SIZE - size;
+    return stream.loop().receiveBuffer().setIndex(start, start);
   }
 
   @Override
@@ -79,6 +89,9 @@ final class ReceiveBuffers implements RecvByteBufAllocator, RecvByteBufAllocator
       began = System.nanoTime();
     }
     stream.loop().noteRead(Math.max(0, bytes));
+    if (bytes == limit) {
+      throttle.reached();
+    }
   }
 
   @Override

@@ -8,6 +8,7 @@ import io.natrium.spi.transport.IoLoop;
 import io.natrium.spi.transport.Outbound;
 import io.natrium.spi.transport.PeerInfo;
 import io.natrium.spi.transport.ReadTarget;
+import io.natrium.spi.transport.ReadThrottle;
 import io.natrium.spi.transport.StreamChannel;
 import io.natrium.spi.transport.StreamHandler;
 import io.natrium.spi.transport.TlsInfo;
@@ -206,6 +207,11 @@ public final class ForwardedPeer implements StreamHandler, StreamChannel {
   @Override
   public void resumeReads() {
     channel.resumeReads();
+  }
+
+  @Override
+  public void throttle(ReadThrottle throttle) {
+    channel.throttle(throttle);
   }
 
   @Override

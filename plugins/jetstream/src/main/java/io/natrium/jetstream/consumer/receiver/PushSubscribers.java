@@ -1,5 +1,6 @@
 package io.natrium.jetstream.consumer.receiver;
 
+import io.natrium.jetstream.config.MqttQueues;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.natrium.jetstream.config.AckPolicy;
@@ -40,6 +41,7 @@ public final class PushSubscribers implements Receivers {
   private final DeliveryGate outlet;
   private final ConsumerState state;
   private final Supplier<String> answerPrefix;
+  private final long largestWindow;
   private ConsumerConfig config;
   private byte[] subject;
 
@@ -51,7 +53,7 @@ public final class PushSubscribers implements Receivers {
   private long heartbeatAt = NEVER;
   private long burstEndsAt = NEVER;
   private long looksAt;
-  private long window = LARGEST_WINDOW / 16;
+  private long window;
   private long unanswered;
   private long asked;
   private String question = "";
@@ -62,16 +64,21 @@ public final class PushSubscribers implements Receivers {
    * Begins with the subscribers there are.
    *
    * @param answerPrefix where they answer flow control, up to the question
+   * @param heap bytes of the memory budget
    */
   public PushSubscribers(
       ConsumerConfig config,
       DeliveryGate outlet,
       ConsumerState state,
       Supplier<String> answerPrefix,
+      long heap,
       long now) {
     this.outlet = outlet;
     this.state = state;
     this.answerPrefix = answerPrefix;
+    // MQTT reads through a queue on the heap, which drops what does not fit.
+    largestWindow = Math.min(LARGEST_WINDOW, MqttQueues.includes(config) ? heap / 64 : LARGEST_WINDOW);
+    window = Math.min(largestWindow, LARGEST_WINDOW / 16);
     inactiveSince = now;
     configure(config, now);
   }
@@ -180,7 +187,7 @@ public final class PushSubscribers implements Receivers {
     if (question.isEmpty() || !on.equals(question)) {
       return false;
     }
-    window = Math.min(LARGEST_WINDOW, window * 2);
+    window = Math.min(largestWindow, window * 2);
     unanswered = Math.max(0, unanswered - asked);
     question = "";
     if (unanswered > window) {

@@ -286,7 +286,7 @@ public abstract class LinkConnection implements StreamHandler, FrameParser.Frame
     pings =
         new LinkPings(
             channel.loop(),
-            link.wire(),
+            link,
             rule.interval(),
             rule.most(),
             () -> {

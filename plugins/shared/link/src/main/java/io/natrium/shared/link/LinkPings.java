@@ -3,7 +3,7 @@ package io.natrium.shared.link;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.natrium.spi.Registration;
-import io.natrium.spi.session.WireSink;
+import io.natrium.spi.link.LinkPort;
 import io.natrium.spi.transport.IoLoop;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
@@ -20,7 +20,7 @@ final class LinkPings {
   private static final long LONG_PAUSE = 10 * SECOND;
 
   private final IoLoop loop;
-  private final WireSink wire;
+  private final LinkPort link;
   private final Duration interval;
   private final int most;
   private final Runnable stale;
@@ -36,9 +36,9 @@ final class LinkPings {
    * @param most how many may go out while nothing comes in
    * @param stale called when there are more
    */
-  LinkPings(IoLoop loop, WireSink wire, Duration interval, int most, Runnable stale) {
+  LinkPings(IoLoop loop, LinkPort link, Duration interval, int most, Runnable stale) {
     this.loop = loop;
-    this.wire = wire;
+    this.link = link;
     this.interval = interval;
     this.most = most;
     this.stale = stale;
@@ -53,6 +53,9 @@ final class LinkPings {
   }
 
   private void next() {
+    if (link.sincePause().compareTo(interval) < 0) {
+      heard(); // what the other server has sent waits in the socket
+    }
     if (silent >= most) {
       stale.run();
       return;
@@ -77,8 +80,8 @@ final class LinkPings {
     }
     unanswered++;
     silent++;
-    wire.write(PING, 0, PING.length);
-    wire.flush();
+    link.wire().write(PING, 0, PING.length);
+    link.wire().flush();
   }
 
   /** Any input is a sign of life: on a slow line, pings and answers wait behind the messages. */
