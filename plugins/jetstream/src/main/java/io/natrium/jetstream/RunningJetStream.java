@@ -165,6 +165,7 @@ final class RunningJetStream {
             accounts,
             consumers.problems(),
             cluster);
+    services.add(kernel.accounts().observe(api::onAccountChanged));
     declarations =
         new Declarations(new OwnRequests(), context.executors().pool("declared", 1), answering);
   }
@@ -184,7 +185,6 @@ final class RunningJetStream {
     describeIn(context.monitoring());
 
     services.add(api.serve(context, disk));
-    services.add(kernel.accounts().observe(api::onAccountChanged));
     services.add(context.publish(JetStreamSandbox.class, sandboxes));
     if (returning.isEmpty()) {
       finish("take over", streams.reload().takeOver(), MAX_STEP);

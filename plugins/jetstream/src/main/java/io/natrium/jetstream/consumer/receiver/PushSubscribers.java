@@ -1,10 +1,10 @@
 package io.natrium.jetstream.consumer.receiver;
 
-import io.natrium.jetstream.config.MqttQueues;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.natrium.jetstream.config.AckPolicy;
 import io.natrium.jetstream.config.ConsumerConfig;
+import io.natrium.jetstream.config.MqttQueues;
 import io.natrium.jetstream.consumer.protocol.Status;
 import io.natrium.jetstream.consumer.state.ConsumerState;
 import io.natrium.jetstream.ingest.Publishing.Outcome;
@@ -77,7 +77,8 @@ public final class PushSubscribers implements Receivers {
     this.state = state;
     this.answerPrefix = answerPrefix;
     // MQTT reads through a queue on the heap, which drops what does not fit.
-    largestWindow = Math.min(LARGEST_WINDOW, MqttQueues.includes(config) ? heap / 64 : LARGEST_WINDOW);
+    largestWindow =
+        Math.min(LARGEST_WINDOW, MqttQueues.includes(config) ? heap / 64 : LARGEST_WINDOW);
     window = Math.min(largestWindow, LARGEST_WINDOW / 16);
     inactiveSince = now;
     configure(config, now);
