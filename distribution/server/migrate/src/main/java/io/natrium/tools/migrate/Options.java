@@ -37,6 +37,7 @@ final class Options {
         --and                begins the flags of another account; give exporters first
         --importers NAMES    with --and: these streams store imported subjects, and close last
         --accept-loss NAMES  goes on although these streams would miss or lose messages
+        --standby            with copy: fails rather than remove old messages early for lack of room
         --verify             with copy and status: compares all messages by checksums
         --rate SIZE          reads at most so much per second from the origin, such as 20MB
         --replicas N         gives the copies this number of replicas
@@ -76,10 +77,11 @@ final class Options {
   }
 
   private static final Set<String> OF_RUN =
-      Set.of("--verify", "--rate", "--timeout", "--max-wait", "--drain", "--accept-loss");
+      Set.of(
+          "--verify", "--standby", "--rate", "--timeout", "--max-wait", "--drain", "--accept-loss");
 
   private static final Set<String> SWITCHES =
-      Set.of("--verify", "--no-placement", "--from-tlsfirst", "--to-tlsfirst");
+      Set.of("--verify", "--standby", "--no-placement", "--from-tlsfirst", "--to-tlsfirst");
   private static final Pattern SIZE =
       Pattern.compile("(?i)(\\d{1,12}(?:\\.\\d+)?) ?(?:([KMG])(i?))?B?(?:/s)?");
 
@@ -166,6 +168,7 @@ final class Options {
       case "--rate", "--replicas", "--no-placement", "--verify" ->
           step != Step.ABORT && step != Step.REVERT && step != Step.OPEN;
 
+      case "--standby" -> step == Step.COPY;
       case "--max-wait", "--drain" -> step == Step.SWITCH;
       default ->
           Arrays.stream(Setting.values())
@@ -215,6 +218,11 @@ final class Options {
 
   boolean acceptsLoss(String stream) {
     return acceptedLoss.matches(stream);
+  }
+
+  /** Whether the copies have to be fit for {@code open} at any moment. */
+  boolean isStandby() {
+    return flags.containsKey("--standby");
   }
 
   boolean verifies() {

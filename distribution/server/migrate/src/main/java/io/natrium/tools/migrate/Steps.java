@@ -13,6 +13,7 @@ import io.natrium.tools.migrate.copy.CatchUp;
 import io.natrium.tools.migrate.copy.Divergence;
 import io.natrium.tools.migrate.copy.Migration;
 import io.natrium.tools.migrate.copy.Report;
+import io.natrium.tools.migrate.copy.Room;
 import io.natrium.tools.migrate.copy.StreamCopy;
 import io.natrium.tools.migrate.cutover.Cutover;
 import io.natrium.tools.migrate.cutover.Failover;
@@ -41,7 +42,16 @@ import java.util.stream.Collectors;
  * thread.
  */
 record Steps(List<Selection> accounts, Options options, Report report) {
-  /** How often a run starts over because a stream was deleted under it. */
+  /** The origin has a stream that it lacked when the run listed them. */
+  private static final class NewStreamException extends MigrationException {
+    private static final long serialVersionUID = 1L;
+
+    NewStreamException(StreamRef stream) {
+      super("stream " + stream + " is new at the origin");
+    }
+  }
+
+  /** How often a run starts over because a stream was created or deleted under it. */
   private static final int MAX_RESTARTS = 5;
 
   /** A switch does not rely on an older forecast. */
@@ -74,13 +84,7 @@ record Steps(List<Selection> accounts, Options options, Report report) {
     }
     Map<StreamRef, StreamCopy> copies = catchUp();
     if (!copies.isEmpty()) {
-      new Cutover(
-              copies,
-              Selection.accountNames(accounts),
-              options.waits(),
-              () ->
-                  accounts.stream().flatMap(each -> each.names().stream().map(each::ref)).toList())
-          .run();
+      new Cutover(copies, Selection.accountNames(accounts), options.waits(), this::selected).run();
     }
   }
 
@@ -122,9 +126,12 @@ record Steps(List<Selection> accounts, Options options, Report report) {
     for (int restarts = 0; ; restarts++) {
       try {
         boolean hadRecords = !records(any -> true).isEmpty();
-        Map<StreamRef, StreamCopy> copies = catchUp(followOrigin(), hadRecords);
+        Map<StreamRef, StreamCopy> copies =
+            catchUp(followOrigin(), hadRecords, restarts < MAX_RESTARTS);
         listAside();
         return copies;
+      } catch (NewStreamException e) {
+        report.say(e.reason() + "; listing the streams again");
       } catch (RejectedException e) {
         if (e.code() != ApiError.STREAM_NOT_FOUND || restarts == MAX_RESTARTS) {
           throw e;
@@ -134,7 +141,8 @@ record Steps(List<Selection> accounts, Options options, Report report) {
     }
   }
 
-  private Map<StreamRef, StreamCopy> catchUp(List<Inventory> inventories, boolean hadRecords) {
+  private Map<StreamRef, StreamCopy> catchUp(
+      List<Inventory> inventories, boolean hadRecords, boolean mayRestart) {
     boolean isSwitch = options.step() == Options.Step.SWITCH;
     boolean isEmpty = inventories.stream().allMatch(each -> each.candidates().isEmpty());
     Findings findings = forecast(inventories);
@@ -155,12 +163,21 @@ record Steps(List<Selection> accounts, Options options, Report report) {
     }
 
     long start = System.nanoTime();
-    List<CatchUp> all = inventories.stream().map(each -> register(each, findings)).toList();
+    Room room = new Room(options.isStandby() ? Room.Policy.KEEP : Room.Policy.MAKE);
     Map<StreamRef, StreamCopy> copies = new LinkedHashMap<>();
-    all.forEach(
-        each ->
-            each.copies()
-                .forEach(copy -> copies.put(new StreamRef(each.migration(), copy.name()), copy)));
+    for (Inventory account : inventories) {
+      for (Candidate each : register(account, findings)) {
+        copies.put(each.ref(), new StreamCopy(account.migration(), each.origin(), room));
+      }
+    }
+    if (copies.isEmpty()) {
+      findings.requireNoRefusal();
+    }
+    CatchUp all =
+        new CatchUp(
+            List.copyOf(copies.values()),
+            room,
+            () -> uncopied(copies.keySet(), findings, mayRestart));
     // Behind the fence of a run that has died, publishers wait, and that run has verified.
     boolean isFenced =
         copies.values().stream()
@@ -168,17 +185,44 @@ record Steps(List<Selection> accounts, Options options, Report report) {
     if (isFenced) {
       throttle().lift();
     }
-    all.forEach(CatchUp::run);
+    Optional<String> gap = all.run();
     if (options.verifies() || (isSwitch && !isFenced)) {
-      all.forEach(CatchUp::verify);
+      all.verify();
       if (isSwitch && System.nanoTime() - start > FORECAST_AGE.toNanos()) {
         report.say("Checking again");
         forecast(inventories()).requireNoProblem("switched");
       }
-      all.forEach(CatchUp::run);
+      gap = all.run();
+    }
+    if (!isSwitch) { // whose fence makes the copies final
+      gap.ifPresent(this::reportGap);
     }
     findings.requireNoRefusal();
     return copies;
+  }
+
+  private void reportGap(String cause) {
+    String text = cause + ", so the removals wait for a later copy, and this one is not complete";
+    if (options.isStandby()) {
+      throw new MigrationException(text);
+    }
+    report.say("Warning: " + text);
+  }
+
+  /** The streams that the run has to include, at this moment. */
+  private List<StreamRef> selected() {
+    return accounts.stream().flatMap(each -> each.names().stream().map(each::ref)).toList();
+  }
+
+  /** The streams without a copy, in which the results of jobs may be. */
+  private List<String> uncopied(Set<StreamRef> copied, Findings findings, boolean mayRestart) {
+    List<StreamRef> others = selected().stream().filter(each -> !copied.contains(each)).toList();
+    for (StreamRef each : others) {
+      if (mayRestart && findings.allowsCopy(each)) {
+        throw new NewStreamException(each);
+      }
+    }
+    return others.stream().map(StreamRef::toString).toList();
   }
 
   private Findings forecast(List<Inventory> inventories) {
@@ -242,7 +286,7 @@ record Steps(List<Selection> accounts, Options options, Report report) {
     }
   }
 
-  private static CatchUp register(Inventory account, Findings findings) {
+  private static List<Candidate> register(Inventory account, Findings findings) {
     Migration migration = account.migration();
     List<Candidate> allowed =
         account.candidates().stream().filter(each -> findings.allowsCopy(each.ref())).toList();
@@ -251,8 +295,7 @@ record Steps(List<Selection> accounts, Options options, Report report) {
         .max()
         .ifPresent(migration.ledger()::create);
     Workers.each(allowed, each -> migration.ledger().update(each.record()));
-    return new CatchUp(
-        migration, allowed.stream().map(each -> new StreamCopy(migration, each.origin())).toList());
+    return allowed;
   }
 
   /** Whether abort may delete a copy without asking the origin. */

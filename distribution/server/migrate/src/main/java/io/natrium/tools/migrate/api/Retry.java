@@ -23,6 +23,11 @@ public final class Retry {
     this.timeout = timeout;
   }
 
+  /** Gives up at the first failure. */
+  public static Retry never() {
+    return new Retry(Duration.ofNanos(-1));
+  }
+
   public static void sleep(Duration time) {
     try {
       TimeUnit.NANOSECONDS.sleep(time.toNanos());
@@ -43,13 +48,18 @@ public final class Retry {
     failures = 0;
   }
 
+  /** Whether there was no progress for too long. */
+  public boolean isExhausted() {
+    return (failures == 0 ? 0 : System.nanoTime() - failingSince) > timeout.toNanos();
+  }
+
   /** Pauses before the next attempt, or gives up with a failure that nobody repeats. */
   public void after(MigrationException failure) {
+    if (isExhausted()) {
+      throw new MigrationException(failure.reason(), failure);
+    }
     if (failures++ == 0) {
       failingSince = System.nanoTime();
-    }
-    if (System.nanoTime() - failingSince > timeout.toNanos()) {
-      throw new MigrationException(failure.reason(), failure);
     }
     sleep(
         Duration.ofMillis(

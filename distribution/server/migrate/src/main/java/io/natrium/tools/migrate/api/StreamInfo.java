@@ -44,6 +44,20 @@ public record StreamInfo(JsonObject json, long askedAt) {
     return name().startsWith("KV_") || name().startsWith("OBJ_");
   }
 
+  /** Whether an acknowledgement removes a message. */
+  public boolean isQueue() {
+    return !hasRetention("limits");
+  }
+
+  /** Whether a message may remove an earlier one that it replaces. */
+  public boolean replacesMessages() {
+    return config().number("max_msgs_per_subject") > 0 || config().flag("allow_rollup_hdrs");
+  }
+
+  public long consumerCount() {
+    return json.object("state").number("consumer_count");
+  }
+
   public long messages() {
     return json.object("state").number("messages");
   }

@@ -123,6 +123,7 @@ public record Aside(Migration migration, String name) {
                     .formatted(other, name, result.summary()));
           }
         });
+    migration.ledger().note(migration.ledger().get(other).completeLike(record()));
   }
 
   /** A closed stream answers only gets. */
@@ -137,7 +138,7 @@ public record Aside(Migration migration, String name) {
       }
       try (OriginReader reader = within.read(copy, reached, copy.last(), OriginReader.Need.LEADER);
           BatchWriter writer = new BatchWriter(target, to)) {
-        writer.transfer(reader, copy.last());
+        writer.transfer(reader);
       } catch (UnavailableException e) {
         retry.after(e);
       }

@@ -57,12 +57,15 @@ final class BatchWriter implements AutoCloseable {
     maxPart = inbox.maxPayload() - SLACK;
   }
 
-  /** Sends all that a reader has, and waits until the copy has reached a sequence. */
-  void transfer(OriginReader reader, long last) {
+  /** Sends all that a reader has, waits until the copy has it, and returns how many messages. */
+  long transfer(OriginReader reader) {
+    long count = 0;
     for (StoredMessage next = reader.next(); next != null; next = reader.next()) {
       add(next);
+      count++;
     }
-    finish(last);
+    finish(reader.last());
+    return count;
   }
 
   private void add(StoredMessage message) {

@@ -42,7 +42,7 @@ public record Divergence(Kind kind, String cause) {
       return Optional.of(DELETED);
     }
     try {
-      new StreamCopy(migration, origin.get()).requireSameHistory();
+      new StreamCopy(migration, origin.get(), new Room(Room.Policy.KEEP)).requireSameHistory();
       return Optional.empty();
     } catch (DivergedException e) {
       return Optional.of(e.divergence());

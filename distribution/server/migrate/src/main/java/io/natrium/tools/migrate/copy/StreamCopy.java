@@ -12,6 +12,9 @@ import io.natrium.tools.migrate.read.OriginReader;
 import io.natrium.tools.migrate.state.Configs;
 import io.natrium.tools.migrate.state.StreamRecord;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** The copy of one stream. Each step can be repeated. Owner: one thread at a time. */
 public final class StreamCopy {
@@ -21,16 +24,26 @@ public final class StreamCopy {
   private final Migration migration;
   private final JetStream target;
   private final String name;
+  private final Room room;
   private StreamInfo origin;
   private JsonObject defined = Json.EMPTY;
   private long last;
 
+  /** Null unless they were found, and wait for their replacements. */
+  private @Nullable Removals removals;
+
   /** Begins with a stream that has a record. */
-  public StreamCopy(Migration migration, StreamInfo origin) {
+  public StreamCopy(Migration migration, StreamInfo origin, Room room) {
     this.migration = migration;
+    this.room = room;
     this.origin = origin;
     target = migration.target();
     name = origin.name();
+    room.add(migration, origin);
+  }
+
+  public Migration migration() {
+    return migration;
   }
 
   public String name() {
@@ -112,10 +125,15 @@ public final class StreamCopy {
 
   private void define(JsonObject config) {
     if (!config.equals(defined)) {
-      String verb = target.findStream(name).isPresent() ? "UPDATE" : "CREATE";
-      target.request("STREAM." + verb + '.' + name, config.members());
+      boolean isNew = target.findStream(name).isEmpty();
+      if (isNew) {
+        migration.ledger().note(record().incomplete());
+      }
+      target.request((isNew ? "STREAM.CREATE." : "STREAM.UPDATE.") + name, config.members());
       defined = config;
-      copy();
+      if (record().isIncomplete(copy().last())) {
+        migration.ledger().note(record().incomplete()); // appends would hide that
+      }
     }
   }
 
@@ -132,47 +150,99 @@ public final class StreamCopy {
     }
   }
 
-  /** Copies the configuration and the messages that the origin has now. */
-  public void append() {
+  /**
+   * Copies the configuration and the messages that the origin has now.
+   *
+   * @return false if the origin has removed a new message before it was read
+   */
+  public boolean append() {
+    return append(OriginReader.Need.COPIES);
+  }
+
+  private boolean append(OriginReader.Need need) {
     refresh();
     define(); // before the messages, because the copy may apply the limit per subject
     Retry retry = target.retry();
+    boolean isWhole = true;
+    MigrationException failure = null;
     while (last < origin.last()) {
       long before = last;
       StreamInfo copy = copy();
       if (last > before) {
         retry.onProgress();
+        isWhole = false; // nobody has counted those
+      } else if (failure != null) {
+        recover(failure, retry);
       }
       try {
-        if (last < origin.last()) {
-          transfer(copy);
+        isWhole &= last < origin.last() && transfer(copy, need);
+      } catch (MigrationException e) {
+        if (!e.lacksRoom() && !(e instanceof UnavailableException)) {
+          throw e;
         }
-      } catch (UnavailableException e) {
-        retry.after(e);
+        failure = e;
       }
     }
+    return isWhole;
   }
 
-  private void transfer(StreamInfo copy) {
-    new Pruning(migration, copy).removeOldest(origin); // the target may have no room for both
-
-    try (OriginReader reader =
-            migration.read(origin, copy.last(), origin.last(), OriginReader.Need.COPIES);
-        BatchWriter writer = new BatchWriter(target, copy)) {
-      writer.transfer(reader, origin.last());
+  private void recover(MigrationException failure, Retry retry) {
+    if (failure.lacksRoom()) {
+      room.await(failure, retry);
+    } else {
+      retry.after(failure);
     }
-    last = origin.last();
   }
 
-  /** Removes what the origin has removed, and fails if the copy then has too few messages. */
-  public void prune() {
-    StreamInfo before = copy();
-    new Pruning(migration, before).run(refresh());
-    StreamInfo after = copy();
+  private boolean transfer(StreamInfo copy, OriginReader.Need need) {
+    try (OriginReader reader = migration.read(origin, copy.last(), origin.last(), need);
+        BatchWriter writer = new BatchWriter(target, copy)) {
+      long count = writer.transfer(reader);
+      last = reader.last();
+      return reader.hasMetEnd() || count == last - copy.last();
+    }
+  }
+
+  /**
+   * Appends until the copy has all that the origin had at one moment of the call.
+   *
+   * @return false if the origin stays ahead
+   */
+  boolean appendToEnd() {
+    return append() || append(OriginReader.Need.END);
+  }
+
+  /** Notes what the origin has removed so far. */
+  void findRemovals() {
+    removals = Removals.find(migration, copy(), refresh());
+  }
+
+  /** Removes what was noted. It needs only the target. */
+  void applyRemovals() {
+    Optional.ofNullable(removals).ifPresent(Removals::apply);
+    removals = null;
+  }
+
+  /** Fails if the copy has too few messages. */
+  void requireAll() {
+    StreamInfo copy = copy();
     refresh();
-    if (after.messages() + origin.last() - after.last() < origin.messages()) {
+    if (copy.messages() + origin.last() - copy.last() < origin.messages()) {
       verify(OriginReader.Need.LEADER); // the origin may only have miscounted
     }
+  }
+
+  /** Records a time of which the copy has all messages, or what has replaced them. */
+  void completeAt(Instant time) {
+    migration.ledger().note(record().completeAt(time, last));
+  }
+
+  /** Makes the copy equal to an origin whose workers are paused. */
+  public void prune() {
+    findRemovals();
+    append();
+    applyRemovals();
+    requireAll();
   }
 
   /** Compares all messages, and says how many. */
@@ -188,8 +258,11 @@ public final class StreamCopy {
   /** Sets the copy aside, and begins an empty one. */
   void restart() {
     origin = migration.origin().stream(name);
-    new Aside(migration, name).rename();
-    migration.ledger().update(record().created(origin.created()));
+    synchronized (room) { // which also changes copies and their records
+      new Aside(migration, name).rename();
+      migration.ledger().update(record().created(origin.created()));
+    }
+    removals = null;
     defined = Json.EMPTY;
     last = 0;
     defineOrYield();

@@ -92,12 +92,13 @@ public record Failover(List<StreamRef> streams, List<String> accounts, Report re
                 stream,
                 Report.count(copy.messages(), "message"),
                 copy.last(),
-                Report.count(copy.json().object("state").number("consumer_count"), "consumer")));
+                Report.count(copy.consumerCount(), "consumer")));
     StreamRecord record = stream.record();
     if (isFinal(record)) {
       return copy;
     }
-    JsonObject config = Configs.unparked(copy, record);
+    reportCompleteness(stream, copy);
+    JsonObject config = withRoomForJobs(stream, copy, Configs.unparked(copy, record));
     if (copy.hasRetention("interest") && copy.messages() > 0) {
       warn(
           stream,
@@ -112,6 +113,45 @@ public record Failover(List<StreamRef> streams, List<String> accounts, Report re
       target.update(Json.with(config, "subjects", copy.config().texts("subjects")));
     }
     return target.stream(stream.name());
+  }
+
+  private void reportCompleteness(StreamRef stream, StreamInfo copy) {
+    StreamRecord record = stream.record();
+    if (record.isIncomplete(copy.last())) {
+      warn(
+          stream,
+          "its copy is incomplete, and may lack messages of any age: no 'copy' has finished since it was created, emptied by a restart, or gave up messages for lack of room");
+    } else {
+      report.say(
+          stream
+              + record
+                  .completeAt()
+                  .map(time -> ": last complete at " + time)
+                  .orElse(
+                      ": an earlier release made the copy, and did not record when it was complete"));
+    }
+  }
+
+  /**
+   * An interrupted pass leaves finished jobs beside the new ones. A limit would drop the oldest,
+   * whose results may not have arrived.
+   */
+  private JsonObject withRoomForJobs(StreamRef stream, StreamInfo copy, JsonObject config) {
+    long maxMessages = config.number("max_msgs");
+    long maxBytes = config.number("max_bytes");
+    boolean isOver =
+        (maxMessages > 0 && copy.messages() > maxMessages)
+            || (maxBytes > 0 && copy.bytes() > maxBytes);
+    boolean mayRefuse = !config.flag("allow_msg_schedules") && !config.flag("allow_msg_counter");
+    if (!copy.isQueue() || !isOver || !config.text("discard").equals("old")) {
+      return config;
+    }
+    warn(
+        stream,
+        mayRefuse
+            ? "it opens with the discard policy new, or its limits would drop jobs; set that to old once the workers have caught up"
+            : "it holds more than its limits allow, and drops its oldest messages");
+    return mayRefuse ? Json.with(config, "discard", "new") : config;
   }
 
   private static boolean isFinal(StreamRecord record) {

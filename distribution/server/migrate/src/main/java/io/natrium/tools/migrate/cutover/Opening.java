@@ -8,6 +8,7 @@ import io.natrium.tools.migrate.client.MigrationException;
 import io.natrium.tools.migrate.client.RejectedException;
 import io.natrium.tools.migrate.client.UnavailableException;
 import io.natrium.tools.migrate.copy.Report;
+import io.natrium.tools.migrate.copy.Room;
 import io.natrium.tools.migrate.copy.StreamCopy;
 import io.natrium.tools.migrate.flow.Flow;
 import io.natrium.tools.migrate.flow.StreamRef;
@@ -109,12 +110,13 @@ public final class Opening {
 
   private Closing reload(Collection<StreamRef> streams, Waits waits) {
     Map<StreamRef, StreamCopy> copies = new ConcurrentHashMap<>();
+    Room room = new Room(Room.Policy.MAKE);
     Workers.each(
         streams,
         each -> {
           each.migration().throttle().lift();
           StreamCopy copy =
-              new StreamCopy(each.migration(), each.migration().origin().stream(each.name()));
+              new StreamCopy(each.migration(), each.migration().origin().stream(each.name()), room);
           copy.append();
           copies.put(each, copy);
         });

@@ -46,13 +46,14 @@ final class ConsumerPages implements Pages {
   }
 
   @Override
-  public List<StoredMessage> after(long sequence, int maxMessages, int maxBytes) {
+  public Page after(long sequence, int maxMessages, int maxBytes) {
     Inbox from = inbox;
     if (from == null) {
       from = create(sequence + 1);
       pull(from, maxMessages, maxBytes);
     }
     List<StoredMessage> page = new ArrayList<>();
+    boolean isLast = false;
     while (messagesLeft > 0 && bytesLeft > 0) {
       Reply reply = from.take(ANSWER_TIME, this::readPlace);
       if (!reply.replyTo().isEmpty()) {
@@ -60,11 +61,12 @@ final class ConsumerPages implements Pages {
         messagesLeft--;
         bytesLeft -= reply.size();
       } else if (!reply.status().contains("Batch Completed")) { // which is about the pull before
+        isLast = reply.status().startsWith("404") || reply.status().startsWith("408");
         break;
       }
     }
     pull(from, maxMessages, maxBytes);
-    return page;
+    return new Page(page, isLast);
   }
 
   private Inbox create(long first) {

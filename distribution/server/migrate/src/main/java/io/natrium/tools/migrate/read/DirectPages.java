@@ -27,7 +27,7 @@ record DirectPages(JetStream origin, String stream) implements Pages {
           "Nats-Last-Sequence: ");
 
   @Override
-  public List<StoredMessage> after(long sequence, int maxMessages, int maxBytes) {
+  public Page after(long sequence, int maxMessages, int maxBytes) {
     List<StoredMessage> page = new ArrayList<>();
     String name = new String(stream.getBytes(UTF_8), ISO_8859_1);
     try (Inbox inbox = origin.client().inbox()) {
@@ -49,13 +49,20 @@ record DirectPages(JetStream origin, String stream) implements Pages {
         Reply reply = inbox.take(ANSWER_TIME, each -> each.headers().contains(ADDED.get(0)));
         StoredMessage message = read(reply, name, previous);
         if (message == null) {
-          break;
+          return new Page(page, endsStream(reply, previous));
         }
         page.add(message);
         previous = message.sequence();
       }
     }
-    return page;
+    return new Page(page, false);
+  }
+
+  /** Whether a reply ends a batch that has arrived whole, and that has left nothing over. */
+  private static boolean endsStream(Reply reply, long previous) {
+    return reply.status().startsWith("204")
+        && reply.headers().contains("\r\nNats-Num-Pending: 0\r\n")
+        && reply.headers().contains("\r\nNats-Last-Sequence: " + previous + "\r\n");
   }
 
   /** Null at the end of the batch, after a lost message, and if a mirror has answered. */

@@ -32,8 +32,8 @@ final class GetPages implements Pages {
   }
 
   @Override
-  public List<StoredMessage> after(long sequence, int maxMessages, int maxBytes) {
-    List<StoredMessage> page =
+  public Page after(long sequence, int maxMessages, int maxBytes) {
+    Page found =
         origin
             .retry()
             .run(
@@ -42,10 +42,12 @@ final class GetPages implements Pages {
                   window = 1; // for the next attempt, in case the answers are too large
                   return ask(sequence, count, answerTime);
                 });
+    List<StoredMessage> page = found.messages();
     if (page.isEmpty()) {
       // nats-server also finds no message while it shuts down.
       origin.stream(stream);
-      return origin.next(stream, sequence).stream().toList();
+      List<StoredMessage> next = origin.next(stream, sequence).stream().toList();
+      return new Page(next, next.isEmpty());
     }
     // All gets within a gap return the same message, so the window shrinks where gaps are long.
     long bytes = page.stream().mapToLong(StoredMessage::size).sum();
@@ -56,10 +58,10 @@ final class GetPages implements Pages {
                 Math.min(
                     Math.min(MAX_IN_FLIGHT, 4L * page.size()),
                     maxBytes / (1 + bytes / page.size())));
-    return page;
+    return found;
   }
 
-  private List<StoredMessage> ask(long sequence, int count, Duration answerTime) {
+  private Page ask(long sequence, int count, Duration answerTime) {
     String subject = origin.subject("STREAM.MSG.GET." + stream);
     Map<Long, Reply> replies = new HashMap<>();
     List<StoredMessage> page = new ArrayList<>();
@@ -83,7 +85,8 @@ final class GetPages implements Pages {
       }
     } catch (RejectedException e) {
       e.expect(ApiError.NO_MESSAGE);
+      return new Page(page, true);
     }
-    return page;
+    return new Page(page, false);
   }
 }

@@ -9,6 +9,7 @@ import io.natrium.tools.migrate.api.StreamInfo;
 import io.natrium.tools.migrate.client.MigrationException;
 import io.natrium.tools.migrate.client.RejectedException;
 import io.natrium.tools.migrate.client.UnavailableException;
+import io.natrium.tools.migrate.read.Pages.Page;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
@@ -26,6 +27,11 @@ public final class OriginReader implements AutoCloseable {
   public enum Need {
     /** The messages, to store them at the target. */
     COPIES,
+    /**
+     * Likewise, and those behind the range until the origin has no more. See {@link
+     * OriginReader#hasMetEnd}.
+     */
+    END,
     /** The messages, to look at them. */
     MESSAGES,
     /** Only which messages there are. */
@@ -47,11 +53,13 @@ public final class OriginReader implements AutoCloseable {
   /** Pages that gets read before a fast way is tried again. */
   private static final int DETOUR = 4;
 
+  /** Pages behind the range after which the search for the end is given up. */
+  private static final int MAX_PAGES_TO_END = 32;
+
   private static final int REPLACEMENT = 0xfffd;
 
   private final Throttle throttle;
   private final Pages gets;
-  private final long last;
   private final long averageSize;
 
   /** Its share of the long reads that may run at once. */
@@ -62,6 +70,9 @@ public final class OriginReader implements AutoCloseable {
   private @Nullable Pages fast;
   private int detour;
   private long cursor;
+  private long last;
+  private int pagesToEnd;
+  private boolean hasMetEnd;
   private Iterator<StoredMessage> page = Collections.emptyIterator();
 
   /** Reads the messages behind one sequence, up to another. Waits for its turn if they are many. */
@@ -76,10 +87,13 @@ public final class OriginReader implements AutoCloseable {
     gets = new GetPages(origin, stream.name());
     long count = Math.min(last - cursor, stream.messages());
     boolean isLong = count > FEW_MESSAGES || count * averageSize > FEW_BYTES;
-    fast = isLong && need != Need.LEADER ? fastWay(origin, stream, need) : null;
+    pagesToEnd = need == Need.END ? MAX_PAGES_TO_END : 0;
+    // Gets do not overtake a key that is written more often than they are answered.
+    fast =
+        need == Need.END || (isLong && need != Need.LEADER) ? fastWay(origin, stream, need) : null;
     boolean isAlone = need == Need.COPIES && fast != null && count * averageSize > BULK_BYTES;
-    places = isAlone ? Throttle.MAX_LONG_READS : isLong ? 1 : 0;
-    if (isLong) {
+    places = isAlone ? Throttle.MAX_LONG_READS : isLong || need == Need.END ? 1 : 0;
+    if (places > 0) {
       throttle.enter(places);
     }
   }
@@ -94,8 +108,12 @@ public final class OriginReader implements AutoCloseable {
 
   /** Null at the end of the range. */
   public @Nullable StoredMessage next() {
-    if (cursor < last && !page.hasNext()) {
-      List<StoredMessage> messages = readPage();
+    if ((cursor < last || pagesToEnd > 0) && !page.hasNext()) {
+      Page found = readPage();
+      List<StoredMessage> messages = found.messages();
+      if (pagesToEnd > 0) {
+        extendRange(found);
+      }
       Retry.sleep(throttle.pay(messages.stream().mapToLong(StoredMessage::size).sum()));
       page = messages.iterator();
     }
@@ -112,22 +130,45 @@ public final class OriginReader implements AutoCloseable {
     return message;
   }
 
-  private List<StoredMessage> readPage() {
+  /** The end of the range, which {@link Need#END} moves. */
+  public long last() {
+    return last;
+  }
+
+  /**
+   * Whether it has read all that the origin had at one moment. A fixed range does not give that: it
+   * misses a key that is written again, behind the range, before its turn comes.
+   */
+  public boolean hasMetEnd() {
+    return hasMetEnd;
+  }
+
+  private void extendRange(Page found) {
+    List<StoredMessage> messages = found.messages();
+    long reached = messages.isEmpty() ? last : messages.get(messages.size() - 1).sequence();
+    if (reached >= last) { // an earlier end may be that of a replica that lags
+      last = reached;
+      hasMetEnd = found.isLast();
+      pagesToEnd = hasMetEnd ? 0 : pagesToEnd - 1;
+    }
+  }
+
+  private Page readPage() {
     int bytes = throttle.pageBytes();
-    int messages =
-        (int) Math.min(Math.min(Pages.MAX_MESSAGES, last - cursor), 1 + bytes / averageSize);
+    long wanted = pagesToEnd > 0 ? Long.MAX_VALUE : last - cursor;
+    int messages = (int) Math.min(Math.min(Pages.MAX_MESSAGES, wanted), 1 + bytes / averageSize);
     Pages way = fast;
     if (way != null && detour-- <= 0) {
-      List<StoredMessage> found = attempt(way, messages, bytes);
-      if (!found.isEmpty()) {
+      Page found = attempt(way, messages, bytes);
+      if (!found.messages().isEmpty()) {
         return found;
       }
       way.release();
       detour = DETOUR;
     }
-    return gets.after(cursor, messages, bytes).stream()
-        .flatMap(each -> exact(each).stream())
-        .toList();
+    Page got = gets.after(cursor, messages, bytes);
+    return new Page(
+        got.messages().stream().flatMap(each -> exact(each).stream()).toList(), got.isLast());
   }
 
   /**
@@ -152,19 +193,19 @@ public final class OriginReader implements AutoCloseable {
               + " is not UTF-8; it can be read only with allow_direct");
     }
     try {
-      return raw.after(got.sequence() - 1, 1, 1).stream().filter(isSame).findFirst();
+      return raw.after(got.sequence() - 1, 1, 1).messages().stream().filter(isSame).findFirst();
     } finally {
       raw.release();
     }
   }
 
   /** Whatever stops the fast way for good stops the gets too, which then report it. */
-  private List<StoredMessage> attempt(Pages way, int messages, int bytes) {
+  private Page attempt(Pages way, int messages, int bytes) {
     try {
       return way.after(cursor, messages, bytes);
     } catch (UnavailableException | RejectedException e) {
       fast = e instanceof RejectedException ? null : way;
-      return List.of();
+      return new Page(List.of(), false);
     }
   }
 

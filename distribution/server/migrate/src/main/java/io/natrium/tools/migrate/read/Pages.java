@@ -9,8 +9,15 @@ interface Pages {
   Duration ANSWER_TIME = Duration.ofSeconds(5);
   int MAX_MESSAGES = 8192;
 
-  /** The next messages behind a sequence, with none left out. Empty if this way finds no more. */
-  List<StoredMessage> after(long sequence, int maxMessages, int maxBytes);
+  /**
+   * Messages in order, with none left out.
+   *
+   * @param isLast whether the server had no message behind them when it answered
+   */
+  record Page(List<StoredMessage> messages, boolean isLast) {}
+
+  /** The next messages behind a sequence. The page is empty if this way finds no more. */
+  Page after(long sequence, int maxMessages, int maxBytes);
 
   /** Frees what it has at the origin. It may read again afterwards. */
   default void release() {}

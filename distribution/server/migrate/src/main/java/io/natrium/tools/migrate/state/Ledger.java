@@ -4,6 +4,7 @@ import io.natrium.shared.jetstream.ApiError;
 import io.natrium.spi.json.JsonObject;
 import io.natrium.tools.migrate.api.JetStream;
 import io.natrium.tools.migrate.api.Json;
+import io.natrium.tools.migrate.api.Retry;
 import io.natrium.tools.migrate.api.StoredMessage;
 import io.natrium.tools.migrate.api.StreamInfo;
 import io.natrium.tools.migrate.client.MigrationException;
@@ -39,6 +40,9 @@ public final class Ledger {
   private final Map<String, StreamRecord> records = new ConcurrentSkipListMap<>();
   private final Map<String, Long> revisions = new ConcurrentHashMap<>();
 
+  /** The run that has last written each record. */
+  private final Map<String, String> writers = new ConcurrentHashMap<>();
+
   /** Behind a leaf node connection, another domain may have a stream of the same name. */
   private volatile String domain = "";
 
@@ -48,7 +52,8 @@ public final class Ledger {
     if (exists()) {
       Optional<StoredMessage> next = target.next(STREAM, 0);
       while (next.isPresent()) {
-        StreamRecord record = new StreamRecord(Json.with(body(next.get()), WRITER, null));
+        StreamRecord record = recordIn(next.get());
+        writers.put(record.stream(), body(next.get()).text(WRITER));
         records.put(record.stream(), record);
         revisions.put(record.stream(), next.get().sequence());
         next = target.next(STREAM, next.get().sequence());
@@ -89,6 +94,10 @@ public final class Ledger {
 
   private static JsonObject body(StoredMessage message) {
     return new Reply("", "", message.content(), message.headerLength()).json();
+  }
+
+  private static StreamRecord recordIn(StoredMessage message) {
+    return new StreamRecord(Json.with(body(message), WRITER, null));
   }
 
   /** The ID of this run of the command. */
@@ -153,11 +162,36 @@ public final class Ledger {
 
   /** Stores a record. After a failure it may be stored or not. */
   public void write(StreamRecord record) {
+    store(record, run, target.retry());
+  }
+
+  /**
+   * Stores a change in how complete a copy is. That takes nothing over, so a {@code copy} does not
+   * make a {@code switch} or an {@code open} fail that runs beside it.
+   */
+  public void note(StreamRecord record) {
+    note(record, target.retry());
+  }
+
+  /** Likewise, with its own patience. */
+  public void note(StreamRecord record, Retry retry) {
+    if (!record.equals(get(record.stream()))) {
+      store(record, writers.getOrDefault(record.stream(), run), retry);
+    }
+  }
+
+  private void store(StreamRecord record, String writer, Retry retry) {
     String stream = record.stream();
-    String body = Json.text(Json.with(record.json(), WRITER, run).members());
-    revisions.put(
-        stream, target.retry().run(answerTime -> compareAndSet(stream, body, answerTime)));
+    String body = Json.text(Json.with(record.json(), WRITER, writer).members());
+    revisions.put(stream, retry.run(answerTime -> compareAndSet(stream, body, answerTime)));
     records.put(stream, record);
+    writers.put(stream, writer);
+  }
+
+  /** Whether a stored record differs from the known one only by a note. */
+  private boolean isNoteOnKnown(String stream, StoredMessage stored) {
+    return body(stored).text(WRITER).equals(writers.get(stream))
+        && recordIn(stored).completeLike(get(stream)).equals(get(stream));
   }
 
   private long compareAndSet(String stream, String body, Duration answerTime) {
@@ -177,7 +211,7 @@ public final class Ledger {
       StoredMessage own =
           target
               .get(STREAM, Map.of("last_by_subj", PREFIX + stream))
-              .filter(last -> body(last).text(WRITER).equals(run))
+              .filter(last -> body(last).text(WRITER).equals(run) || isNoteOnKnown(stream, last))
               .orElseThrow(() -> new TakenOverException(stream));
       revisions.put(stream, own.sequence());
       throw new UnavailableException(e.reason());
@@ -191,6 +225,7 @@ public final class Ledger {
         Map.of("filter", PREFIX + stream, "seq", revisions.getOrDefault(stream, 0L) + 1));
     records.remove(stream);
     revisions.remove(stream);
+    writers.remove(stream);
   }
 
   public void deleteIfEmpty() {

@@ -3,13 +3,21 @@ package io.natrium.tools.migrate.state;
 import io.natrium.spi.json.JsonObject;
 import io.natrium.tools.migrate.api.Json;
 import io.natrium.tools.migrate.client.MigrationException;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** What is recorded of the migration of one stream. Fields of a later release are kept. */
 public record StreamRecord(JsonObject json) {
   private static final long FORMAT = 1;
+
+  /**
+   * A time and a sequence, or neither for a copy that is incomplete. Release 0.6.0 does not write
+   * it.
+   */
+  private static final String COMPLETE = "complete";
 
   public StreamRecord {
     if (json.number("format") != FORMAT) {
@@ -31,7 +39,9 @@ public record StreamRecord(JsonObject json) {
                 "origin",
                 origin,
                 "phase",
-                Phase.COPYING.name())));
+                Phase.COPYING.name(),
+                COMPLETE,
+                Map.of())));
   }
 
   private StreamRecord with(String field, Object value) {
@@ -76,6 +86,34 @@ public record StreamRecord(JsonObject json) {
 
   public StreamRecord created(String time) {
     return with("created", time);
+  }
+
+  /** The last time of which the copy has all messages, or what has replaced them, if known. */
+  public Optional<Instant> completeAt() {
+    return Optional.of(json.object(COMPLETE).text("time"))
+        .filter(time -> !time.isEmpty())
+        .map(Instant::parse);
+  }
+
+  public StreamRecord completeAt(Instant time, long last) {
+    return with(COMPLETE, Map.of("time", time.toString(), "last", last));
+  }
+
+  /**
+   * Whether it is known that there is no such time for a copy with some last sequence. A restart of
+   * the target empties a copy in memory.
+   */
+  public boolean isIncomplete(long last) {
+    return json.has(COMPLETE) && last < json.object(COMPLETE).number("last", Long.MAX_VALUE);
+  }
+
+  public StreamRecord incomplete() {
+    return with(COMPLETE, Map.of());
+  }
+
+  /** With what another record says about that. */
+  public StreamRecord completeLike(StreamRecord other) {
+    return new StreamRecord(Json.with(json, COMPLETE, other.json.members().get(COMPLETE)));
   }
 
   /** The account and address of the origin, without credentials. */

@@ -7,9 +7,10 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Removes from a copy what its origin has removed, by the cheapest proof. Used once, by one thread.
+ * What an origin has removed and its copy may still have. It is found by the cheapest proof, and
+ * applied later, without the origin. Owner: one thread at a time.
  */
-final class Pruning {
+final class Removals {
   /** Deleted sequences that one stream info may list. */
   private static final int MAX_LISTED = 500_000;
 
@@ -24,43 +25,28 @@ final class Pruning {
 
   private final Migration migration;
   private final StreamInfo copy;
+  private Ranges ranges = new Ranges();
 
-  private final StringBuilder ranges = new StringBuilder();
-  private final long maxRequest;
-
-  /** Whether the ranges are what a read has passed over, which names no stream. */
-  private boolean isInferred;
-
-  Pruning(Migration migration, StreamInfo copy) {
+  private Removals(Migration migration, StreamInfo copy) {
     this.migration = migration;
     this.copy = copy;
-    maxRequest = Math.min(MAX_REQUEST, migration.target().serverInfo().number("max_payload") / 2);
   }
 
-  /** Prunes by a description of the origin that is newer than the copy's last message. */
-  void run(StreamInfo origin) {
-    removeOldest(origin);
-    if (origin.gaps() <= 0 || origin.first() > copy.last()) {
-      return;
+  /** Finds them by a description of the origin that is newer than the copy's last message. */
+  static Removals find(Migration migration, StreamInfo copy, StreamInfo origin) {
+    Removals removals = new Removals(migration, copy);
+    long lag = origin.last() - copy.last();
+    boolean hasNoSurplus =
+        copy.messages() + lag == origin.messages() && (lag > 0 || copy.bytes() == origin.bytes());
+    if (origin.gaps() <= 0 || origin.first() > copy.last() || hasNoSurplus) {
+      removals.add(1, origin.first() - 1);
+    } else if (!removals.addListed(origin)) {
+      removals.findUnseen(origin);
     }
-    StreamInfo left = migration.target().stream(copy.name());
-    long lag = origin.last() - left.last();
-    if (left.messages() + lag == origin.messages() && (lag > 0 || left.bytes() == origin.bytes())) {
-      return;
-    }
-    if (!removeListed(origin)) {
-      removeUnseen(origin);
-    }
-    flush();
+    return removals;
   }
 
-  /** Removes what lies before the origin's first message. */
-  void removeOldest(StreamInfo origin) {
-    remove(1, origin.first() - 1);
-    flush();
-  }
-
-  private boolean removeListed(StreamInfo origin) {
+  private boolean addListed(StreamInfo origin) {
     if (origin.gaps() <= FEW_LISTED) {
       return askForList();
     }
@@ -80,51 +66,55 @@ final class Pruning {
     long last = origin.first() - 1;
     for (long sequence : deleted.stream().mapToLong(Long.class::cast).sorted().toArray()) {
       if (sequence > last + 1) {
-        remove(first, last);
+        add(first, last);
         first = sequence;
       }
       last = Math.max(last, sequence);
     }
-    remove(first, last);
-    flush();
+    add(first, last);
     return deleted.size() >= origin.gaps();
   }
 
-  private void removeUnseen(StreamInfo origin) {
-    isInferred = true;
+  private void findUnseen(StreamInfo origin) {
+    ranges = new Ranges();
     long previous = 0;
     try (OriginReader reader =
         migration.read(origin, 0, copy.last(), OriginReader.Need.SEQUENCES)) {
       for (StoredMessage next = reader.next(); next != null; next = reader.next()) {
-        remove(previous + 1, next.sequence() - 1);
+        add(previous + 1, next.sequence() - 1);
         previous = next.sequence();
       }
     }
-    remove(previous + 1, copy.last());
+    add(previous + 1, copy.last());
+    // What a read has passed over names no stream, so it may be of a new one.
+    StreamCopy.awaitOrigin(migration, copy.name(), copy.copyOf(), copy.last());
   }
 
-  private void remove(long first, long last) {
+  private void add(long first, long last) {
     long from = Math.max(first, copy.first());
     long to = Math.min(last, copy.last());
     if (from <= to) {
-      ranges.append(ranges.isEmpty() ? "" : ",").append(from).append('-').append(to);
-    }
-    if (ranges.length() > maxRequest) {
-      flush();
+      ranges.add(from, to);
     }
   }
 
-  private void flush() {
-    if (!ranges.isEmpty()) {
-      if (isInferred) {
-        StreamCopy.awaitOrigin(migration, copy.name(), copy.copyOf(), copy.last());
-      }
-      migration
-          .target()
-          .request(
-              "STANDBY.PRUNE." + copy.name(),
-              Map.of("origin", copy.copyOf(), "ranges", ranges.toString()));
-      ranges.setLength(0);
+  boolean isEmpty() {
+    return ranges.isEmpty();
+  }
+
+  /** Removes them, and returns how many the copy had. The oldest go first, so none resurfaces. */
+  long apply() {
+    long maxRequest =
+        Math.min(MAX_REQUEST, migration.target().serverInfo().number("max_payload") / 2);
+    long removed = 0;
+    for (String part = ranges.take(maxRequest); !part.isEmpty(); part = ranges.take(maxRequest)) {
+      removed +=
+          migration
+              .target()
+              .request(
+                  "STANDBY.PRUNE." + copy.name(), Map.of("origin", copy.copyOf(), "ranges", part))
+              .number("removed");
     }
+    return removed;
   }
 }
