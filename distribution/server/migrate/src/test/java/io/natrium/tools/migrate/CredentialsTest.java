@@ -48,7 +48,7 @@ class CredentialsTest {
           .expect(1, "Authorization Violation");
       String data =
           target
-              .api("STREAM.MSG.GET.NATRIUM_MIGRATION", "{'seq':1}")
+              .api("STREAM.MSG.GET.NATRIUM_MIGRATION", "{'seq':1,'next_by_subj':'>'}")
               .object("message")
               .text("data");
       assertFalse(new String(Base64.getDecoder().decode(data), UTF_8).contains("s3cr"));

@@ -12,6 +12,7 @@ import io.natrium.testkit.EmbeddedServer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -46,8 +47,12 @@ final class Side implements AutoCloseable {
     start();
   }
 
+  int port() {
+    return server.port();
+  }
+
   String address() {
-    return "127.0.0.1:" + server.port();
+    return "127.0.0.1:" + port();
   }
 
   /** Has a subscriber answer every request, until it is closed. */
@@ -111,6 +116,12 @@ final class Side implements AutoCloseable {
 
   long state(String stream, String field) {
     return api("STREAM.INFO." + stream, "").object("state").number(field);
+  }
+
+  /** The payload of the last message of a subject. */
+  String last(String stream, String subject) {
+    JsonObject answer = api("STREAM.MSG.GET." + stream, "{'last_by_subj':'" + subject + "'}");
+    return new String(Base64.getDecoder().decode(answer.object("message").text("data")), UTF_8);
   }
 
   String pause(String stream, String consumer) {

@@ -120,7 +120,7 @@ public record Failover(List<StreamRef> streams, List<String> accounts, Report re
     if (record.isIncomplete(copy.last())) {
       warn(
           stream,
-          "its copy is incomplete, and may lack messages of any age: no 'copy' has finished since it was created, emptied by a restart, or gave up messages for lack of room");
+          "its copy is incomplete, and may lack messages of any age: no 'copy' has finished since the target created it, emptied it in a restart, or made room in it");
     } else {
       report.say(
           stream
