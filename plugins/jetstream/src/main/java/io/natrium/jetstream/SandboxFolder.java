@@ -2,6 +2,7 @@ package io.natrium.jetstream;
 
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 
+import io.natrium.shared.log.files.StoreOwner;
 import io.natrium.shared.log.tool.StoreBackup;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -49,7 +50,8 @@ record SandboxFolder(Path root, StoreClaim claim) {
       for (Path other : all) {
         if (Files.isDirectory(other, NOFOLLOW_LINKS)
             && Files.getOwner(other, NOFOLLOW_LINKS).equals(Files.getOwner(own))
-            && Files.exists(other.resolve(STORE))) {
+            && Files.exists(other.resolve(STORE))
+            && !StoreOwner.isTaken(other.resolve(STORE))) {
           take(other).ifPresent(SandboxFolder::delete);
         }
       }

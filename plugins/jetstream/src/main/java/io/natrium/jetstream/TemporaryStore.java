@@ -1,5 +1,6 @@
 package io.natrium.jetstream;
 
+import io.natrium.shared.log.files.StoreOwner;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -56,11 +57,11 @@ record TemporaryStore(Path root, StoreClaim claim) implements AutoCloseable {
     return parent.resolve(number == 1 ? "nats" : "nats-" + number);
   }
 
-  /** Whether a running server has the directory as its {@code store_dir}. */
+  /** Whether a running server has the directory as its {@code store_dir}, or has lost its claim. */
   private static boolean isNamedByAnother(Path root) throws IOException {
     Optional<StoreClaim> probe = StoreClaim.take(root.resolve("jetstream"));
     probe.ifPresent(StoreClaim::close);
-    return probe.isEmpty();
+    return probe.isEmpty() || StoreOwner.isTaken(root.resolve("jetstream").resolve("natrium"));
   }
 
   @Override

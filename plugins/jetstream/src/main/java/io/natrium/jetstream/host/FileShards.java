@@ -10,6 +10,7 @@ import io.natrium.shared.log.FailureText;
 import io.natrium.shared.log.StoreError;
 import io.natrium.shared.log.engine.JournalLog;
 import io.natrium.shared.log.files.DiskBudget;
+import io.natrium.shared.log.files.StoreOwner;
 import io.natrium.shared.log.files.StoreShards;
 import io.natrium.shared.log.journal.StoreGuard;
 import io.natrium.shared.log.loss.LossReport;
@@ -19,6 +20,7 @@ import io.natrium.spi.plugin.PluginExecutors;
 import io.natrium.spi.store.JournalProvider;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -70,6 +72,7 @@ final class FileShards {
 
   private final Path store;
   private final StoreGuard guard;
+  private final StoreOwner process;
   private final JetStreamOptions options;
   private final PluginExecutors executors;
   private final ShardSettings settings;
@@ -106,6 +109,7 @@ final class FileShards {
     this.budget = budget;
     this.readers = readers;
     this.store = store;
+    process = new StoreOwner(store);
     this.options = options;
     this.executors = executors;
     this.settings = settings;
@@ -129,6 +133,9 @@ final class FileShards {
       CompletionStage<Void> closed = close();
       all().forEach(Shard::start); // only to run the task that closes it
       awaitClosed(closed, e);
+      if (e instanceof FileSystemException || e.getCause() instanceof FileSystemException) {
+        throw new IOException(FailureText.of(e), e); // its own message may be only a path
+      }
       throw e;
     }
     all().forEach(Shard::start);
@@ -228,6 +235,7 @@ final class FileShards {
             false,
             executors.threads("files" + suffix(number)));
     shard.recover();
+    shard.losses().orElseThrow().saveOn(log.workers);
     open.put(number, new Open(shard, Objects.requireNonNull(log.opened)));
   }
 
@@ -354,6 +362,7 @@ final class FileShards {
         .whenComplete(
             (closed, failure) -> {
               updateLosses();
+              process.close();
               pools.forEach(ScheduledExecutorService::shutdown);
             });
   }
@@ -400,6 +409,10 @@ final class FileShards {
                   settings.memory().total() / sharing),
               owner,
               workers);
+      if (number == 0) {
+        process.claim();
+        workers.scheduleWithFixedDelay(() -> process.confirm(guard), 1, 1, TimeUnit.SECONDS);
+      }
       PinnedFiles.removeAbandoned(directory(number));
       journals = null;
       return opened;

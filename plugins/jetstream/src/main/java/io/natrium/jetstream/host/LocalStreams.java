@@ -26,6 +26,7 @@ import io.natrium.jetstream.stream.RemovalPlan;
 import io.natrium.jetstream.stream.SourceRewind;
 import io.natrium.jetstream.stream.Stream;
 import io.natrium.jetstream.stream.StreamLifecycle.Access;
+import io.natrium.jetstream.stream.StreamLosses;
 import io.natrium.jetstream.stream.StreamState;
 import io.natrium.shared.log.Record;
 import io.natrium.spi.json.JsonOut;
@@ -357,6 +358,20 @@ final class LocalStreams implements AccountStreams {
 
   private static CompletionStage<Long> purge(StreamPlace place, Purge purge) {
     requirePurgeable(place);
+    Stream stream = place.stream();
+    StreamLosses losses = place.shard().losses().orElse(null);
+    if (losses == null || !losses.mayGetRepaired(stream)) {
+      return remove(place, purge);
+    }
+    long last = stream.lastGiven();
+    return remove(place, purge)
+        .thenCompose(
+            count ->
+                place.resume(() -> losses.purged(stream, purge, last)).thenApply(noted -> count))
+        .thenCompose(count -> place.resume(() -> CompletableFuture.completedStage(count)));
+  }
+
+  private static CompletionStage<Long> remove(StreamPlace place, Purge purge) {
     if (PurgePlan.isQuick(place.stream(), purge)) {
       return writePurge(place, purge);
     }

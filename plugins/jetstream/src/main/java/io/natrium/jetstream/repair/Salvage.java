@@ -59,7 +59,11 @@ public final class Salvage {
 
   /** What was lost of a stream, and what has become of its messages in quarantine. */
   private record Outcome(
-      Sequences reported, Sequences adopted, Sequences exported, Sequences gone) {}
+      Sequences reported, Sequences adopted, Sequences exported, Sequences purged, Sequences gone) {
+    Outcome(Sequences reported) {
+      this(reported, new Sequences(), new Sequences(), new Sequences(), new Sequences());
+    }
+  }
 
   private final Path shard;
   private final JournalProvider readOnly;
@@ -168,7 +172,7 @@ public final class Salvage {
         record -> {
           Fate fate = decide(record);
           StoredStream stream = streams.get(record.stream());
-          if (fate == Fate.EXPORTED) {
+          if (fate == Fate.EXPORTED || fate == Fate.PURGED) {
             export.add(stream, record);
           } else if (fate == Fate.ADOPTED && stream.isBehindCheckpoint(record)) {
             insertions.addLater(record);
@@ -187,21 +191,18 @@ public final class Salvage {
     long number = record.stream() == ChunkScanner.UNKNOWN_STREAM ? owner(record) : record.stream();
     record.set(RecordType.MESSAGE, number, sequence, record.time());
     StoredStream stream = streams.get(number);
-    Outcome outcome =
-        outcomes.computeIfAbsent(
-            number,
-            any ->
-                new Outcome(
-                    report.messages(number), new Sequences(), new Sequences(), new Sequences()));
+    Outcome outcome = outcomes.computeIfAbsent(number, any -> new Outcome(report.messages(number)));
     boolean isNamed = number != ChunkScanner.UNKNOWN_STREAM;
     Fate fate =
         isNamed
             ? stream.fate(
                 record,
                 outcome.reported(),
-                !report.hasOutlived(number) || expected.containsKey(number))
+                !report.hasOutlived(number) || expected.containsKey(number),
+                report.purges())
             : Fate.EXPORTED;
-    if (fate == Fate.EXPORTED && isNamed && outcome.exported().contains(sequence)) {
+    if (fate == Fate.EXPORTED && isNamed && outcome.exported().contains(sequence)
+        || fate == Fate.PURGED && outcome.purged().contains(sequence)) {
       return Fate.PRESENT; // a segment and a chunk both have it
     }
     switch (fate) {
@@ -210,6 +211,7 @@ public final class Salvage {
         outcome.adopted().add(sequence, sequence);
       }
       case EXPORTED -> outcome.exported().add(sequence, sequence);
+      case PURGED -> outcome.purged().add(sequence, sequence);
       case GONE -> outcome.gone().add(sequence, sequence);
       case PRESENT -> {}
     }
@@ -247,11 +249,12 @@ public final class Salvage {
               number,
               mood + "exported, because they conflict or have no place",
               outcome.exported());
+          print(number, mood + "exported, because they were purged since", outcome.purged());
           print(number, mood + "left out, because they were removed", outcome.gone());
         });
     if (outcomes.values().stream().anyMatch(outcome -> !outcome.adopted().isEmpty())) {
       out.println(
-          "Messages that were deleted, purged or acknowledged may return with these, but no erased ones.");
+          "Messages that were deleted, purged or acknowledged before the damage may return with these, but no erased ones.");
       out.println("A consumer that has passed their sequences does not deliver them.");
     } else {
       out.println("nothing in quarantine can be adopted");

@@ -1,10 +1,13 @@
 package io.natrium.jetstream.repair;
 
 import io.natrium.jetstream.config.StreamConfig;
+import io.natrium.jetstream.ingest.PublishHeader;
+import io.natrium.jetstream.ingest.PublishHeaders;
 import io.natrium.jetstream.messages.Removal;
 import io.natrium.jetstream.stream.StreamState;
 import io.natrium.shared.log.Record;
 import io.natrium.shared.log.chunk.ChunkScanner;
+import io.natrium.shared.log.loss.Purges;
 import io.natrium.shared.log.loss.Sequences;
 import io.natrium.spi.subject.Subjects;
 import io.natrium.spi.wire.Quoted;
@@ -33,7 +36,10 @@ final class StoredStream {
     PRESENT,
     GONE,
     ADOPTED,
-    EXPORTED
+    EXPORTED,
+
+    /** Exported too, because a later purge or rollup would have removed it. */
+    PURGED
   }
 
   private static final int PAGE = 32;
@@ -52,6 +58,12 @@ final class StoredStream {
   private final Map<Long, int[]> times = new HashMap<>();
 
   private final Sequences erased = new Sequences();
+  private final PublishHeaders headers = new PublishHeaders();
+
+  /** The sequence of the last rollup of each subject, and of the whole stream. */
+  private final Map<String, Long> subjectRollups = new HashMap<>();
+
+  private long streamRollup;
   private long checkpointed;
   private long lacking;
   private long formerlyLost;
@@ -94,6 +106,7 @@ final class StoredStream {
       return;
     }
     add(message);
+    noteRollup(message);
     if (message.sequence() > newest) {
       newest = message.sequence();
       newestTime = message.time();
@@ -102,6 +115,19 @@ final class StoredStream {
       lacking--;
     } else if (firstRecent == 0) {
       firstRecent = message.sequence();
+    }
+  }
+
+  private void noteRollup(Record message) {
+    if (message.message().headerLength() == 0
+        || !headers.read(message.message()).has(PublishHeader.ROLLUP)
+        || known().filter(own -> !own.config().allowRollupHdrs()).isPresent()) {
+      return;
+    }
+    if (headers.rollsUpSubject()) {
+      subjectRollups.merge(message.message().subject(), message.sequence(), Math::max);
+    } else {
+      streamRollup = Math.max(streamRollup, message.sequence());
     }
   }
 
@@ -194,7 +220,7 @@ final class StoredStream {
    * @param reported the sequences that starts have reported as lost
    * @param mayBeLost false if a stream that is not in the store is known to be deleted
    */
-  Fate fate(Record message, Sequences reported, boolean mayBeLost) {
+  Fate fate(Record message, Sequences reported, boolean mayBeLost, Purges purges) {
     long sequence = message.sequence();
     if (erased.contains(sequence)) {
       return Fate.GONE;
@@ -214,11 +240,21 @@ final class StoredStream {
         && (formerlyLost == 0 || !reported.isEmpty())) {
       return Fate.GONE;
     }
+    if (isPurged(message, purges)) {
+      return Fate.PURGED;
+    }
     // A former release may have given the number, or the lower sequences, away again.
     boolean isOfEarlierStream = !isLost && message.time() < state.created();
     boolean hidesNewerValue =
         state.config().maxMsgsPerSubject() > 0 && sequence > newest && message.time() < newestTime;
     return isShared || isOfEarlierStream || hidesNewerValue ? Fate.EXPORTED : Fate.ADOPTED;
+  }
+
+  private boolean isPurged(Record message, Purges purges) {
+    long sequence = message.sequence();
+    String subject = message.message().subject();
+    return sequence < Math.max(streamRollup, subjectRollups.getOrDefault(subject, 0L))
+        || purges.covers(number, sequence, filter -> Subjects.covers(filter, subject));
   }
 
   @Override

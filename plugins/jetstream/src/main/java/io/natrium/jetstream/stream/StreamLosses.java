@@ -16,6 +16,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import org.jspecify.annotations.NullMarked;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -33,6 +36,7 @@ public final class StreamLosses {
   private final LossReport report;
   private final boolean isClustered;
   private volatile boolean hasOnlyCopies;
+  private Executor saver = Runnable::run;
 
   public StreamLosses(StreamTable table, LossReport report, boolean isClustered) {
     this.table = table;
@@ -116,11 +120,40 @@ public final class StreamLosses {
           return last;
         });
     problem().ifPresent(problem -> LOG.error("{}; {}", problem.text(), problem.remedy()));
+    save();
+  }
+
+  private void save() {
     try {
       report.save();
     } catch (IOException e) {
       LOG.error("The report of losses cannot be stored yet: {}", FailureText.of(e));
     }
+  }
+
+  /** Names the threads that may block, before the shard runs. */
+  public void saveOn(Executor workers) {
+    saver = workers;
+  }
+
+  /** Whether a repair may bring messages back to a stream, and so has to know of its purges. */
+  public boolean mayGetRepaired(Stream stream) {
+    return report.hasOutlived(stream.number());
+  }
+
+  /**
+   * Notes a purge that has taken effect.
+   *
+   * @param last the last sequence of the stream when the purge began
+   * @return completes on any thread, once a repair would find the note
+   */
+  public CompletionStage<Void> purged(Stream stream, AccountStreams.Purge purge, long last) {
+    long before = purge.before() > 0 ? Math.min(purge.before(), last + 1) : last + 1;
+    if (purge.keep() > 0 && PurgeRecord.isAll(purge.subject())) {
+      before = Math.min(before, stream.messages().firstSequence());
+    }
+    report.purges().add(stream.number(), purge.subject(), before);
+    return CompletableFuture.runAsync(this::save, saver);
   }
 
   /** Finds the sequences of the messages that the checkpoint only counts. */

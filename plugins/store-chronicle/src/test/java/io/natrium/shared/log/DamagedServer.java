@@ -59,11 +59,16 @@ final class DamagedServer implements AutoCloseable {
   }
 
   JsonObject ask(String subject, String body) {
-    Message answer =
-        client
-            .request(Message.of(subject, null, null, body.getBytes(UTF_8)), PATIENCE)
-            .toCompletableFuture()
-            .join();
+    return ask(Message.of(subject, null, null, body.getBytes(UTF_8)));
+  }
+
+  void rollUp(String subject) {
+    byte[] headers = "NATS/1.0\r\nNats-Rollup: sub\r\n\r\n".getBytes(UTF_8);
+    assertFalse(ask(Message.of(subject, null, headers, new byte[0])).has("error"));
+  }
+
+  private JsonObject ask(Message request) {
+    Message answer = client.request(request, PATIENCE).toCompletableFuture().join();
     return JsonObject.read(new String(answer.payload(), UTF_8));
   }
 

@@ -2,6 +2,7 @@ package io.natrium.shared.log;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -19,6 +20,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
@@ -181,6 +183,155 @@ class RepairedDamageTest {
       assertEquals(LAST + 1, server.publish("ORDERS"));
       assertTrue(repair().contains("nothing to repair"), harm.name());
     }
+  }
+
+  /** How files are absent for a start. */
+  enum Absence {
+    CHUNKS,
+    ENDS_OF_CHUNKS,
+    NEWEST_SEGMENT,
+    WHOLE_LOG,
+
+    /** Chunks, with a start of a release that keeps no list of missing files. */
+    UNLISTED_CHUNKS,
+
+    /** Chunks, with a repair in place of the start. */
+    REPAIRED_CHUNKS
+  }
+
+  private List<Path> takeAway(Absence absence) throws IOException {
+    List<Path> log = server.segments();
+    List<Path> files =
+        switch (absence) {
+          case NEWEST_SEGMENT -> log.subList(log.size() - 1, log.size());
+          case WHOLE_LOG -> log;
+          default -> StoreContent.files(server.store.resolve("chunks"));
+        };
+    for (Path file : files) {
+      if (absence == Absence.ENDS_OF_CHUNKS) {
+        byte[] bytes = Files.readAllBytes(file);
+        Files.write(file, Arrays.copyOf(bytes, bytes.length / 2));
+      } else {
+        Files.delete(file);
+      }
+    }
+    return files;
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "CHUNKS,'',1",
+    "CHUNKS,secret,0",
+    "ENDS_OF_CHUNKS,'',1",
+    "NEWEST_SEGMENT,'',1",
+    "WHOLE_LOG,'',1",
+    "UNLISTED_CHUNKS,'',1",
+    "REPAIRED_CHUNKS,'',0"
+  })
+  void adoptsFilesThatComeBack(Absence absence, String storeKey, int startsBeforeRepair)
+      throws Exception {
+    prepare(storeKey);
+    List<Path> files = takeAway(absence);
+    if (absence == Absence.REPAIRED_CHUNKS) {
+      repair();
+    }
+    server.start().stream("CREATE", "LATER", "");
+    server.publish("LATER");
+    assertNotEquals(original.messages(), messages());
+    if (absence == Absence.UNLISTED_CHUNKS) {
+      server.erase("LATER", server.publish("LATER")); // for a checkpoint without new chunks
+      Files.delete(server.store.resolve("MISSING"));
+    } else {
+      server.start().api("STREAM.DELETE.FILLER", "");
+      server.seal();
+    }
+    server.close();
+    for (Path file : files) {
+      assertTrue(absence == Absence.ENDS_OF_CHUNKS || Files.notExists(file), "a new " + file);
+      Files.write(file, original.sealed().get(server.store.relativize(file)));
+    }
+    for (int start = 0; start < startsBeforeRepair; start++) {
+      server.start();
+    }
+
+    String said = repair();
+
+    server.start();
+    assertEquals(original.messages(), messages(), said);
+    assertEquals(List.of(), server.lost("ORDERS"));
+    assertEquals(1, server.messages("LATER", 1).size());
+    assertTrue(repair().contains("nothing to repair"));
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '"',
+      textBlock =
+          """
+          ""     | {}                    | 5 6 7 8 9 10 11 12
+          ""     | {'seq':8}             | 5 6 7
+          ""     | {'filter':'ORDERS.1'} | 6 11
+          ""     | {'keep':1}            | 5 6 7 8 9 10 11 12
+          secret | {'filter':'ORDERS.1'} | 5 6 7 8 9 10 11 12
+          """)
+  void exportsWhatALaterPurgeWouldHaveRemoved(String storeKey, String purge, String sequences)
+      throws Exception {
+    prepare(storeKey);
+    suffer(Harm.OLD_JOURNAL);
+    server.start().publish("ORDERS");
+    server.must("STREAM.PURGE.ORDERS", purge);
+    assertTrue(Files.exists(server.store.resolve("PURGES")), "before the answer");
+    server.erase("BILLS", server.publish("BILLS")); // its checkpoint drops the record of the purge
+
+    assertTrue(repair().contains("purged since"));
+
+    List<Long> purged = Arrays.stream(sequences.split(" ")).map(Long::valueOf).toList();
+    assertEquals(purged, exported("ORDERS"));
+    Set<Long> present = server.start().messages("ORDERS", LAST).keySet();
+    for (long sequence = LAST / 3 + 1; sequence <= LAST; sequence++) {
+      assertEquals(!purged.contains(sequence), present.contains(sequence), "at " + sequence);
+    }
+    assertEquals(original.messages().get(1), messages().get(1));
+    assertTrue(key.isEmpty() || !StoreContent.has(server.store, "ORDERS.1"));
+  }
+
+  @Test
+  void exportsWhatALaterRollupWouldHaveRemoved() throws Exception {
+    prepare("");
+    suffer(Harm.OLD_JOURNAL);
+    server.start().stream("UPDATE", "ORDERS", ",'allow_rollup_hdrs':true");
+    server.rollUp("ORDERS.1");
+    server.erase("BILLS", server.publish("BILLS"));
+
+    repair();
+
+    assertEquals(List.of(6L, 11L), exported("ORDERS"));
+    assertEquals(LAST - 2, server.start().state("ORDERS").number("messages"));
+  }
+
+  @Test
+  void erasesNoMessageOfTheQuarantineOrOfALinkedCopy(@TempDir Path copy) throws Exception {
+    prepare("");
+    suffer(Harm.CONFIGURATION);
+    List<Path> chunks = StoreContent.files(server.store.resolve("chunks"));
+    for (Path file : chunks) {
+      Files.createLink(copy.resolve(file.getFileName()), file);
+    }
+
+    server.start().must("STREAM.DELETE.FILLER", "");
+    server.erase("BILLS", 1);
+    DamagedServer.await(() -> chunks.stream().allMatch(Files::notExists));
+
+    for (Path file : chunks) {
+      assertArrayEquals(
+          original.sealed().get(server.store.relativize(file)),
+          Files.readAllBytes(copy.resolve(file.getFileName())));
+    }
+    repair();
+    server.start();
+    assertEquals(original.messages().get(0), messages().get(0));
+    assertEquals(LAST - 1, messages().get(1).size());
   }
 
   @Test

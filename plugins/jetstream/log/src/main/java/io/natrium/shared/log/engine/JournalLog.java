@@ -248,7 +248,7 @@ public final class JournalLog implements RecordLog {
     assemble(applier, secret);
     losses = new LossReport(files.directory().path());
     if (settings.encryption().isOn()) {
-      losses.names().keepSecret();
+      losses.keepSecret();
     }
     new Replay(files, chunks, indexes, this::release, applier, shredding, recovery)
         .run(segments, !losses.damage().isEmpty());

@@ -105,6 +105,11 @@ public final class StoreRewrite {
     files.quarantine().markExamined(damaged); // the store has all that is left of them
   }
 
+  /** Moves the files to quarantine that a start would, in a store that is not damaged. */
+  public static void setAside(StoreFiles files) throws IOException {
+    new StoreRewrite(files, stored -> stored).gather();
+  }
+
   /** Adds streams and messages to a store that is not damaged. */
   public static void insert(StoreFiles files, Insertions.Source source) throws IOException {
     StoreRewrite rewrite = new StoreRewrite(files, stored -> stored);
@@ -242,6 +247,7 @@ public final class StoreRewrite {
     report.save();
     int last =
         files.journal().segments().stream().mapToInt(Journal.Segment::number).max().orElse(0);
+    last = Math.max(last, files.missing().reserved("journal"));
     Path journal = files.directory().directory("journal");
     Files.move(
         draft, journal.resolve(SegmentFiles.name(last + 1, "seg")), StandardCopyOption.ATOMIC_MOVE);

@@ -2,7 +2,9 @@ package io.natrium.shared.log.files;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.natrium.shared.log.journal.HardLinks;
 import io.natrium.shared.log.loss.LossReport;
+import io.natrium.spi.store.Journal;
 import io.natrium.spi.store.SegmentFiles;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -45,30 +47,48 @@ public final class Quarantine {
 
   /** Keeps the file with a number in a folder of the store, and returns the quarantine's path. */
   Path keep(String folder, int number, long size) throws IOException {
+    return keep(folder, number, size, true);
+  }
+
+  /** Keeps a file likewise that was missing. A segment is copied, since a recovery may clear it. */
+  public Path keepReturned(String folder, Journal.Segment file) throws IOException {
+    return keep(folder, file.number(), file.size(), folder.equals(StoreFiles.CHUNKS));
+  }
+
+  private Path keep(String folder, int number, long size, boolean mayLink) throws IOException {
     if (Files.isDirectory(directory.path().resolve(folder))) {
       for (Path file : list(directory.path().resolve(folder), SegmentFiles.name(number, "*"))) {
         if (isReadOnly) {
           wanted.add(file);
         } else {
-          keep(file, folder + '-' + size + '-');
+          keep(file, folder + '-' + size + '-', mayLink);
         }
       }
     }
     return path();
   }
 
-  private void keep(Path file, String prefix) throws IOException {
+  private void keep(Path file, String prefix, boolean mayLink) throws IOException {
     Path kept = directory.directory(NAME).resolve(prefix + file.getFileName());
     // The numbers of deleted files are used again.
     for (int other = 2; Files.exists(kept) && Files.mismatch(file, kept) >= 0; other++) {
       kept = path().resolve(prefix + other + '-' + file.getFileName());
     }
-    if (!Files.exists(kept) && StoreFiles.pin(file, kept).equals(file)) {
+    if (!Files.exists(kept) && !(mayLink && link(file, kept))) {
       try (FileChannel copy = FileChannel.open(Files.copy(file, kept), StandardOpenOption.WRITE)) {
         copy.force(true);
       }
     }
     SegmentFiles.forceDirectory(path());
+  }
+
+  /** Only a link that an erasure can count keeps it from overwriting the file. */
+  private static boolean link(Path file, Path kept) throws IOException {
+    if (HardLinks.tryLink(file, kept) && HardLinks.count(file) > 1) {
+      return true;
+    }
+    Files.deleteIfExists(kept);
+    return false;
   }
 
   private static List<Path> list(Path folder, String glob) throws IOException {

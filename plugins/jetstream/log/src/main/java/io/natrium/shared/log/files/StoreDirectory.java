@@ -84,7 +84,7 @@ public final class StoreDirectory implements AutoCloseable {
               StandardOpenOption.READ,
               StandardOpenOption.WRITE);
       FileLock lock = opened.tryLock();
-      if (lock == null) {
+      if (lock == null || !StoreOwner.isFree(StoreShards.storeOf(directory))) {
         throw new IOException("The store " + path + " is in use by another process");
       }
       secret = readSecret();

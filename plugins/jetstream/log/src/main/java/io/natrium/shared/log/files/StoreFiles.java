@@ -7,7 +7,9 @@ import io.natrium.shared.log.encryption.Encryption;
 import io.natrium.shared.log.encryption.KeyRing;
 import io.natrium.shared.log.format.AdoptedRecords;
 import io.natrium.shared.log.journal.AdoptingJournal;
+import io.natrium.shared.log.journal.HardLinks;
 import io.natrium.shared.log.journal.ReadOnlyJournals;
+import io.natrium.shared.log.loss.MissingFiles;
 import io.natrium.spi.store.Journal;
 import io.natrium.spi.store.JournalProvider;
 import io.natrium.spi.store.SegmentFiles;
@@ -15,12 +17,15 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The directory of a store with its journals: the write-ahead log, the chunk files, and the
@@ -31,6 +36,7 @@ public final class StoreFiles implements AutoCloseable {
 
   public static final String CHUNKS = "chunks";
 
+  private static final Logger LOG = LoggerFactory.getLogger("natrium.jetstream");
   private static final String COMPACTED = "compacted";
 
   private final StoreDirectory directory;
@@ -40,6 +46,7 @@ public final class StoreFiles implements AutoCloseable {
   private final Path indexes;
   private final Reserve reserve;
   private final Quarantine quarantine;
+  private final MissingFiles missing;
   private final KeyRing keys;
   private volatile Journal journal;
   private volatile Journal compacted;
@@ -69,10 +76,11 @@ public final class StoreFiles implements AutoCloseable {
     quarantine = new Quarantine(directory, isReadOnly());
     Journal opened = null;
     try {
+      missing = new MissingFiles(directory.path());
       keys = new KeyRing(directory.path(), encryption);
       indexes = directory.path().resolve("index");
       reserve = new Reserve(directory.path().resolve("RESERVE"), segmentSize / 2);
-      opened = provider.open(directory.directory("journal"), segmentSize);
+      opened = open(provider, "journal");
       if (!Files.notExists(directory.path().resolve(COMPACTED))) { // "cannot tell" is not "absent"
         compacted();
       }
@@ -90,6 +98,57 @@ public final class StoreFiles implements AutoCloseable {
   }
 
   /**
+   * Opens a folder. A journal numbers its files from the highest that it finds, so an empty one
+   * makes it pass over the numbers of the missing files.
+   */
+  private Journal open(JournalProvider kind, String name) throws IOException {
+    Path folder = directory.directory(name);
+    int reserved = isReadOnly() ? 0 : missing.reserved(name);
+    Journal opened = kind.open(folder, segmentSize);
+    if (reserved == 0 || opened.segments().stream().anyMatch(each -> each.number() >= reserved)) {
+      return opened;
+    }
+    opened.close();
+    Path empty = Files.write(folder.resolve(SegmentFiles.name(reserved, "seg")), new byte[0]);
+    Journal skipping = kind.open(folder, segmentSize);
+    try {
+      skipping.delete(reserved);
+      Files.deleteIfExists(empty); // the journal of a plugin may not know it
+    } catch (IOException e) {
+      try (skipping) {
+        throw e;
+      }
+    }
+    return skipping;
+  }
+
+  /**
+   * Gives new files numbers above those that {@link #missing} has now. No file is being written.
+   */
+  public void skipReservedNumbers() throws IOException {
+    use.writeLock().lock();
+    try {
+      reopen();
+      if (chunks != null) {
+        chunks.close();
+        chunks = open(chunkProvider, CHUNKS);
+      }
+    } finally {
+      use.writeLock().unlock();
+    }
+  }
+
+  public MissingFiles missing() {
+    return missing;
+  }
+
+  /** The files of one of the {@link MissingFiles#FOLDERS}, in ascending order. */
+  public List<Journal.Segment> list(String folder) {
+    Journal found = folder.equals(CHUNKS) ? chunks : folder.equals(COMPACTED) ? compacted : journal;
+    return found == null ? List.of() : found.segments();
+  }
+
+  /**
    * Goes on with another kind of journal, which reads what there is. Everything is fsynced, and
    * nobody else writes the files.
    */
@@ -101,9 +160,9 @@ public final class StoreFiles implements AutoCloseable {
         compacted.close();
       }
       provider = other;
-      journal = provider.open(directory.directory("journal"), segmentSize);
+      journal = open(provider, "journal");
       if (compacted != null) {
-        compacted = provider.open(directory.directory(COMPACTED), segmentSize);
+        compacted = open(provider, COMPACTED);
       }
     } finally {
       use.writeLock().unlock();
@@ -150,7 +209,7 @@ public final class StoreFiles implements AutoCloseable {
   /** Where compaction puts what it moves. */
   public Journal compacted() throws IOException {
     if (compacted == null) {
-      compacted = provider.open(directory.directory(COMPACTED), segmentSize);
+      compacted = open(provider, COMPACTED);
     }
     return compacted;
   }
@@ -162,7 +221,7 @@ public final class StoreFiles implements AutoCloseable {
   /** Where chunk files are. Only one thread at a time may be the first to ask. */
   public Journal chunks() throws IOException {
     if (chunks == null) {
-      chunks = chunkProvider.open(directory.directory(CHUNKS), segmentSize);
+      chunks = open(chunkProvider, CHUNKS);
     }
     return chunks;
   }
@@ -198,14 +257,40 @@ public final class StoreFiles implements AutoCloseable {
         && adopting.clear(file.number, Objects.requireNonNull(file.adoption).foreign());
   }
 
-  /** Overwrites a chunk file with zeros, if it is there. */
+  /**
+   * Overwrites a chunk file with zeros, if it is there. If the quarantine or a copy of the store
+   * shares the file, it stays as it is, because they need its other messages.
+   */
   public void wipe(ChunkFile file) throws IOException {
+    if (isShared(file)) {
+      LOG.warn(
+          "An erased message stays in a hard link to {} of {}, as in quarantine or in a copy of the store",
+          file,
+          directory.path());
+      return;
+    }
     ByteBuffer zeros = ByteBuffer.allocate((int) Math.min(file.size, 4 << 20));
     boolean isThere = chunks().segments().stream().anyMatch(each -> each.number() == file.number);
     for (long at = 0; isThere && at < file.size; at += zeros.capacity()) {
       zeros.clear().limit((int) Math.min(file.size - at, zeros.capacity()));
       chunks.overwrite(Journal.position(file.number, at), zeros);
     }
+  }
+
+  /** An adopted file may still have its name as a segment, which does not count. */
+  private boolean isShared(ChunkFile file) throws IOException {
+    List<Path> logs = new ArrayList<>(List.of(directory.path().resolve(folder(false))));
+    if (hasCompacted()) {
+      logs.add(directory.path().resolve(COMPACTED));
+    }
+    for (String extension : List.of("chunk", "seg", "cq4")) {
+      Path path =
+          directory.path().resolve(CHUNKS).resolve(SegmentFiles.name(file.number, extension));
+      if (Files.exists(path) && HardLinks.hasNameOutside(path, logs)) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** The journal of a segment. */
@@ -222,7 +307,8 @@ public final class StoreFiles implements AutoCloseable {
     return indexes.resolve(SegmentFiles.name(number, folder(isCompacted)));
   }
 
-  private static String folder(boolean isCompacted) {
+  /** The name of the folder of a segment. */
+  public static String folder(boolean isCompacted) {
     return isCompacted ? COMPACTED : "journal";
   }
 
@@ -243,17 +329,6 @@ public final class StoreFiles implements AutoCloseable {
   /** Keeps a chunk file likewise. */
   public Path quarantine(int number, long size) throws IOException {
     return quarantine.keep(CHUNKS, number, size);
-  }
-
-  /** Keeps a file that may be deleted, where the file system has links; else returns it. */
-  public static Path pin(Path file, Path link) throws IOException {
-    try {
-      return Files.createLink(link, file);
-    } catch (NoSuchFileException gone) {
-      throw gone;
-    } catch (IOException | UnsupportedOperationException noLinks) {
-      return file;
-    }
   }
 
   public int read(Segment segment, long offset, ByteBuffer into) throws IOException {

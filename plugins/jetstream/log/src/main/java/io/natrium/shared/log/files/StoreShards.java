@@ -26,6 +26,13 @@ public final class StoreShards {
     return shard == 0 ? store : store.resolve(PREFIX + shard);
   }
 
+  /** The store to which the directory of a shard belongs. */
+  static Path storeOf(Path shard) {
+    Path path = shard.toAbsolutePath().normalize();
+    Path parent = path.getParent();
+    return parent != null && path.getFileName().toString().startsWith(PREFIX) ? parent : path;
+  }
+
   /** The directory of the shard that holds nothing but the meta group. */
   public static Path meta(Path store) {
     return store.resolve(PREFIX + "meta");

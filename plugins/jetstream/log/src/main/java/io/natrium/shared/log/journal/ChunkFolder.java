@@ -45,7 +45,7 @@ final class ChunkFolder extends ForwardingJournal {
   public boolean adopt(String kind, Path folder, Journal.Segment segment) throws IOException {
     Optional<String> extension = extensionIn(folder, segment.number());
     if (!KINDS.contains(kind)
-        || !countsLinks()
+        || !HardLinks.areCounted(directory)
         || !mayAdopt.getAsBoolean()
         || extension.isEmpty()) {
       return false;
@@ -53,7 +53,7 @@ final class ChunkFolder extends ForwardingJournal {
     Path source = folder.resolve(SegmentFiles.name(segment.number(), extension.get()));
     // A longer file has yet to be truncated by its journal, which would cut the footers off. One
     // with another name may belong to a copy of the store.
-    if (Files.size(source) != segment.size() || !hasOneName(source)) {
+    if (Files.size(source) != segment.size() || HardLinks.count(source) != 1) {
       return false;
     }
     Path link = files.nextFile(extension.get());
@@ -77,7 +77,7 @@ final class ChunkFolder extends ForwardingJournal {
     Optional<Path> file =
         extensionIn(directory, number)
             .map(found -> directory.resolve(SegmentFiles.name(number, found)));
-    if (file.isEmpty() || !countsLinks() || !hasOneName(file.get())) {
+    if (file.isEmpty() || !HardLinks.areCounted(directory) || HardLinks.count(file.get()) != 1) {
       return false;
     }
     ByteBuffer zeros = ByteBuffer.allocate(ZEROS);
@@ -97,13 +97,5 @@ final class ChunkFolder extends ForwardingJournal {
     return EXTENSIONS.stream()
         .filter(each -> Files.exists(folder.resolve(SegmentFiles.name(number, each))))
         .findFirst();
-  }
-
-  private boolean countsLinks() {
-    return directory.getFileSystem().supportedFileAttributeViews().contains("unix");
-  }
-
-  private static boolean hasOneName(Path file) throws IOException {
-    return (int) Files.getAttribute(file, "unix:nlink") == 1;
   }
 }

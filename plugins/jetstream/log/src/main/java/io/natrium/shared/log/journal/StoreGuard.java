@@ -92,8 +92,13 @@ public final class StoreGuard {
     }
   }
 
-  IOException lose(Path path) {
+  /** Ends the store, because one of its files is not its own any more. */
+  public void replaced(Path path) {
     loss.complete(path + " was deleted, replaced or unmounted");
+  }
+
+  IOException lose(Path path) {
+    replaced(path);
     return new IOException(loss.join());
   }
 

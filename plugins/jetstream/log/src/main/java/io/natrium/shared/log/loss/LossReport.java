@@ -19,8 +19,9 @@ import java.util.TreeSet;
  */
 public final class LossReport {
 
-  /** Names of its files. */
-  public static final List<String> FILES = List.of("LOSSES", "LOSSES.accepted");
+  /** Names of its files, and of the others that a copy of the store needs for a repair. */
+  public static final List<String> FILES =
+      List.of("LOSSES", "LOSSES.accepted", MissingFiles.NAME, Purges.NAME);
 
   private static final class Losses {
     Map<Long, Sequences> messages = new TreeMap<>();
@@ -67,6 +68,7 @@ public final class LossReport {
   private final CheckedFile acceptance;
   private final Losses all;
   private final StreamNames names;
+  private final Purges purges;
   private Losses accepted;
 
   /** Held while the file is written, which the log's thread must not wait for. */
@@ -78,6 +80,7 @@ public final class LossReport {
   public LossReport(Path shard) throws IOException {
     this.shard = shard;
     names = new StreamNames(shard);
+    purges = new Purges(shard);
     file = new CheckedFile(shard.resolve(FILES.get(0)));
     acceptance = new CheckedFile(shard.resolve(FILES.get(1)));
     all = Losses.read(file, -1);
@@ -91,6 +94,16 @@ public final class LossReport {
 
   public StreamNames names() {
     return names;
+  }
+
+  public Purges purges() {
+    return purges;
+  }
+
+  /** Keeps no names or subjects from now on, because the store is encrypted. */
+  public void keepSecret() {
+    names.keepSecret();
+    purges.keepSecret();
   }
 
   public synchronized void add(Damage damage) {
@@ -195,6 +208,7 @@ public final class LossReport {
         file.write(content);
         saved = content.toArray();
       }
+      purges.save();
       names.save();
     }
   }

@@ -39,7 +39,7 @@ public final class StreamNames {
   }
 
   /** Keeps no names from now on, because the store is encrypted. */
-  public synchronized void keepSecret() {
+  synchronized void keepSecret() {
     isSecret = true;
     retain(stream -> false);
   }

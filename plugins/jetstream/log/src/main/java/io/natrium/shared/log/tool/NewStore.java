@@ -1,5 +1,6 @@
 package io.natrium.shared.log.tool;
 
+import io.natrium.shared.log.FailureText;
 import io.natrium.shared.log.Record;
 import io.natrium.shared.log.encryption.Encryption;
 import io.natrium.shared.log.engine.JournalLog;
@@ -15,6 +16,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.List;
+import java.util.Objects;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Fills a new store with records, without a server. The first start applies them. The store appears
@@ -22,10 +26,16 @@ import java.util.List;
  */
 public final class NewStore implements AutoCloseable {
 
+  private static final Logger LOG = LoggerFactory.getLogger("natrium.jetstream");
+
   private final long segmentSize = JournalLog.Settings.durable().segmentSize();
   private final long secret = StoreDirectory.newSecret();
   private final Path target;
   private final Path draft;
+
+  /** The nearest directory that was there before. Its owner gets the store. */
+  private final Path base;
+
   private final Encryption encryption;
   private final StoreFiles files;
   private final RecordEncoder encoder;
@@ -47,6 +57,11 @@ public final class NewStore implements AutoCloseable {
         throw new IOException(path + " exists already: move it away, or choose another directory");
       }
     }
+    Path above = target.toAbsolutePath();
+    while (!Files.exists(above)) {
+      above = Objects.requireNonNull(above.getParent());
+    }
+    base = above;
     files = new StoreFiles(draft, new FileJournals(), segmentSize, encryption);
     encoder = new RecordEncoder(files.keys());
     segment = new SegmentWriter(files.journal(), secret, 0);
@@ -72,8 +87,24 @@ public final class NewStore implements AutoCloseable {
     files.directory().keep(encryption);
     isFinished = true;
     files.close();
+    handOver();
     Files.move(draft, target, StandardCopyOption.ATOMIC_MOVE);
     SegmentFiles.forceDirectory(target.toAbsolutePath().getParent());
+  }
+
+  /** Has no effect unless root fills the directory of another user. */
+  private void handOver() {
+    FileOwnership ownership = new FileOwnership(base);
+    try {
+      ownership.handOverAll(draft);
+      for (Path made = draft.toAbsolutePath();
+          made != null && !made.equals(base);
+          made = made.getParent()) {
+        ownership.handOver(made);
+      }
+    } catch (IOException e) {
+      LOG.warn("The store does not get the owner of {}: {}", base, FailureText.of(e));
+    }
   }
 
   /** Deletes a store that is not finished. */

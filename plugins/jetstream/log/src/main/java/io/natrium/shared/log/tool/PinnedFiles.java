@@ -3,19 +3,25 @@ package io.natrium.shared.log.tool;
 import static java.nio.file.StandardOpenOption.CREATE_NEW;
 import static java.nio.file.StandardOpenOption.WRITE;
 
-import io.natrium.shared.log.files.StoreFiles;
+import io.natrium.shared.log.FailureText;
+import io.natrium.shared.log.journal.HardLinks;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
+import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFilePermission;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -33,19 +39,27 @@ public final class PinnedFiles implements AutoCloseable {
   /** Further files are copied by name. They are the oldest chunks of a large store. */
   private static final int MAX_OPEN = 3000;
 
+  /** A backup locks its folder at once, so one that has no lock after this time is a leftover. */
+  private static final Duration UNLOCKED = Duration.ofMinutes(1);
+
+  private final Consumer<String> warnings;
   private final Path folder;
   private final Map<Path, Path> links = new HashMap<>();
   private final Map<Path, FileChannel> open = new HashMap<>();
   private @Nullable FileChannel lock;
 
-  PinnedFiles(Path store) {
+  PinnedFiles(Path store, Consumer<String> warnings) {
+    this.warnings = warnings;
     removeAbandoned(store);
     folder = store.resolve(PREFIX + UUID.randomUUID());
     try {
       Path draft = Files.createDirectory(folder).resolve(LOCK + ".new");
       lock = FileChannel.open(draft, CREATE_NEW, WRITE);
       lock.lock();
-      Files.move(draft, folder.resolve(LOCK));
+      // If the backup is killed, the server has to remove the folder.
+      FileOwnership ownership = new FileOwnership(store.resolve("journal"));
+      ownership.handOver(Files.move(draft, folder.resolve(LOCK)));
+      ownership.handOver(folder);
     } catch (IOException e) {
       LOG.debug("The backup cannot write to {}", store, e);
     }
@@ -54,19 +68,26 @@ public final class PinnedFiles implements AutoCloseable {
   /** Frees the space that the links of a killed backup hold. Blocks. */
   public static void removeAbandoned(Path store) {
     try (DirectoryStream<Path> folders = Files.newDirectoryStream(store, PREFIX + "*")) {
-      for (Path folder : folders) {
-        if (isAbandoned(folder)) {
-          StoreBackup.clear(folder);
-        }
+      folders.forEach(PinnedFiles::removeIfAbandoned);
+    } catch (IOException | DirectoryIteratorException e) {
+      LOG.warn("Cannot look for the links of a former backup: {}", FailureText.of(e));
+    }
+  }
+
+  private static void removeIfAbandoned(Path folder) {
+    try {
+      if (isAbandoned(folder)) {
+        StoreBackup.clear(folder);
       }
-    } catch (IOException e) {
-      LOG.warn("Cannot remove the links of a former backup in {}: {}", store, e.getMessage());
+    } catch (IOException | UncheckedIOException e) {
+      LOG.warn("Cannot remove the links of a former backup: {}", FailureText.of(e));
     }
   }
 
   private static boolean isAbandoned(Path folder) throws IOException {
     if (Files.notExists(folder.resolve(LOCK))) {
-      return false;
+      return folder.getFileName().toString().matches(PREFIX + "[0-9a-f-]{36}")
+          && Files.getLastModifiedTime(folder).toInstant().plus(UNLOCKED).isBefore(Instant.now());
     }
     try (FileChannel channel = FileChannel.open(folder.resolve(LOCK))) {
       return channel.tryLock(0, Long.MAX_VALUE, true) != null;
@@ -76,8 +97,8 @@ public final class PinnedFiles implements AutoCloseable {
   }
 
   void pin(Path file) throws IOException {
-    Path link = lock == null ? file : StoreFiles.pin(file, folder.resolve("link-" + links.size()));
-    if (!link.equals(file)) {
+    Path link = folder.resolve("link-" + links.size());
+    if (lock != null && HardLinks.tryLink(file, link)) {
       links.put(file, link);
     } else if (open.size() < MAX_OPEN) {
       open.put(file, FileChannel.open(file));
@@ -95,7 +116,11 @@ public final class PinnedFiles implements AutoCloseable {
     }
     Path link = links.get(file);
     if (link != null) {
-      Files.delete(link);
+      try {
+        Files.delete(link);
+      } catch (IOException e) {
+        LOG.debug("The link {} stays until the backup ends", link, e);
+      }
     }
   }
 
@@ -114,15 +139,22 @@ public final class PinnedFiles implements AutoCloseable {
   }
 
   @Override
-  public void close() throws IOException {
-    try (FileChannel held = lock) {
-      for (FileChannel channel : open.values()) {
-        channel.close();
+  public void close() {
+    try {
+      try (FileChannel held = lock) {
+        for (FileChannel channel : open.values()) {
+          channel.close();
+        }
       }
-    }
-    // Only now, because NFS, FUSE and Windows keep a deleted file in its folder while it is open.
-    if (Files.exists(folder)) {
-      StoreBackup.clear(folder);
+      // Only now, because NFS, FUSE and Windows keep a deleted file in its folder while it is open.
+      if (Files.exists(folder)) {
+        StoreBackup.clear(folder);
+      }
+    } catch (IOException | UncheckedIOException e) {
+      warnings.accept(
+          "cannot remove "
+              + FailureText.of(e)
+              + "; the copy does not need it, and the next backup or start tries again");
     }
   }
 }

@@ -13,6 +13,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
@@ -38,9 +39,10 @@ public final class StoreBackup {
   /**
    * Copies.
    *
+   * @param warnings told of what it could not tidy up, which does not spoil the copy
    * @return places where records are lost, also in the original
    */
-  public int run() throws IOException {
+  public int run(Consumer<String> warnings) throws IOException {
     if (Files.exists(to)) {
       throw new IOException(to + " exists already");
     }
@@ -48,7 +50,7 @@ public final class StoreBackup {
     for (int i = 0; i < TRIES; i++) {
       Files.createDirectories(to);
       try {
-        try (PinnedFiles pinned = new PinnedFiles(from)) {
+        try (PinnedFiles pinned = new PinnedFiles(from, warnings)) {
           copy(pinned);
         }
         try (StoreInventory copied =

@@ -1,5 +1,6 @@
 package io.natrium.shared.log.tool;
 
+import io.natrium.shared.log.FailureText;
 import io.natrium.shared.log.Record;
 import io.natrium.shared.log.RecordType;
 import io.natrium.shared.log.encryption.Encryption;
@@ -15,14 +16,18 @@ import io.natrium.shared.log.loss.LossReport;
 import io.natrium.spi.plugin.OfflineCommand;
 import io.natrium.spi.session.Message;
 import io.natrium.spi.store.JournalProvider;
+import java.io.Closeable;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.io.UncheckedIOException;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
 /**
@@ -108,23 +113,51 @@ public final class StoreCommand implements OfflineCommand {
     }
     Path directory = storeIn(Path.of(arguments.get(1)));
     try {
-      if (!Files.isDirectory(directory.resolve("journal"))) {
-        throw new IOException(directory + " is no store");
+      requireStore(directory);
+      if (verb.equals("backup")) {
+        return backup(directory, Path.of(arguments.get(2)), out, err);
       }
-      return switch (verb) {
-        case "check" -> checkAll(directory, access, out);
-        case "repair" ->
-            each(directory, out, shard -> repair(directory, shard, access, isDryRun, out));
-        case "accept-loss" -> accept(directory, out);
-        case "stat" -> each(directory, out, shard -> stat(shard, out));
-        case "dump" ->
-            each(directory, out, shard -> dump(shard, count == 2 ? arguments.get(2) : "", out));
-        default -> backup(directory, Path.of(arguments.get(2)), out);
-      };
-    } catch (IOException e) {
-      err.println("natrium store: " + e.getMessage());
+      FileOwnership ownership = new FileOwnership(directory.resolve("journal"));
+      if (!verb.equals("repair") || isDryRun) { // a repair also mends what a killed one has left
+        ownership.exempt(directory);
+      }
+      try (Closeable handOver = () -> handOver(ownership, directory, err)) {
+        return switch (verb) {
+          case "check" -> checkAll(directory, access, out);
+          case "repair" ->
+              each(directory, out, shard -> repair(directory, shard, access, isDryRun, out));
+          case "accept-loss" -> accept(directory, out);
+          case "stat" -> each(directory, out, shard -> stat(shard, out));
+          default ->
+              each(directory, out, shard -> dump(shard, count == 2 ? arguments.get(2) : "", out));
+        };
+      }
+    } catch (IOException | UncheckedIOException e) {
+      err.println("natrium store: " + FailureText.of(e));
       return FAILED;
     }
+  }
+
+  private static void handOver(FileOwnership ownership, Path store, PrintStream err)
+      throws IOException {
+    for (String problem : ownership.handOverAll(store)) {
+      err.println(
+          "natrium store: the server may be unable to use "
+              + problem
+              + "; give the store to the server's user with chown -R");
+    }
+  }
+
+  private static void requireStore(Path directory) throws IOException {
+    if (Files.isDirectory(directory.resolve("journal"))) {
+      return;
+    }
+    for (Path at = directory.resolve("jetstream/natrium"); at != null; at = at.getParent()) {
+      if (Files.isDirectory(at) && !Files.isExecutable(at)) {
+        throw new AccessDeniedException(at.toString());
+      }
+    }
+    throw new IOException(directory + " is no store");
   }
 
   /** The store of a server, by its {@code store_dir} or by the folder itself. */
@@ -146,12 +179,14 @@ public final class StoreCommand implements OfflineCommand {
     return status;
   }
 
-  private static int backup(Path directory, Path target, PrintStream out) throws IOException {
-    int losses = new StoreBackup(directory, target).run();
+  private static int backup(Path directory, Path target, PrintStream out, PrintStream err)
+      throws IOException {
+    Consumer<String> warnings = warning -> err.println("natrium store: " + warning);
+    int losses = new StoreBackup(directory, target).run(warnings);
     try {
       for (Path shard : StoreShards.written(directory)) {
         if (!shard.equals(directory)) {
-          losses += new StoreBackup(shard, target.resolve(shard.getFileName())).run();
+          losses += new StoreBackup(shard, target.resolve(shard.getFileName())).run(warnings);
         }
       }
     } catch (IOException e) {
@@ -256,6 +291,11 @@ public final class StoreCommand implements OfflineCommand {
           Files.exists(shard.resolve("quarantine"))
               ? "repaired; what was left of damaged segments is in " + shard.resolve("quarantine")
               : "repaired");
+    } else if (!isDryRun) {
+      try (StoreFiles files =
+          new StoreFiles(shard, access.apply(new FileJournals()), 1 << 20, Encryption.NONE)) {
+        StoreRewrite.setAside(files);
+      }
     }
     if (found.quarantined > 0) {
       salvage.run(store, shard, access.apply(new ReadOnlyJournals()), isDryRun);

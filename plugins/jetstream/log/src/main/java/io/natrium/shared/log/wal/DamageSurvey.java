@@ -165,6 +165,10 @@ public final class DamageSurvey {
     maxRecords += (chunkFiles + 1) * MAX_SEGMENT_RECORDS;
   }
 
+  boolean isOfUnknownExtent() {
+    return extent == Extent.UNKNOWN;
+  }
+
   boolean isClean() {
     return places == 0 && maxRecords == 0;
   }

@@ -66,6 +66,7 @@ public final class Recovery {
   private final Segments segments;
   private final Chunks chunks;
 
+  private final ReturningFiles returning;
   private final Record record = new Record();
   private final DamageSurvey survey = new DamageSurvey();
 
@@ -97,6 +98,7 @@ public final class Recovery {
     this.chunks = chunks;
     this.segments = segments;
 
+    returning = new ReturningFiles(files);
     secret = files.directory().secret();
   }
 
@@ -143,6 +145,7 @@ public final class Recovery {
 
   /** Finds what counts. */
   public void find() throws IOException {
+    returning.keep();
     durable = files.directory().noted();
     highest = durable;
     checkpoint = findCheckpoint();
@@ -177,15 +180,20 @@ public final class Recovery {
             segment); // the former checkpoint has the configurations that a repair needs
       }
     }
-    int losses = survey.places();
+    boolean mayBeBack = returning.isAnyPossible();
+    boolean isInDoubt = mayBeBack || survey.places() > 0;
     UnlistedFiles unlisted = new UnlistedFiles(files, chunks);
-    unlisted.deleteSegments(false, journal, !isWhole);
-    unlisted.deleteSegments(true, compacted, losses > 0);
-    int replacements = unlisted.deleteChunks(losses > 0, checkpoint == null || lacksSegments);
+    unlisted.deleteSegments(false, journal, mayBeBack || !isWhole || durable > last);
+    unlisted.deleteSegments(true, compacted, isInDoubt);
+    int replacements = unlisted.deleteChunks(isInDoubt, checkpoint == null || lacksSegments);
     if (replacements > 0) {
       lost();
       survey.lostCheckpoint(replacements, durable);
     }
+    if (mayBeBack || survey.isOfUnknownExtent()) {
+      returning.missEnd();
+    }
+    returning.save(!survey.isClean());
     if (survey.places() > 0 && !files.isReadOnly()) {
       LOG.error(
           "The store {} is damaged: records are lost in {} places; see natrium store repair",
@@ -383,6 +391,7 @@ public final class Recovery {
         }
       }
       checkpoint.chunkFiles(chunks);
+      returning.missChunks(chunks);
       for (Chunk chunk : chunks.streams().values().stream().flatMap(Set::stream).toList()) {
         survey.chunk(chunk.descriptor);
         applier.restore(chunk);
@@ -415,6 +424,7 @@ public final class Recovery {
     boolean isIndexed = reached == segment.size();
     long expected = segment.size();
     if (size < expected) {
+      returning.miss(segment, size);
       segment.markDamaged();
       segment.endAt(size, segment.last());
     }

@@ -60,7 +60,8 @@ record UnlistedFiles(StoreFiles files, Chunks chunks) {
       if (chunks.files().containsKey(file.number())) {
         continue;
       }
-      if (isInDoubt || lacksSegments || lacksFiles) {
+      boolean isKept = files.missing().hasReturned(StoreFiles.CHUNKS, file);
+      if (!isKept && (isInDoubt || lacksSegments || lacksFiles)) {
         kept++;
         report("chunk file " + file.number(), files.quarantine(file.number(), file.size()));
       }

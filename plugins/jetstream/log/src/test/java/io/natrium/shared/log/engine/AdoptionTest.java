@@ -31,6 +31,7 @@ import java.util.Random;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -252,7 +253,7 @@ class AdoptionTest {
   void backsUpAndEncryptsAdoptedFiles() throws Exception {
     String state = fill(30).state();
     try (SealedStore copy = new SealedStore(store.directory.resolveSibling("copy"))) {
-      assertEquals(0, new StoreBackup(store.directory, copy.directory).run());
+      assertEquals(0, new StoreBackup(store.directory, copy.directory).run(Assertions::fail));
       copy.assertOpensAs(state);
     }
     assertFalse(adopted().isEmpty());

@@ -38,6 +38,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -359,7 +360,7 @@ class SealingTest {
   void copiesAStoreWithChunksThatIsInUse() throws Exception {
     ModelStreams streams = store.fill(2, 4000);
     try (SealedStore copy = new SealedStore(store.directory.resolveSibling("copy"))) {
-      assertEquals(0, new StoreBackup(store.directory, copy.directory).run());
+      assertEquals(0, new StoreBackup(store.directory, copy.directory).run(Assertions::fail));
       copy.assertOpensAs(streams.state());
     }
   }

@@ -3,6 +3,7 @@ package io.natrium.shared.log.tool;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.natrium.shared.log.ModelStreams;
 import io.natrium.shared.log.OwnerThread;
@@ -18,6 +19,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -102,6 +104,44 @@ class StoreCommandTest {
     bytes[bytes.length / 2] ^= 1;
     Files.write(file, bytes);
     assertEquals(1, run("check", store.toString()), this::printed);
+  }
+
+  @Test
+  void givesTheFilesOfRootToTheUserOfTheServer() throws IOException {
+    assumeTrue(System.getProperty("user.name").equals("root"));
+    streams.log.close();
+    Path file = store.resolve("journal").resolve("0000000001.seg");
+    byte[] bytes = Files.readAllBytes(file);
+    bytes[bytes.length / 2] ^= 1;
+    Files.write(file, bytes);
+    for (Path each : all(store)) {
+      Files.setAttribute(each, "unix:uid", 4711);
+    }
+    Path outside = Files.createFile(Files.createDirectory(folder.resolve("root")).resolve("own"));
+    Files.createSymbolicLink(store.resolve("chunks"), outside.getParent());
+
+    assertEquals(0, run("repair", store.toString()), this::printed);
+
+    Files.delete(store.resolve("chunks"));
+    assertTrue(Files.exists(store.resolve("quarantine")));
+    for (Path each : all(store)) {
+      assertEquals(4711, Files.getAttribute(each, "unix:uid"), each::toString);
+    }
+    assertEquals(0, Files.getAttribute(outside, "unix:uid"));
+  }
+
+  private static List<Path> all(Path directory) throws IOException {
+    try (Stream<Path> all = Files.walk(directory)) {
+      return all.toList();
+    }
+  }
+
+  @Test
+  void givesAReasonWithAPath() throws IOException {
+    streams.log.close();
+    Path file = Files.createFile(store.resolve("chunks")).toRealPath();
+    assertEquals(1, run("check", store.toString()));
+    assertEquals("natrium store: " + file + ": file exists\n", printed());
   }
 
   @Test
