@@ -14,6 +14,7 @@ import io.natrium.shared.log.files.StoreOwner;
 import io.natrium.shared.log.files.StoreShards;
 import io.natrium.shared.log.journal.StoreGuard;
 import io.natrium.shared.log.loss.LossReport;
+import io.natrium.shared.log.loss.MissingFiles;
 import io.natrium.shared.log.tool.PinnedFiles;
 import io.natrium.shared.log.tool.StoreBackup;
 import io.natrium.spi.plugin.PluginExecutors;
@@ -190,6 +191,7 @@ final class FileShards {
     sharing = existing.size() + missing.length;
     List<Integer> lost = StoreShards.lost(store);
     for (int number : existing) {
+      expectFiles(number, lost);
       recover(number, journals, groups);
     }
     reportLost(lost);
@@ -204,10 +206,20 @@ final class FileShards {
     }
     // Only now: a start that fails, as with a wrong key, must create nothing.
     for (int number : missing) {
+      expectFiles(number, lost);
       recover(number, journals, groups);
     }
     if (!hasMeta && groups.cluster() != null && !shard(0).replicas().log().hasMeta()) {
       recover(META, journals, groups);
+    }
+  }
+
+  /** Lets the shard that replaces a lost one keep the files that an operator puts back into it. */
+  private void expectFiles(int number, List<Integer> lost) throws IOException {
+    if (lost.contains(number)) {
+      MissingFiles missing = new MissingFiles(Files.createDirectories(directory(number)));
+      missing.addAll();
+      missing.save();
     }
   }
 

@@ -19,6 +19,7 @@ import java.io.PrintStream;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
@@ -415,11 +416,20 @@ class RepairedDamageTest {
     StoreBackup.clear(server.store.resolve("shard-2"));
     assertTrue(server.start().isHealthy());
     server.close();
+    Path segment = StoreContent.files(server.store.resolve("shard-1/journal")).get(0);
+    byte[] content = Files.readAllBytes(segment);
     StoreBackup.clear(server.store.resolve("shard-1"));
     assertTrue(command(1, "check").contains("shard-1, which had streams"));
     assertFalse(server.start().start().isHealthy());
     command(0, "accept-loss");
     assertTrue(server.start().isHealthy());
+
+    server.stream("CREATE", "THIRD", "");
+    server.close();
+    Files.write(segment, content, StandardOpenOption.CREATE_NEW);
+    assertTrue(server.start().isHealthy());
+    Path kept = StoreContent.files(server.store.resolve("shard-1/quarantine")).get(0);
+    assertArrayEquals(content, Files.readAllBytes(kept));
   }
 
   /** A former release has left a quarantine but no report, and sequences are used again. */

@@ -24,6 +24,9 @@ public final class MissingFiles {
   /** Numbers that are left free above the known ones, for files that a lost checkpoint listed. */
   private static final int UNKNOWN_FILES = 1000;
 
+  /** Likewise if no file is left to go by. */
+  private static final int UNKNOWN_LOG = 1_000_000;
+
   private final CheckedFile file;
 
   /** By the index of the folder. */
@@ -79,6 +82,11 @@ public final class MissingFiles {
     absent
         .computeIfAbsent((long) FOLDERS.indexOf(folder), any -> new Sequences())
         .add(1, highest + UNKNOWN_FILES);
+  }
+
+  /** Notes that the whole log is missing, so that any file may be. */
+  public void addAll() {
+    FOLDERS.forEach(folder -> addAllUpTo(folder, UNKNOWN_LOG));
   }
 
   /** Notes that the store uses a file. One that still lacks its end stays on the list. */

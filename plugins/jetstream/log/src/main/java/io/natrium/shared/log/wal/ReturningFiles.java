@@ -84,6 +84,9 @@ final class ReturningFiles {
   /** Notes that the log may have gone on, in its newest file or in others. */
   void missEnd() {
     List<Journal.Segment> log = files.journal().segments();
+    if (log.isEmpty()) {
+      list.addAll();
+    }
     miss(
         StoreFiles.folder(false),
         log.isEmpty() ? new Journal.Segment(0, 0) : log.get(log.size() - 1));

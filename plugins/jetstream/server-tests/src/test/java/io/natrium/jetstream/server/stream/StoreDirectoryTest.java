@@ -115,6 +115,26 @@ class StoreDirectoryTest {
   }
 
   @Test
+  void shouldNameItsProcessOnlyWhileItRuns() throws Exception {
+    Path owner = Files.createDirectories(folder.resolve("jetstream/natrium")).resolve("OWNER");
+    try (NatsServer server = server(folder, "file_shards: 1")) {
+      server.start();
+      assertTrue(Files.readString(owner).contains(" " + ProcessHandle.current().pid() + " "));
+    }
+    assertFalse(Files.exists(owner));
+  }
+
+  @Test
+  void shouldGiveAReasonWithThePathThatEndsTheStart() throws Exception {
+    Files.createFile(
+        Files.createDirectories(folder.resolve("jetstream/natrium")).resolve("chunks"));
+    try (NatsServer server = server(folder)) {
+      Exception refused = assertThrows(Exception.class, server::start);
+      assertTrue(refused.getMessage().endsWith("chunks: file exists"), refused.getMessage());
+    }
+  }
+
+  @Test
   void shouldBeMade() throws Exception {
     Path store = folder.resolve("new");
     try (NatsServer server = server(store)) {
