@@ -10,15 +10,18 @@ import io.natrium.shared.log.FailureText;
 import io.natrium.shared.log.StoreError;
 import io.natrium.shared.log.engine.JournalLog;
 import io.natrium.shared.log.files.DiskBudget;
+import io.natrium.shared.log.files.StoreOwner;
 import io.natrium.shared.log.files.StoreShards;
 import io.natrium.shared.log.journal.StoreGuard;
 import io.natrium.shared.log.loss.LossReport;
+import io.natrium.shared.log.loss.MissingFiles;
 import io.natrium.shared.log.tool.PinnedFiles;
 import io.natrium.shared.log.tool.StoreBackup;
 import io.natrium.spi.plugin.PluginExecutors;
 import io.natrium.spi.store.JournalProvider;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -70,6 +73,7 @@ final class FileShards {
 
   private final Path store;
   private final StoreGuard guard;
+  private final StoreOwner process;
   private final JetStreamOptions options;
   private final PluginExecutors executors;
   private final ShardSettings settings;
@@ -106,6 +110,7 @@ final class FileShards {
     this.budget = budget;
     this.readers = readers;
     this.store = store;
+    process = new StoreOwner(store);
     this.options = options;
     this.executors = executors;
     this.settings = settings;
@@ -129,6 +134,9 @@ final class FileShards {
       CompletionStage<Void> closed = close();
       all().forEach(Shard::start); // only to run the task that closes it
       awaitClosed(closed, e);
+      if (e instanceof FileSystemException || e.getCause() instanceof FileSystemException) {
+        throw new IOException(FailureText.of(e), e); // its own message may be only a path
+      }
       throw e;
     }
     all().forEach(Shard::start);
@@ -183,6 +191,7 @@ final class FileShards {
     sharing = existing.size() + missing.length;
     List<Integer> lost = StoreShards.lost(store);
     for (int number : existing) {
+      expectFiles(number, lost);
       recover(number, journals, groups);
     }
     reportLost(lost);
@@ -197,10 +206,20 @@ final class FileShards {
     }
     // Only now: a start that fails, as with a wrong key, must create nothing.
     for (int number : missing) {
+      expectFiles(number, lost);
       recover(number, journals, groups);
     }
     if (!hasMeta && groups.cluster() != null && !shard(0).replicas().log().hasMeta()) {
       recover(META, journals, groups);
+    }
+  }
+
+  /** Lets the shard that replaces a lost one keep the files that an operator puts back into it. */
+  private void expectFiles(int number, List<Integer> lost) throws IOException {
+    if (lost.contains(number)) {
+      MissingFiles missing = new MissingFiles(Files.createDirectories(directory(number)));
+      missing.addAll();
+      missing.save();
     }
   }
 
@@ -228,6 +247,7 @@ final class FileShards {
             false,
             executors.threads("files" + suffix(number)));
     shard.recover();
+    shard.losses().orElseThrow().saveOn(log.workers);
     open.put(number, new Open(shard, Objects.requireNonNull(log.opened)));
   }
 
@@ -354,6 +374,7 @@ final class FileShards {
         .whenComplete(
             (closed, failure) -> {
               updateLosses();
+              process.close();
               pools.forEach(ScheduledExecutorService::shutdown);
             });
   }
@@ -400,6 +421,10 @@ final class FileShards {
                   settings.memory().total() / sharing),
               owner,
               workers);
+      if (number == 0) {
+        process.claim();
+        workers.scheduleWithFixedDelay(() -> process.confirm(guard), 1, 1, TimeUnit.SECONDS);
+      }
       PinnedFiles.removeAbandoned(directory(number));
       journals = null;
       return opened;
