@@ -101,6 +101,32 @@ class StatusesTest extends HttpFixture {
   }
 
   @Test
+  void shouldLetAKeysPutChangeNoOtherKey() throws Exception {
+    start("", JETSTREAM);
+    bucket("b", ",'allow_msg_schedules':true");
+    call("PUT kv/b/other", "kept").is(200);
+    String target = "Nats-Schedule-Target: $KV.b.other";
+    call("POST streams/KV_b/$KV.b.plan", "", "Nats-Schedule: @every 1h", target).is(200);
+    for (String[] headers :
+        new String[][] {
+          {"Nats-Rollup: all"},
+          {"nats-rollup: ALL"},
+          {"Nats-Header-Nats-Rollup: all"},
+          {"Nats-Rollup: all", "Nats-Rollup: sub"},
+          {"Nats-Rollup: sub", "Nats-Rollup: all"},
+          {"Nats-Rollup: all", "If-None-Match: *"},
+          {"Nats-Schedule: @every 1s", target, "Nats-Schedule-Rollup: sub"},
+          {"Nats-Schedule-Next: purge", "Nats-Scheduler: $KV.b.plan"}
+        }) {
+      call("PUT kv/b/k", "", headers).is(400);
+    }
+    call("PUT kv/b/k", "first").is(200);
+    call("PUT kv/b/k", "alone", "Nats-Rollup: sub").is(200);
+    assertEquals(3, messages("KV_b"));
+    assertEquals("kept", call("GET kv/b/other", "").is(200).body());
+  }
+
+  @Test
   void shouldPassAServicesError() throws Exception {
     start("", "");
     for (var code : Map.of("404", 404, "500", 500, "200", 502, "E42", 502).entrySet()) {

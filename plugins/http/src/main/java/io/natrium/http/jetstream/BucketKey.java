@@ -7,6 +7,7 @@ import io.natrium.shared.jetstream.Stored;
 import io.natrium.spi.json.JsonObject;
 import io.natrium.spi.session.Headers;
 import io.natrium.spi.session.Message;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -132,6 +133,7 @@ public final class BucketKey {
     if (Publication.isStaged(given)) {
       throw new Problem(400, "the messages of an atomic batch go to /v1/streams");
     }
+    requireOwnKey(given);
     Headers headers = id.isEmpty() ? given : given.with(StreamClient.MESSAGE_ID, id);
     boolean needsMark = uniqueIds || condition.hasMarks();
     // A mirror has to be known before a condition is checked against it. Others find out by trying.
@@ -161,6 +163,19 @@ public final class BucketKey {
                                           problem.with(Problem.Fate.UNKNOWN)))
                               .thenApply(mark -> written(ack, mark)));
             });
+  }
+
+  /** The route names one key, so no header may have the stream remove or write another. */
+  private static void requireOwnKey(Headers headers) {
+    if (!Set.of("sub", "").containsAll(headers.all("Nats-Rollup"))) {
+      throw new Problem(
+          400, "a key takes only Nats-Rollup: sub, which leaves the other keys alone");
+    }
+    for (String name : List.of("Nats-Schedule", "Nats-Schedule-Next", "Nats-Scheduler")) {
+      if (headers.first(name).isPresent()) {
+        throw new Problem(400, name + " would change another key; schedules go to /v1/streams");
+      }
+    }
   }
 
   private Written written(PubAck ack, String mark) {
