@@ -47,10 +47,15 @@ final class FileSystemProbe {
 
   /** Why the file system of a directory, which need not exist, is unsafe; empty if it is safe. */
   static Optional<String> flaw(Path directory) {
+    return flaw(directory, type(directory));
+  }
+
+  /** Likewise, for a caller that knows the {@link #type}. */
+  static Optional<String> flaw(Path directory, String type) {
     if (directory.getFileSystem().getSeparator().equals("\\")) {
       return Optional.of("Windows neither deletes nor shortens a mapped file");
     }
-    return flawOfType(type(directory)).or(() -> flawOfLinks(present(directory)));
+    return flawOfType(type).or(() -> flawOfLinks(present(directory)));
   }
 
   private static Path present(Path directory) {
@@ -71,9 +76,14 @@ final class FileSystemProbe {
     }
   }
 
+  /** Whether it is a local file system on which a mapped file fails only if the disk is full. */
+  static boolean copiesOnWrite(String type) {
+    return COPY_ON_WRITE.contains(type.toLowerCase(Locale.ROOT));
+  }
+
   static Optional<String> flawOfType(String type) {
     String name = type.toLowerCase(Locale.ROOT);
-    if (COPY_ON_WRITE.contains(name)) {
+    if (copiesOnWrite(type)) {
       return Optional.of(
           type + " copies on write, so a full disk would crash the JVM through a mapped file");
     }

@@ -37,7 +37,10 @@ final class QueueCopier implements Runnable {
   private int failures;
   private String logged = "";
   private volatile String error = "";
-  private volatile long sequence;
+
+  /** Null until the queue's files have been read. */
+  private volatile @Nullable Cursor position;
+
   private volatile long lag;
 
   QueueCopier(PluginContext context, QueueOptions options, Function<Path, String> fileSystems) {
@@ -53,27 +56,42 @@ final class QueueCopier implements Runnable {
 
   @Override
   public void run() {
-    FileSystemProbe.flaw(options.directory())
+    FileSystemProbe.flaw(options.directory(), fileSystems.apply(options.directory()))
         .ifPresent(flaw -> LOG.warn("{} does not suit a queue: {}", options.directory(), flaw));
-    while (!stopped.isDone()) {
-      try (StreamQueue queue = open()) {
-        if (queue.cursor().sequence() < sequence) {
-          LOG.warn(
-              "The queue of {} has lost files and is written again. Restart its tailers",
-              options.title());
+    try (StreamReader reader =
+        new StreamReader(
+            () -> context.sessions().internal(options.account(), "Chronicle queue"),
+            options.stream(),
+            stopped)) {
+      while (!stopped.isDone()) {
+        try (StreamQueue queue = open()) {
+          if (queue.cursor().sequence() < sequence()) {
+            LOG.warn(
+                "The queue of {} has lost files and is written again. Restart its tailers",
+                options.title());
+          }
+          position = queue.cursor();
+          copy(reader, queue);
+        } catch (IOException | RuntimeException | InternalError | AssertionError | LinkageError e) {
+          failures = QUIET_FAILURES;
+          failed(e);
+          measureLag(reader);
+          pause(RETRY_MILLIS);
         }
-        sequence = queue.cursor().sequence();
-        copy(queue);
-      } catch (IOException | RuntimeException | InternalError | AssertionError | LinkageError e) {
-        failures = QUIET_FAILURES;
-        failed(e);
       }
     }
   }
 
+  private long sequence() {
+    Cursor known = position;
+    return known == null ? 0 : known.sequence();
+  }
+
+  /** A local disk that copies on write only gets the warning, and the guard of free space. */
   private StreamQueue open() throws IOException {
-    Optional<String> danger = FileSystemProbe.flawOfType(fileSystems.apply(options.directory()));
-    if (danger.isPresent() && !options.allowsUnsafe()) {
+    String type = fileSystems.apply(options.directory());
+    Optional<String> danger = FileSystemProbe.flawOfType(type);
+    if (danger.isPresent() && !FileSystemProbe.copiesOnWrite(type) && !options.allowsUnsafe()) {
       throw new IOException(
           "%s; choose another dir, or accept that with %s: true"
               .formatted(danger.get(), QueueOptions.ALLOW_UNSAFE));
@@ -81,13 +99,29 @@ final class QueueCopier implements Runnable {
     return new StreamQueue(options);
   }
 
+  /** Follows the stream while the queue cannot be written. */
+  private void measureLag(StreamReader reader) {
+    Cursor known = position;
+    if (known == null) {
+      try {
+        known = QueueDirectory.position(options);
+      } catch (IOException | RuntimeException | LinkageError unreadable) {
+        LOG.debug("The queue of {} counts as empty", options.title(), unreadable);
+        known = Cursor.START;
+      }
+      position = known;
+    }
+    try {
+      lag = reader.lag(known);
+    } catch (IOException | RuntimeException e) {
+      reader.close(); // the account may have been replaced
+      LOG.debug("The lag of the queue of {} is not known now", options.title(), e);
+    }
+  }
+
   /** Only a failure of the queue is thrown, because opening that again reads its last file. */
-  private void copy(StreamQueue queue) throws IOException {
-    try (StreamReader reader =
-        new StreamReader(
-            () -> context.sessions().internal(options.account(), "Chronicle queue"),
-            options.stream(),
-            stopped)) {
+  private void copy(StreamReader reader, StreamQueue queue) throws IOException {
+    try {
       long poll = 1;
       long fsyncedAt = System.nanoTime();
       Cursor fsynced = Cursor.START;
@@ -105,6 +139,8 @@ final class QueueCopier implements Runnable {
           fsyncedAt = System.nanoTime();
         }
       }
+    } finally {
+      position = queue.cursor(); // a failed batch may be written in part
     }
   }
 
@@ -114,12 +150,13 @@ final class QueueCopier implements Runnable {
     } catch (IOException | RuntimeException e) {
       reader.close(); // the account may have been replaced
       failed(e);
+      pause(RETRY_MILLIS);
       return null;
     }
   }
 
   private void copied(StreamReader.Batch batch, Cursor cursor) {
-    if (cursor.sequence() < sequence) {
+    if (cursor.sequence() < sequence()) {
       LOG.warn(
           "Stream {} was replaced or has gone back. Its queue marks that, and copies it from its start",
           options.title());
@@ -127,7 +164,7 @@ final class QueueCopier implements Runnable {
     if (!logged.isEmpty()) {
       LOG.info("The queue of {} goes on", options.title());
     }
-    sequence = cursor.sequence();
+    position = cursor;
     lag = Math.max(0, batch.last() - cursor.sequence());
     failures = 0;
     logged = "";
@@ -144,7 +181,6 @@ final class QueueCopier implements Runnable {
       logged = error;
       LOG.warn("The queue of {} in {} waits: {}", options.title(), options.directory(), logged);
     }
-    pause(RETRY_MILLIS);
   }
 
   private void pause(long millis) {
@@ -163,7 +199,7 @@ final class QueueCopier implements Runnable {
         .value(options.stream());
     out.name("dir").value(options.directory().toString());
     out.name("last_seq")
-        .value(sequence)
+        .value(sequence())
         .name("lag")
         .value(lag)
         .optional("error", error)

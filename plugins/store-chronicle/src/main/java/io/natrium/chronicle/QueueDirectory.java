@@ -56,7 +56,29 @@ final class QueueDirectory implements Closeable {
     }
   }
 
+  /** How far a queue has come, by its last file with documents. Neither locks nor maps a file. */
+  static Cursor position(QueueOptions options) throws IOException {
+    for (int cycle : cycles(options.directory()).descendingSet()) {
+      Path file = file(options.directory(), cycle);
+      try (DocumentScan scan = new DocumentScan(file)) {
+        Document next = scan.next();
+        if (next instanceof Origin origin && origin.stream().equals(options.title())) {
+          Cursor cursor = Cursor.START;
+          for (; next != null; next = scan.next()) {
+            cursor = next.advance(cursor);
+          }
+          return cursor;
+        }
+      }
+    }
+    return Cursor.START;
+  }
+
   Path file(int cycle) {
+    return file(path, cycle);
+  }
+
+  private static Path file(Path path, int cycle) {
     return path.resolve(
         DateTimeFormatter.BASIC_ISO_DATE.format(LocalDate.ofEpochDay(cycle)) + "F.cq4");
   }
@@ -71,6 +93,10 @@ final class QueueDirectory implements Closeable {
   }
 
   NavigableSet<Integer> cycles() throws IOException {
+    return cycles(path);
+  }
+
+  private static NavigableSet<Integer> cycles(Path path) throws IOException {
     NavigableSet<Integer> cycles = new TreeSet<>();
     try (DirectoryStream<Path> files = Files.newDirectoryStream(path, "*.cq4")) {
       for (Path file : files) {

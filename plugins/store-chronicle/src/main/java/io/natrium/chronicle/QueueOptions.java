@@ -10,7 +10,8 @@ import org.jspecify.annotations.NullMarked;
  *
  * @param directory absolute
  * @param maxSize bytes that its files may take on the disk
- * @param allowsUnsafe whether it may be on a file system whose failure crashes the JVM
+ * @param allowsUnsafe whether it may be on a network or FUSE file system, whose failure crashes the
+ *     JVM
  */
 @NullMarked
 record QueueOptions(

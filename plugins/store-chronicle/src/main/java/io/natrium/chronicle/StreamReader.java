@@ -77,6 +77,13 @@ final class StreamReader implements AutoCloseable {
     return new Batch(documents, after.created(), after.last());
   }
 
+  /** How many sequences of the stream are behind a cursor; all of them if it has gone back. */
+  long lag(Cursor cursor) throws IOException {
+    latest = null;
+    Info now = info();
+    return continues(cursor, now) ? now.last() - cursor.sequence() : now.last();
+  }
+
   /**
    * Whether the stream still has the history that was copied. A restore or an unclean election may
    * change it.

@@ -25,6 +25,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.function.ThrowingConsumer;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -152,31 +153,83 @@ class QueueCopierTest {
     expect("1 s.a one", "2 s.a two");
   }
 
-  @ParameterizedTest
-  @CsvSource({"nfs4, false, false", "zfs, false, false", "zfs, true, true", "ext4, false, true"})
-  void copiesToAnUnsafeFileSystemOnlyIfTheUserInsists(String type, boolean insists, boolean copies)
-      throws Exception {
+  /** Starts a server without queues, and gives a context for copiers. */
+  private PluginContext host() throws IOException {
     CompletableFuture<PluginContext> context = new CompletableFuture<>();
     ServerPlugin host = context::complete;
     server = configure("").plugin("host", host).build().start();
     client = server.client("$G");
-    create("limits", "one");
+    return context.join();
+  }
+
+  /** Runs a copier on a type of file system, while a test looks at it. */
+  private void copying(
+      PluginContext context, String type, boolean insists, ThrowingConsumer<QueueCopier> test)
+      throws Throwable {
     QueueOptions options =
         new QueueOptions("$G", "S", folder.resolve("queue"), QueueOptions.MIN_SIZE, insists);
     QueueCopier copier =
-        new QueueCopier(context.join(), QueueOptions.of(options.fields()), directory -> type);
+        new QueueCopier(context, QueueOptions.of(options.fields()), directory -> type);
     Thread thread = new Thread(copier);
     thread.start();
     try {
-      while (!described(copier).contains(copies ? "\"last_seq\":1" : "allow_unsafe_file_system")) {
-        Thread.sleep(5);
-      }
-      assertEquals(!copies, described(copier).contains("\"error\":\"" + type));
-      assertEquals(copies, Files.exists(options.directory()));
+      test.accept(copier);
     } finally {
       copier.stop();
       thread.join();
     }
+  }
+
+  private static void await(QueueCopier copier, String text) throws InterruptedException {
+    while (!described(copier).contains(text)) {
+      Thread.sleep(5);
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "nfs4, false, false",
+    "fuse.sshfs, false, false",
+    "nfs4, true, true",
+    "zfs, false, true",
+    "btrfs, false, true",
+    "apfs, false, true",
+    "ext4, false, true"
+  })
+  void copiesToARemoteFileSystemOnlyIfTheUserInsists(String type, boolean insists, boolean copies)
+      throws Throwable {
+    PluginContext context = host();
+    create("limits", "one");
+    copying(
+        context,
+        type,
+        insists,
+        copier -> {
+          await(copier, copies ? "\"last_seq\":1" : "allow_unsafe_file_system");
+          assertEquals(!copies, described(copier).contains("\"error\":\"" + type));
+          assertEquals(copies, Files.exists(folder.resolve("queue")));
+        });
+  }
+
+  @Test
+  void showsTheLagOfAQueueThatCannotBeWritten() throws Throwable {
+    PluginContext context = host();
+    create("limits", "one", "two");
+    copying(context, "nfs4", false, copier -> await(copier, "\"last_seq\":0,\"lag\":2,\"error"));
+    copying(context, "zfs", false, copier -> await(copier, "\"last_seq\":2,\"lag\":0}"));
+    ask("s.a", "three");
+    copying(
+        context,
+        "nfs4",
+        false,
+        copier -> {
+          await(copier, "\"last_seq\":2,\"lag\":1,\"error");
+          ask("s.a", "four");
+          await(copier, "\"last_seq\":2,\"lag\":2,\"error");
+          ask("$JS.API.STREAM.DELETE.S", "");
+          create("limits", "a", "b", "c");
+          await(copier, "\"last_seq\":2,\"lag\":3,\"error");
+        });
   }
 
   private static String described(QueueCopier copier) {
