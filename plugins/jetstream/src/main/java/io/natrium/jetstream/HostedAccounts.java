@@ -7,6 +7,7 @@ import io.natrium.jetstream.archive.Archiving;
 import io.natrium.jetstream.cluster.LocalAccounts;
 import io.natrium.jetstream.config.AccountLimits;
 import io.natrium.jetstream.config.Storage;
+import io.natrium.jetstream.config.StreamConfig;
 import io.natrium.jetstream.consumer.AccountConsumers;
 import io.natrium.jetstream.consumer.ConsumerDirectory;
 import io.natrium.jetstream.consumer.ConsumerRequests;
@@ -42,6 +43,11 @@ record HostedAccounts(
                     streams(account).as(Access.CLIENT),
                     consumers(account).as(Access.CLIENT),
                     limits));
+  }
+
+  @Override
+  public StreamConfig succeeding(String account, StreamConfig config) {
+    return host.succeeding(account, config);
   }
 
   @Override

@@ -7,6 +7,7 @@ import io.natrium.jetstream.backup.BackupWorkers;
 import io.natrium.jetstream.cluster.JetStreamCluster;
 import io.natrium.jetstream.cluster.ReloadTurn;
 import io.natrium.jetstream.config.Feature;
+import io.natrium.jetstream.config.StreamConfig;
 import io.natrium.jetstream.consumer.ConsumerDirectory;
 import io.natrium.jetstream.consumer.HostedConsumers;
 import io.natrium.jetstream.consumer.protocol.AckForm;
@@ -337,6 +338,16 @@ final class RunningJetStream {
       return cluster
           .map(JetStreamCluster::openOffer)
           .orElseGet(() -> CompletableFuture.completedFuture(Optional.empty()));
+    }
+
+    @Override
+    public boolean mayClose() {
+      return cluster.isEmpty() || !cluster.get().isLackedByAny(Feature.INCOMPLETE);
+    }
+
+    @Override
+    public StreamConfig succeeding(String account, StreamConfig config) {
+      return streams.succeeding(account, config);
     }
   }
 

@@ -5,6 +5,7 @@ import io.natrium.jetstream.api.JetStreamApi;
 import io.natrium.jetstream.archive.Archiving;
 import io.natrium.jetstream.backup.BackupWorkers;
 import io.natrium.jetstream.config.AccountLimits;
+import io.natrium.jetstream.config.StreamConfig;
 import io.natrium.jetstream.consumer.ConsumerDirectory;
 import io.natrium.jetstream.consumer.ConsumerRequests;
 import io.natrium.jetstream.consumer.HostedConsumers;
@@ -142,6 +143,11 @@ final class Sandboxes implements JetStreamSandbox {
 
     private AccountStreams streams(String account) {
       return host.streams(account);
+    }
+
+    @Override
+    public StreamConfig succeeding(String account, StreamConfig config) {
+      return host.succeeding(account, config);
     }
 
     @Override

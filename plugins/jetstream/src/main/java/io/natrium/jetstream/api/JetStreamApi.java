@@ -7,6 +7,7 @@ import io.natrium.jetstream.cluster.GroupJson;
 import io.natrium.jetstream.cluster.JetStreamCluster;
 import io.natrium.jetstream.config.ErrorCode;
 import io.natrium.jetstream.config.Feature;
+import io.natrium.jetstream.config.StreamConfig;
 import io.natrium.jetstream.consumer.ConsumerDirectory.Address;
 import io.natrium.jetstream.heap.CappedHeap;
 import io.natrium.jetstream.messages.StallError;
@@ -51,6 +52,9 @@ public final class JetStreamApi {
   public interface Hosted {
     /** What keeps old messages in archives. */
     Archiving archiving();
+
+    /** The configuration that begins behind a stream of that name which this server has lost. */
+    StreamConfig succeeding(String account, StreamConfig config);
 
     /** Empty if the account may not use JetStream. */
     Optional<JetStreamAccount> served(String account);
@@ -127,7 +131,7 @@ public final class JetStreamApi {
         new StreamEndpoints(
             streams,
             cluster.isEmpty() ? Optional.of(accounts) : Optional.empty(),
-            hosted.archiving(),
+            hosted,
             sorter,
             CappedHeap.LISTING.of(memory.total()));
     all.addAll(ofStreams.all());

@@ -6,6 +6,7 @@ import io.natrium.jetstream.archive.Archiving;
 import io.natrium.jetstream.config.ConsumerLimits;
 import io.natrium.jetstream.config.ErrorCode;
 import io.natrium.jetstream.config.JsonFields;
+import io.natrium.jetstream.config.MqttQueues;
 import io.natrium.jetstream.config.Storage;
 import io.natrium.jetstream.config.StreamConfig;
 import io.natrium.jetstream.config.StreamConfigJson;
@@ -44,18 +45,20 @@ final class StreamEndpoints {
   private final Listings listings = new Listings();
   private final Executor sorter;
   private final StreamInfoJson json;
+  private final JetStreamApi.Hosted hosted;
   private final Archiving archiving;
   private final Optional<ToLongFunction<Storage>> reserved;
 
   StreamEndpoints(
       StreamInfoJson json,
       Optional<ToLongFunction<Storage>> reserved,
-      Archiving archiving,
+      JetStreamApi.Hosted hosted,
       Executor sorter,
       long maxListing) {
     this.sorter = sorter;
     this.maxListing = maxListing;
-    this.archiving = archiving;
+    this.hosted = hosted;
+    archiving = hosted.archiving();
     this.json = json;
     this.reserved = reserved;
   }
@@ -104,8 +107,7 @@ final class StreamEndpoints {
   private CompletionStage<Consumer<JsonOut>> create(ApiCall call) {
     Wanted wanted = Wanted.forCreation(call);
     wanted.checkArchive(call, archiving);
-    AccountStreams streams = call.served().streams();
-    return call.inTurn(() -> streams.create(rules(call).create(wanted.config(), wanted.pedantic())))
+    return call.inTurn(() -> create(call, rules(call).create(wanted.config(), wanted.pedantic())))
         .thenApply(
             info -> {
               if (info.isNew()) {
@@ -116,6 +118,19 @@ final class StreamEndpoints {
                 out.name("did_create").value(true);
               };
             });
+  }
+
+  /** The server itself creates the streams of MQTT, so they go on behind lost ones. */
+  private CompletionStage<StreamInfo> create(ApiCall call, StreamConfig config) {
+    AccountStreams streams = call.served().streams();
+    StreamConfig first =
+        config.name().startsWith(MqttQueues.STREAM_PREFIX)
+                && streams.config(config.name()).isEmpty()
+            ? hosted.succeeding(call.account().name(), config)
+            : config;
+    return first.equals(config)
+        ? streams.create(config)
+        : streams.create(first).thenCompose(info -> streams.update(config).thenApply(same -> info));
   }
 
   private CompletionStage<Consumer<JsonOut>> takeOver(ApiCall call) {

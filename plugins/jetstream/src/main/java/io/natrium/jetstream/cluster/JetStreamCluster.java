@@ -41,6 +41,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * This server's part in clustered JetStream: it makes the other parts and keeps their time. Thread:
@@ -370,6 +371,14 @@ public final class JetStreamCluster {
   public boolean isSupportedByAll(Feature feature) {
     List<String> all = node.state().members().stream().map(KnownServer::id).toList();
     return !all.isEmpty() && node.obstacle(all, feature).isEmpty();
+  }
+
+  /** Whether a server is known to lack a feature. One that was never heard is not. Thread: any. */
+  public boolean isLackedByAny(Feature feature) {
+    return Stream.concat(
+            node.peers().online().stream(),
+            node.state().members().stream().flatMap(each -> node.peers().get(each.id()).stream()))
+        .anyMatch(peer -> !peer.supports(feature));
   }
 
   /** If an operator has removed this server, the id of one that answers its clients. */

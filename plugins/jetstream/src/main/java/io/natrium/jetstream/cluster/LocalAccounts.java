@@ -2,6 +2,7 @@ package io.natrium.jetstream.cluster;
 
 import io.natrium.jetstream.config.AccountLimits;
 import io.natrium.jetstream.config.Storage;
+import io.natrium.jetstream.config.StreamConfig;
 import io.natrium.jetstream.consumer.AccountConsumers;
 import io.natrium.jetstream.peer.Peer;
 import io.natrium.jetstream.stream.AccountStreams;
@@ -15,6 +16,9 @@ public interface LocalAccounts {
   AccountStreams streams(String account);
 
   AccountConsumers consumers(String account);
+
+  /** The configuration that begins behind a stream of that name which this server has lost. */
+  StreamConfig succeeding(String account, StreamConfig config);
 
   /** What an account may use; empty if it is unknown or may not use JetStream. */
   Optional<AccountLimits> limits(String account);

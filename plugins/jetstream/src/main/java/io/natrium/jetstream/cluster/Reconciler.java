@@ -58,6 +58,10 @@ final class Reconciler {
   private final Set<StreamId> busy = new HashSet<>();
   private final Map<StreamId, String> failures = new ConcurrentHashMap<>();
   private final Set<StreamId> unassigned = new HashSet<>();
+
+  /** The streams that this server has lost, and is about to begin anew. */
+  private final Set<StreamId> renewed = ConcurrentHashMap.newKeySet();
+
   private long discarded;
 
   Reconciler(Node node, Decisions decisions, DurableRecorder durables, Foundings foundings) {
@@ -328,6 +332,7 @@ final class Reconciler {
     }
     if (stream.config().storage() == Storage.FILE) {
       LOG.warn("JetStream stream {} is not in the store and begins anew", stream.id());
+      renewed.add(stream.id());
     }
     return ask(Decision.RENEW, stream);
   }
@@ -337,9 +342,15 @@ final class Reconciler {
    * would drop what is published. A server that stops before that deletes it, and starts over.
    */
   private CompletionStage<?> create(Assignment stream) {
-    StreamConfig config =
-        node.state().durables(stream.id()).isEmpty() ? stream.config() : stream.config().closed();
-    return node.replicas().create(stream.id().account(), config, stream.created());
+    StreamId id = stream.id();
+    StreamConfig first =
+        renewed.contains(id)
+            ? node.local().succeeding(id.account(), stream.config())
+            : stream.config();
+    StreamConfig config = node.state().durables(id).isEmpty() ? first : first.closed();
+    return node.replicas()
+        .create(id.account(), config, stream.created())
+        .thenRun(() -> renewed.remove(id));
   }
 
   /**

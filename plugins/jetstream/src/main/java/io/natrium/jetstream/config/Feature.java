@@ -24,6 +24,8 @@ public enum Feature {
   /** Dates of messages that step back with the clock. No metadata switches them on. */
   CLOCK_STEPS("natrium.clock_steps", false),
 
+  /** Declared streams that begin closed, which an earlier release would never open. */
+  INCOMPLETE(Incomplete.KEY, false),
   /** Heartbeats that tell of streams to adopt. No metadata switches them on. */
   OPEN_OFFERS("natrium.open_offers", false),
 

@@ -14,9 +14,9 @@ import java.util.Map;
 public enum MetadataKeys {
   STREAM(
       "stream",
-      "natrium.archive natrium.compression natrium.direct_get natrium.local_age"
-          + " natrium.local_bytes natrium.max_queued_age natrium.max_queued_messages"
-          + " natrium.standby natrium.versions"),
+      "natrium.archive natrium.compression natrium.direct_get natrium.incomplete"
+          + " natrium.local_age natrium.local_bytes natrium.max_queued_age"
+          + " natrium.max_queued_messages natrium.standby natrium.versions"),
   CONSUMER(
       "consumer",
       "natrium.dead_letter natrium.look_ahead natrium.max_delay natrium.order_by"

@@ -16,7 +16,10 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public record MqttQueues(long maxMessages, Duration maxAge) {
 
-  public static final String STREAM = "$MQTT_msgs";
+  /** What the names of all streams of MQTT begin with. */
+  public static final String STREAM_PREFIX = "$MQTT_";
+
+  public static final String STREAM = STREAM_PREFIX + "msgs";
 
   private static final String MAX_MESSAGES = "natrium.max_queued_messages";
   private static final String MAX_AGE = "natrium.max_queued_age";

@@ -14,7 +14,11 @@ final class StreamChange {
   }
 
   /** Rejects a change that may not be, and returns the configuration that comes of it. */
-  static StreamConfig check(StreamConfig old, StreamConfig changed) {
+  static StreamConfig check(StreamConfig old, StreamConfig wanted) {
+    if (Incomplete.opens(wanted)) {
+      return Incomplete.opened(old, wanted);
+    }
+    StreamConfig changed = Incomplete.asMarkedIn(old, wanted);
     refuse(
         changed.storage() != old.storage(),
         "stream configuration update can not change storage type");

@@ -107,6 +107,11 @@ public record StreamConfig(
     return metadata.containsKey(Standby.KEY);
   }
 
+  /** Whether it waits for its declaration to be carried out; see {@link Incomplete}. */
+  public boolean isIncomplete() {
+    return metadata.containsKey(Incomplete.KEY);
+  }
+
   /** Whether it takes what another server has accepted, from a backup or a migration. */
   public boolean isBeingFilled() {
     return isRestoring() || isStandby();

@@ -48,10 +48,10 @@ public record StreamRules(
         "stream has no mirror but does have mirror direct");
     StreamConfig config = check(wanted, pedantic);
     ErrorCode.STREAM_REPLICAS_NOT_SUPPORTED.when(config.numReplicas() > 1 && reserved.isPresent());
-    if (streams.config(config.name()).isPresent()) {
-      ErrorCode.STREAM_NAME_IN_USE.when(
-          !streams.config(config.name()).filter(config::equals).isPresent());
-      return config;
+    Optional<StreamConfig> existing = streams.config(config.name());
+    if (existing.isPresent()) {
+      ErrorCode.STREAM_NAME_IN_USE.when(!Incomplete.isSame(existing.get(), config));
+      return existing.get();
     }
     List<StreamConfig> others = streams.configs();
     enterTier(config, others);

@@ -44,7 +44,7 @@ record Asset(
   /** Identifies an asset, because the name of a stream has no dot. */
   record Name(String account, String path) {}
 
-  /** Consumers follow their stream at once, because an interest stream keeps nothing until then. */
+  /** Consumers follow their stream at once, because an interest stream is closed until then. */
   static List<Asset> inOrder(List<DeclaredStream> streams) {
     List<Asset> all = new ArrayList<>();
     List<Asset> needOtherStreams = new ArrayList<>();
@@ -59,11 +59,9 @@ record Asset(
     return List.copyOf(all);
   }
 
-  private static Asset of(DeclaredStream stream) {
+  static Asset of(DeclaredStream stream) {
     StreamConfig config = stream.config();
-    JsonOut out = new JsonOut();
-    StreamConfigJson.write(config, out);
-    String json = out.text();
+    String json = json(config);
     return new Asset(
         Kind.STREAM,
         stream.account(),
@@ -73,6 +71,12 @@ record Asset(
         json,
         json,
         config.mirror().filter(mirror -> mirror.external().isEmpty()).map(mirror -> mirror.name()));
+  }
+
+  static String json(StreamConfig config) {
+    JsonOut out = new JsonOut();
+    StreamConfigJson.write(config, out);
+    return out.text();
   }
 
   private static Asset of(DeclaredStream stream, DeclaredStream.Consumer consumer) {
@@ -86,15 +90,24 @@ record Asset(
         Kind.CONSUMER,
         stream.account(),
         name,
-        name + '.' + consumer.config().name(),
+        nameOf(stream, consumer).path(),
         consumer.position(),
         request.endObject().text(),
         config.text(),
         Optional.of(consumer.config().deadLetterStream()).filter(letters -> !letters.isEmpty()));
   }
 
+  static Name nameOf(DeclaredStream stream, DeclaredStream.Consumer consumer) {
+    return new Name(stream.account(), stream.config().name() + '.' + consumer.config().name());
+  }
+
   Name name() {
     return new Name(account, path);
+  }
+
+  /** The name of the stream that it is or belongs to. */
+  Name streamName() {
+    return new Name(account, stream);
   }
 
   /** The subject of a request about it, without the API's prefix. */

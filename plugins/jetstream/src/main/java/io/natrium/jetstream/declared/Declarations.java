@@ -1,5 +1,6 @@
 package io.natrium.jetstream.declared;
 
+import io.natrium.jetstream.config.StreamConfig;
 import io.natrium.spi.json.JsonOut;
 import java.util.List;
 import java.util.Optional;
@@ -26,6 +27,12 @@ public final class Declarations implements AutoCloseable {
 
     /** Why a missing stream must not be created now; empty if it may. */
     CompletableFuture<Optional<String>> obstacle();
+
+    /** Whether all servers can keep a stream closed while it is incomplete. */
+    boolean mayClose();
+
+    /** The configuration that begins behind a stream of that name which this server has lost. */
+    StreamConfig succeeding(String account, StreamConfig config);
   }
 
   private static final Logger LOG = LoggerFactory.getLogger(Provisioning.class);

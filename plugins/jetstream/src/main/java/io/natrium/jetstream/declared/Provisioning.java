@@ -2,6 +2,8 @@ package io.natrium.jetstream.declared;
 
 import io.natrium.jetstream.config.ApiException;
 import io.natrium.jetstream.config.ErrorCode;
+import io.natrium.jetstream.config.Incomplete;
+import io.natrium.jetstream.config.StreamConfig;
 import io.natrium.jetstream.declared.Asset.Name;
 import io.natrium.jetstream.declared.Findings.Finding;
 import io.natrium.jetstream.declared.Findings.State;
@@ -13,7 +15,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -22,9 +26,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One pass over the declarations. It asks the API only for information and for creations, which
- * change nothing that exists, whatever clients and other servers do meanwhile. Each asset gets one
- * final outcome, so what a client deletes afterwards stays deleted until the next pass.
+ * One pass over the declarations. It asks the API only for information, for creations, and to open
+ * {@link Incomplete} streams, which changes nothing that is in use, whatever clients and other
+ * servers do meanwhile. Each asset gets one final outcome, so what a client deletes afterwards
+ * stays deleted until the next pass.
  *
  * <p>Owned by the thread that runs its current round; any thread may describe or review it.
  */
@@ -42,6 +47,8 @@ final class Provisioning {
   private static final Logger LOG = LoggerFactory.getLogger(Provisioning.class);
   private static final long PATIENCE_SECONDS = 60;
   private static final String UNTIL_RELOAD = "a reload of the configuration creates it";
+  private static final Finding CLOSED =
+      new Finding(State.MISSING, "it takes no messages until its declared consumers exist");
 
   /** The errors of a stream or consumer that somebody else creates or restores meanwhile. */
   private static final List<ErrorCode> TAKEN =
@@ -61,7 +68,12 @@ final class Provisioning {
   private final Declarations.Api api;
   private final BooleanSupplier isWanted;
   private final List<Asset> assets;
+  private final Map<Name, DeclaredStream> streams = new HashMap<>();
   private final Findings findings;
+
+  /** The streams that were incomplete when they were last seen. */
+  private final Set<Name> closed = ConcurrentHashMap.newKeySet();
+
   private final Map<Name, Outcome> outcomes = new HashMap<>();
   private volatile boolean isReplaced;
 
@@ -70,6 +82,7 @@ final class Provisioning {
     this.api = api;
     this.isWanted = isWanted;
     assets = Asset.inOrder(streams);
+    streams.forEach(each -> this.streams.put(new Name(each.account(), each.config().name()), each));
     findings = new Findings(assets);
   }
 
@@ -101,20 +114,11 @@ final class Provisioning {
       if (!isCurrent()) {
         return Optional.empty();
       }
-      Name name = asset.name();
       try {
-        if (outcomes.getOrDefault(name, Outcome.WAITING) != Outcome.WAITING) {
-          get(review(asset));
-        } else {
-          outcomes.put(name, provide(asset));
-        }
+        advance(asset).ifPresent(waits::add);
+        openIfComplete(asset.streamName()).ifPresent(waits::add);
       } catch (TimeoutException stalled) {
         return Optional.of("JetStream gave no answer for " + PATIENCE_SECONDS + " s");
-      } catch (ExecutionException failure) {
-        outcomes.put(name, failed(asset, failure));
-      }
-      if (outcomes.get(name) == Outcome.WAITING) {
-        waits.add(findings.of(name).reason());
       }
     }
     if (waits.isEmpty() && isCurrent()) {
@@ -123,7 +127,60 @@ final class Provisioning {
     return waits.stream().findFirst();
   }
 
+  /** Returns why the asset needs another round, if it does. */
+  private Optional<String> advance(Asset asset) throws InterruptedException, TimeoutException {
+    Name name = asset.name();
+    try {
+      if (outcomes.getOrDefault(name, Outcome.WAITING) != Outcome.WAITING) {
+        get(review(asset));
+      } else {
+        outcomes.put(name, provide(asset));
+      }
+    } catch (ExecutionException failure) {
+      outcomes.put(name, failed(asset, failure));
+    }
+    return outcomes.get(name) == Outcome.WAITING
+        ? Optional.of(findings.of(name).reason())
+        : Optional.empty();
+  }
+
+  /** Opens a closed stream once it has its consumers. Returns why that needs another round. */
+  private Optional<String> openIfComplete(Name name) throws InterruptedException, TimeoutException {
+    if (!closed.contains(name) || !hasConsumers(streams.get(name))) {
+      return Optional.empty();
+    }
+    Asset stream = Asset.of(streams.get(name));
+    String opening = Asset.json(Incomplete.opening(streams.get(name).config()));
+    try {
+      Outcome found =
+          compare(stream, get(api.ask(name.account(), stream.subject("UPDATE"), opening)));
+      if (found == Outcome.DIFFERENT) {
+        outcomes.replace(name, Outcome.SAME, found);
+      }
+      return Optional.empty();
+    } catch (ExecutionException failure) {
+      if (failed(stream, failure) == Outcome.WAITING) {
+        return Optional.of(reason(failure));
+      }
+      closed.remove(name);
+      outcomes.put(name, Outcome.SKIPPED);
+      return Optional.empty();
+    }
+  }
+
+  /** The findings of consumers are current, since each round looks at all of them again. */
+  private boolean hasConsumers(DeclaredStream stream) {
+    return stream.consumers().stream()
+        .map(each -> findings.of(Asset.nameOf(stream, each)).state())
+        .allMatch(state -> state == State.AS_DECLARED || state == State.DIFFERENT);
+  }
+
   private void summarize() {
+    for (Name name : closed) {
+      LOG.error(
+          "The declared {} takes no messages, because it would drop those of its missing consumers; correct their declarations and reload",
+          Asset.of(streams.get(name)));
+    }
     Map<Outcome, Integer> counts = new EnumMap<>(Outcome.class);
     outcomes.values().forEach(each -> counts.merge(each, 1, Integer::sum));
     LOG.info(
@@ -137,9 +194,9 @@ final class Provisioning {
   private Outcome provide(Asset asset)
       throws InterruptedException, TimeoutException, ExecutionException {
     if (asset.kind() == Asset.Kind.CONSUMER) {
-      Outcome ofStream = outcomes.get(new Name(asset.account(), asset.stream()));
+      Outcome ofStream = outcomes.get(asset.streamName());
       if (ofStream == Outcome.SKIPPED || ofStream == Outcome.WAITING) {
-        findings.note(asset, findings.of(new Name(asset.account(), asset.stream())));
+        findings.note(asset, findings.of(asset.streamName()));
         return ofStream;
       }
     }
@@ -162,8 +219,9 @@ final class Provisioning {
       return Outcome.WAITING;
     }
     findings.note(asset, new Finding(State.MISSING, "it is being created"));
+    String info;
     try {
-      get(api.ask(asset.account(), asset.subject("CREATE"), asset.request()));
+      info = get(api.ask(asset.account(), asset.subject("CREATE"), request(asset)));
     } catch (ExecutionException failure) {
       if (!isAny(TAKEN, failure)) {
         throw failure;
@@ -171,8 +229,43 @@ final class Provisioning {
       return get(compare(asset)).orElseThrow(() -> failure);
     }
     LOG.info("Created the declared {}", asset);
-    findings.note(asset, Finding.AS_DECLARED);
+    if (!noteIfClosed(asset, JsonObject.read(info).object("config"))) {
+      findings.note(asset, Finding.AS_DECLARED);
+    }
     return Outcome.CREATED;
+  }
+
+  /**
+   * An interest stream begins closed, or it would acknowledge and drop what comes before its
+   * consumers. So does the successor of a lost stream, whose opening takes back its {@code
+   * first_seq}: a client that creates the declared stream again would be refused with that.
+   */
+  private String request(Asset asset) {
+    if (asset.kind() == Asset.Kind.CONSUMER) {
+      return asset.request();
+    }
+    DeclaredStream stream = streams.get(asset.name());
+    StreamConfig config = api.succeeding(asset.account(), stream.config());
+    boolean needsConsumers = config.dropsUnwanted() && !stream.consumers().isEmpty();
+    if ((needsConsumers || !config.equals(stream.config())) && api.mayClose()) {
+      return Asset.json(Incomplete.closed(config));
+    }
+    if (needsConsumers) {
+      LOG.warn(
+          "The declared {} drops messages until its consumers exist, because a server runs an older release",
+          asset);
+    }
+    return Asset.json(config);
+  }
+
+  private boolean noteIfClosed(Asset asset, JsonObject config) {
+    if (asset.kind() == Asset.Kind.STREAM && config.object("metadata").has(Incomplete.KEY)) {
+      closed.add(asset.name());
+      findings.note(asset, CLOSED);
+      return true;
+    }
+    closed.remove(asset.name());
+    return false;
   }
 
   private Outcome failed(Asset asset, ExecutionException failure) {
@@ -226,7 +319,7 @@ final class Provisioning {
   }
 
   private void noteGone(Asset asset) {
-    if (findings.of(asset.name()).state() != State.MISSING) {
+    if (closed.remove(asset.name()) || findings.of(asset.name()).state() != State.MISSING) {
       LOG.warn("The declared {} is gone; {}", asset, UNTIL_RELOAD);
       findings.note(asset, new Finding(State.MISSING, UNTIL_RELOAD));
     }
@@ -235,7 +328,7 @@ final class Provisioning {
   /** Empty if the asset does not exist. */
   private CompletableFuture<Optional<Outcome>> compare(Asset asset) {
     return api.ask(asset.account(), asset.subject("INFO"), "")
-        .thenApply(info -> Optional.of(compare(asset, JsonObject.read(info).object("config"))))
+        .thenApply(info -> Optional.of(compare(asset, info)))
         .exceptionallyCompose(
             failure ->
                 asset.kind().missing.isCauseOf(failure)
@@ -244,7 +337,11 @@ final class Provisioning {
   }
 
   /** Warns once of each difference. */
-  private Outcome compare(Asset asset, JsonObject existing) {
+  private Outcome compare(Asset asset, String info) {
+    JsonObject existing = JsonObject.read(info).object("config");
+    if (noteIfClosed(asset, existing)) {
+      return Outcome.SAME;
+    }
     String differences =
         String.join("; ", Differences.between(existing, JsonObject.read(asset.config())));
     if (differences.isEmpty()) {

@@ -57,6 +57,8 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The streams of the server, in file shards and memory shards. The file shards begin together with
@@ -64,6 +66,7 @@ import java.util.function.Supplier;
  */
 public final class StreamHost extends ReplicaHost implements HealthCheck {
 
+  private static final Logger LOG = LoggerFactory.getLogger(StreamHost.class);
   private static final long INSPECTION_MILLIS = 250;
 
   /** Reads that may wait for the disk at the same time. A small heap has room for fewer. */
@@ -459,6 +462,29 @@ public final class StreamHost extends ReplicaHost implements HealthCheck {
     return shards.stream()
         .flatMap(shard -> shard.losses().flatMap(StreamLosses::problem).stream())
         .findFirst();
+  }
+
+  /**
+   * The configuration with which the server itself creates a stream. It begins behind a stream of
+   * that name which the store has lost, or readers that remember a sequence would skip messages.
+   */
+  public StreamConfig succeeding(String account, StreamConfig config) {
+    long end =
+        shards.stream()
+            .flatMap(shard -> shard.losses().stream())
+            .mapToLong(losses -> losses.endOfLost(account, config.name()))
+            .max()
+            .orElse(0);
+    // A mirror or a copy has the sequences of its origin.
+    if (end < Math.max(1, config.firstSeq()) || config.mirror().isPresent() || config.isStandby()) {
+      return config;
+    }
+    LOG.warn(
+        "Stream '{} > {}' begins at sequence {}, behind those of a lost stream",
+        account,
+        config.name(),
+        end + 1);
+    return config.toBuilder().firstSeq(end + 1).build();
   }
 
   private Optional<Problem> stall() {

@@ -137,7 +137,7 @@ final class Subscriptions implements StreamTable.Listener {
     Outbox outbox = shard.outbox(stream.account());
     stream.outbox(outbox);
     subscribe(outbox.client(), stream, interest);
-    if (stream.decides() && !stream.config().isStandby()) {
+    if (stream.decides() && !stream.config().isStandby() && !stream.config().isIncomplete()) {
       shard.sources().changed(stream.copying());
     } else if (!stream.lifecycle().isEnding()) {
       shard.sources().paused(stream.copying());

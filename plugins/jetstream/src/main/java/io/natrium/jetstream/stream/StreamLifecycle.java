@@ -2,6 +2,7 @@ package io.natrium.jetstream.stream;
 
 import io.natrium.jetstream.config.ApiError;
 import io.natrium.jetstream.config.ErrorCode;
+import io.natrium.jetstream.config.Incomplete;
 import io.natrium.jetstream.config.Standby;
 import io.natrium.jetstream.config.StreamConfig;
 
@@ -9,7 +10,7 @@ import io.natrium.jetstream.config.StreamConfig;
  * The state of a stream on this server. Everything that reads or writes the stream asks here.
  *
  * <pre>
- *   STANDBY ─────┐
+ *   STANDBY ─────┬───── INCOMPLETE
  *                ▼
  * RESTORING ──▶ OPEN ◀──▶ OFFLINE
  *     └──────────┼───────────┘
@@ -17,7 +18,7 @@ import io.natrium.jetstream.config.StreamConfig;
  *               DELETING ──▶ DELETED
  * </pre>
  *
- * <p>The first four follow from the configuration, so a replica can go from any of them to any
+ * <p>The first five follow from the configuration, so a replica can go from any of them to any
  * other with its leader's snapshot. A recovery goes to {@code DELETED} directly.
  *
  * <p>Owner: the shard. Other threads may read the state and the reason.
@@ -31,6 +32,8 @@ public final class StreamLifecycle {
     /** A migration fills it. Clients find it, but cannot publish or consume. */
     STANDBY,
 
+    /** Its declaration is being carried out. It takes consumers, but no messages. */
+    INCOMPLETE,
     /** It serves clients. */
     OPEN,
     /** It keeps its data, but this server cannot or must not run it. */
@@ -81,7 +84,10 @@ public final class StreamLifecycle {
   /** Whether any record of it may be added to the log. */
   public boolean takesRecords() {
     State now = state;
-    return now == State.OPEN || now == State.RESTORING || now == State.STANDBY;
+    return now == State.OPEN
+        || now == State.RESTORING
+        || now == State.STANDBY
+        || now == State.INCOMPLETE;
   }
 
   /** Whether clients reach it. They do until its deletion is stored, because that may fail. */
@@ -105,6 +111,7 @@ public final class StreamLifecycle {
     return switch (state) {
       case OFFLINE -> ErrorCode.STREAM_OFFLINE_REASON.with(offlineReason);
       case STANDBY -> Standby.refusal();
+      case INCOMPLETE -> Incomplete.refusal();
       default -> ErrorCode.STREAM_NOT_FOUND.with();
     };
   }
@@ -145,7 +152,10 @@ public final class StreamLifecycle {
     if (config.isRestoring()) {
       return State.RESTORING;
     }
-    return config.isStandby() ? State.STANDBY : State.OPEN;
+    if (config.isStandby()) {
+      return State.STANDBY;
+    }
+    return config.isIncomplete() ? State.INCOMPLETE : State.OPEN;
   }
 
   private void require(boolean isAllowed, String transition) {

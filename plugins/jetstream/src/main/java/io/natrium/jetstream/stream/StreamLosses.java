@@ -12,10 +12,12 @@ import io.natrium.spi.monitor.HealthCheck.Problem;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.NullMarked;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,6 +36,9 @@ public final class StreamLosses {
   private final boolean isClustered;
   private volatile boolean hasOnlyCopies;
 
+  /** How far each stream that is gone may have come, by its number. */
+  private final Map<Long, Long> ends = new ConcurrentHashMap<>();
+
   public StreamLosses(StreamTable table, LossReport report, boolean isClustered) {
     this.table = table;
     this.report = report;
@@ -48,6 +53,28 @@ public final class StreamLosses {
   /** Whether the shard had a stream without other replicas when it was last idle. Thread: any. */
   public boolean hasOnlyCopies() {
     return hasOnlyCopies;
+  }
+
+  /**
+   * The last sequence that a lost stream of a name may have given away, 0 for none. A lost stream
+   * without a known name may have had any, until an operator accepts its loss. Thread: any.
+   */
+  public long endOfLost(String account, String name) {
+    return ends.entrySet().stream()
+        .filter(
+            lost ->
+                report
+                    .names()
+                    .find(lost.getKey())
+                    .map(title(account, name)::equals)
+                    .orElse(!report.isAccepted(lost.getKey())))
+        .mapToLong(Map.Entry::getValue)
+        .max()
+        .orElse(0);
+  }
+
+  private static String title(String account, String name) {
+    return account + " > " + name;
   }
 
   static boolean isOnlyCopy(Stream stream) {
@@ -66,7 +93,7 @@ public final class StreamLosses {
 
   /** Has the losses of a stream reported, also those that a read or a scrub finds later. */
   private void watch(Stream stream) {
-    report.names().put(stream.number(), stream.account() + " > " + stream.name());
+    report.names().put(stream.number(), title(stream.account(), stream.name()));
     stream
         .messages()
         .losses()
@@ -94,6 +121,7 @@ public final class StreamLosses {
       }
     }
     damage.forEach(this::findStreams);
+    report.lostStreams().forEach(this::noteEnd);
     if (!report.problems().isEmpty()) {
       table.all().forEach(stream -> report.addSurvivor(stream.number()));
     }
@@ -107,7 +135,8 @@ public final class StreamLosses {
     hasOnlyCopies = !lastSequences().isEmpty();
     table.onAdded(this::watch);
     table.reserve(journal.reservedStreams());
-    Set<Long> reported = report.streams();
+    Set<Long> reported = new HashSet<>(report.streams());
+    reported.addAll(ends.keySet());
     journal.lastSequences(
         () -> {
           report.names().retain(number -> table.find(number) != null || reported.contains(number));
@@ -192,7 +221,20 @@ public final class StreamLosses {
     }
   }
 
+  private void noteEnd(long number, long last) {
+    if (table.find(number) == null) {
+      ends.merge(number, Math.max(last, report.messages(number).last()), Math::max);
+    }
+  }
+
   private void findStreams(Damage damage) {
+    damage
+        .lastSequences()
+        .forEach(
+            (number, last) -> {
+              boolean isOpenEnded = !damage.isExact() && damage.mayHaveTakenEndOf(number);
+              noteEnd(number, isOpenEnded ? last + damage.maxRecords() : last);
+            });
     // Messages without a stream do not tell whether they were a replica's.
     Map<Long, Long> expected = damage.isExact() || !isClustered ? damage.lastSequences() : Map.of();
     expected.forEach(

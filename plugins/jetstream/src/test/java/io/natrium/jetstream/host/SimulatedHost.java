@@ -320,6 +320,11 @@ final class SimulatedHost extends ReplicaHost implements LocalAccounts {
   }
 
   @Override
+  public StreamConfig succeeding(String account, StreamConfig config) {
+    return config;
+  }
+
+  @Override
   public boolean carriesOwnTraffic(String account) {
     return false;
   }

@@ -150,6 +150,11 @@ public final class LossReport {
     return Map.copyOf(all.streams);
   }
 
+  /** Whether an operator has accepted the loss of a whole stream. */
+  public synchronized boolean isAccepted(long stream) {
+    return accepted.streams.containsKey(stream);
+  }
+
   /** The numbers of all streams that it names. No new stream may get one of them. */
   public synchronized Set<Long> streams() {
     Set<Long> numbers = new TreeSet<>(all.messages.keySet());

@@ -7,6 +7,7 @@ import io.natrium.spi.wire.Quoted;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 
@@ -54,6 +55,11 @@ public final class StreamNames {
     if (names.keySet().removeIf(stream -> !streams.test(stream))) {
       state = State.CHANGED;
     }
+  }
+
+  /** Empty if the store is encrypted, or the stream was too new to be noted. */
+  public synchronized Optional<String> find(long stream) {
+    return Optional.ofNullable(names.get(stream));
   }
 
   /** A stream, for people. */

@@ -92,6 +92,23 @@ class DeclaredInClusterTest {
     }
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"num_replicas: 1", "num_replicas: 3", "num_replicas: 3, storage: memory"})
+  void shouldGiveEachConsumerOfAnInterestStreamItsFirstMessage(String kind) {
+    List<String> names = IntStream.range(0, 12).mapToObj(number -> "c" + number).toList();
+    String streams =
+        "streams: [{name: EVENTS, retention: interest, %s, consumers: %s}]"
+            .formatted(kind, names.stream().map(name -> "{name: " + name + "}").toList());
+    try (ClusterApi api = cluster(server -> config(server, streams))) {
+      IntStream.range(0, 3).forEach(server -> api.cluster().server(server).start());
+      assertEquals(1, api.publish(0, "EVENTS"));
+      for (String name : names) {
+        assertEquals(1, api.ask(1, "CONSUMER.INFO.EVENTS." + name, "").number("num_pending"), name);
+      }
+      IntStream.range(0, 3).forEach(server -> await(api, server, 0, 0));
+    }
+  }
+
   @Test
   void shouldKeepTheMessagesOfASingleServerThatJoinsLast() {
     try (ServerUnderTest single =

@@ -11,6 +11,7 @@ import io.natrium.kernel.NatsServer;
 import io.natrium.kernel.ReloadException;
 import io.natrium.spi.json.JsonObject;
 import io.natrium.spi.session.InternalClient;
+import io.natrium.testkit.Await;
 import io.natrium.testkit.EmbeddedServer;
 import io.natrium.testkit.LogLines;
 import io.nats.client.Connection;
@@ -192,6 +193,61 @@ class DeclaredStreamsTest {
       assertEquals(List.of("S"), streams(server, "A"));
       assertEquals(List.of("KV_b"), streams(server, "B"));
       assertEquals(7, ask(server, "L", "$JS.API.INFO").object("limits").number("max_streams"));
+    }
+  }
+
+  private static JsonObject ask(InternalClient client, String subject, String body) {
+    byte[] request = body.replace('\'', '"').getBytes(UTF_8);
+    byte[] answer =
+        client.request(subject, request, PATIENCE).toCompletableFuture().join().payload();
+    return JsonObject.read(new String(answer, UTF_8));
+  }
+
+  private static long pending(NatsServer server, String consumer) {
+    return ask(server, "$G", "$JS.API.CONSUMER.INFO." + consumer).number("num_pending");
+  }
+
+  @Test
+  void shouldKeepAnInterestStreamClosedUntilItHasAllItsConsumers() throws Exception {
+    String declared =
+        """
+        streams: [
+          {name: ORIGIN}
+          {name: EVENTS, subjects: EVENTS, retention: interest, sources: [{name: ORIGIN}]
+           consumers: [{name: a}, {name: b, max_deliver: 2, metadata: {"natrium.dead_letter": DEAD}}]}
+        ]""";
+    String config =
+        "{'name':'EVENTS','subjects':['EVENTS'],'retention':'interest','sources':[{'name':'ORIGIN'}]%s}";
+    for (int start = 0; start < 2; start++) {
+      try (LogLines log = new LogLines(folder);
+          NatsServer server = builder(jetStream(declared)).build().start();
+          InternalClient client = server.client("$G")) {
+        log.await("takes no messages, because it would drop those of its missing consumers");
+        assertEquals(start + 1, ask(client, "ORIGIN", "").number("seq"));
+        assertFalse(ask(client, "$JS.API.STREAM.CREATE.EVENTS", config.formatted("")).has("error"));
+        assertFalse(ask(client, "$JS.API.STREAM.UPDATE.EVENTS", config.formatted("")).has("error"));
+        assertFalse(client.hasInterest("EVENTS"));
+      }
+    }
+    try (NatsServer server = builder(jetStream(declared)).build().start();
+        InternalClient client = server.client("$G")) {
+      String changed = config.formatted(",'max_msgs':7,'metadata':{'natrium.incomplete':'true'}");
+      ask(client, "$JS.API.STREAM.UPDATE.EVENTS", changed);
+      ask(client, "$JS.API.STREAM.CREATE.DEAD", "{'name':'DEAD'}");
+      server.reload();
+      Await.until("it is open", () -> client.hasInterest("EVENTS"));
+      Await.until("it has copied its source", () -> pending(server, "EVENTS.b") == 2);
+      assertEquals(3, ask(client, "EVENTS", "").number("seq"));
+      assertEquals(3, pending(server, "EVENTS.a"));
+
+      // Neither a late opening nor an update that was read before it changes that.
+      String opening = config.formatted(",'metadata':{'natrium.incomplete':'open'}");
+      for (String update : List.of(opening, changed)) {
+        JsonObject now = ask(client, "$JS.API.STREAM.UPDATE.EVENTS", update).object("config");
+        assertEquals(7, now.number("max_msgs"));
+        assertFalse(now.object("metadata").has("natrium.incomplete"));
+      }
+      assertEquals(4, ask(client, "EVENTS", "").number("seq"));
     }
   }
 
