@@ -14,6 +14,7 @@ import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -146,11 +147,11 @@ final class Provisioning {
 
   /** Opens a closed stream once it has its consumers. Returns why that needs another round. */
   private Optional<String> openIfComplete(Name name) throws InterruptedException, TimeoutException {
-    if (!closed.contains(name) || !hasConsumers(streams.get(name))) {
+    if (!closed.contains(name) || !hasConsumers(declared(name))) {
       return Optional.empty();
     }
-    Asset stream = Asset.of(streams.get(name));
-    String opening = Asset.json(Incomplete.opening(streams.get(name).config()));
+    Asset stream = Asset.of(declared(name));
+    String opening = Asset.json(Incomplete.opening(declared(name).config()));
     try {
       Outcome found =
           compare(stream, get(api.ask(name.account(), stream.subject("UPDATE"), opening)));
@@ -168,6 +169,10 @@ final class Provisioning {
     }
   }
 
+  private DeclaredStream declared(Name stream) {
+    return Objects.requireNonNull(streams.get(stream));
+  }
+
   /** The findings of consumers are current, since each round looks at all of them again. */
   private boolean hasConsumers(DeclaredStream stream) {
     return stream.consumers().stream()
@@ -179,7 +184,7 @@ final class Provisioning {
     for (Name name : closed) {
       LOG.error(
           "The declared {} takes no messages, because it would drop those of its missing consumers; correct their declarations and reload",
-          Asset.of(streams.get(name)));
+          Asset.of(declared(name)));
     }
     Map<Outcome, Integer> counts = new EnumMap<>(Outcome.class);
     outcomes.values().forEach(each -> counts.merge(each, 1, Integer::sum));
@@ -244,7 +249,7 @@ final class Provisioning {
     if (asset.kind() == Asset.Kind.CONSUMER) {
       return asset.request();
     }
-    DeclaredStream stream = streams.get(asset.name());
+    DeclaredStream stream = declared(asset.name());
     StreamConfig config = api.succeeding(asset.account(), stream.config());
     boolean needsConsumers = config.dropsUnwanted() && !stream.consumers().isEmpty();
     if ((needsConsumers || !config.equals(stream.config())) && api.mayClose()) {
