@@ -97,7 +97,7 @@ def fault():
 
 small_heap(128)
 disk = Disk()
-os.environ.update(disk.variables)
+os.environ.update(disk.variables, NATRIUM_PLUGINS="http")
 cluster = Cluster(start=False, accounts=ACCOUNTS % "enabled" + "ping_interval: 1h\n")
 cluster.name = "here"
 cluster.launch("b")
