@@ -154,13 +154,14 @@ def balance(row):
 
 
 for row, told in answers.items():
-    if FAULT == "quorum":  # a stream without a leader takes nothing, and a message in doubt is counted although it may be stored
+    if FAULT == "quorum":  # a message in doubt is counted although it may be stored
         until(lambda row=row: "messages" in js.state(row), True, 40)
     else:
         check(f"{row}: all is stored, refused or counted", until(lambda row=row: balance(row), 0, 30) == 0, balance(row))
     stored, dropped = js.state(row)["messages"], drops().get(row, 0)
     note(row, {"reached": reached[row], "stored": stored, "dropped": dropped, **told})
-    check(f"{row}: the server has read all", reached[row] == COUNT or FAULT == "quorum" and row in ("qos1", "qos2"))
+    # MQTT closes a client whose publishes its own stream cannot take, which refuses the rest.
+    check(f"{row}: the server has read all", reached[row] == COUNT or FAULT != "slow" and row in ("qos1", "qos2"))
     if FAULT == "quorum" and row != "request":
         check(f"{row}: all is stored or counted", until(lambda row=row: balance(row) <= 0, True, 10), balance(row))
     else:

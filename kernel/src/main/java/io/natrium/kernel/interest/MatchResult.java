@@ -445,6 +445,16 @@ public final class MatchResult {
     return plain.length == 0 && groups.length == 0;
   }
 
+  /** True if somebody gets the messages who does not merely observe them. */
+  public boolean hasReceivers() {
+    for (Target target : plain) {
+      if (!target.entry().isObserver()) {
+        return true;
+      }
+    }
+    return groups.length > 0;
+  }
+
   /**
    * True if a run of messages may be delivered receiver by receiver: no queue groups, no limits,
    * and no connection twice, so that each sees the messages of a publisher in order.

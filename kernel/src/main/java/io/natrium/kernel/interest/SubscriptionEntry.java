@@ -34,6 +34,7 @@ public final class SubscriptionEntry extends DeliveryGate implements Subscriptio
   private volatile ReplyTracker replies;
   private volatile MatchResult alone;
   private boolean offered;
+  private boolean observer;
   private String stream = "";
   private int since; // a tick of RecentInterest; the index publishes it
 
@@ -113,6 +114,7 @@ public final class SubscriptionEntry extends DeliveryGate implements Subscriptio
     shadow.filter = filter;
     shadow.replies = replies;
     shadow.stream = stream;
+    shadow.observer = observer;
     return shadow;
   }
 
@@ -236,12 +238,18 @@ public final class SubscriptionEntry extends DeliveryGate implements Subscriptio
 
   /** True if the first server of a cluster or supercluster that gets a message serves it. */
   public boolean isOnEachServer() {
-    return offered || (importTarget != null && !importTarget.isAnnounced());
+    return offered || observer || (importTarget != null && !importTarget.isAnnounced());
   }
 
-  /** Names the stream that stores its messages. Called before it enters an index. */
-  public void stream(String name) {
-    stream = name;
+  /** Notes what its sink does with the messages. Called before it enters an index. */
+  public void describe(MessageSink bySink) {
+    stream = bySink.stream();
+    observer = bySink.isObserver();
+  }
+
+  /** True if it sees messages without being their receiver; see {@link MessageSink#isObserver}. */
+  public boolean isObserver() {
+    return observer;
   }
 
   public boolean feedsStream() {
@@ -286,7 +294,7 @@ public final class SubscriptionEntry extends DeliveryGate implements Subscriptio
 
   /** True if it takes several messages at once. */
   boolean takesRuns() {
-    return importTarget == null && replies == null;
+    return importTarget == null && replies == null && !observer;
   }
 
   /** Lets go of the owner, and lets the messages pass that have matched already. Thread: any. */

@@ -109,7 +109,7 @@ final class AccountInterest implements InterestObserver {
   @Override
   public void changed(SubscriptionEntry entry, int members) {
     InterestSource source = InterestSource.of(entry);
-    if (countsAll || source.isLearntBy(LinkRole.ROUTE)) {
+    if (!entry.isObserver() && (countsAll || source.isLearntBy(LinkRole.ROUTE))) {
       LeafOrigin origin = entry.link() == null ? null : entry.link().origin();
       if (origin != null && entry.isShadow()) {
         origin = LeafOrigin.UNKNOWN; // its cluster has not seen this interest in this account

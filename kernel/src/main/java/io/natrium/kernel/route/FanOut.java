@@ -484,7 +484,7 @@ public final class FanOut {
       leave(peer, former);
     }
     settle(bits, entry, publisher);
-    return true;
+    return !entry.isObserver();
   }
 
   private void deliverToSink(Target target, SinkRun messages, Publisher publisher) {

@@ -239,7 +239,7 @@ public final class ServiceBinder {
 
   private boolean isAbandoned(PendingReplies.Route route) {
     byte[] subject = ServiceImportRoute.mapped(route.requester(), route.subject());
-    return context.cache(route.requester()).match(subject, 0, subject.length).isEmpty();
+    return !context.cache(route.requester()).match(subject, 0, subject.length).hasReceivers();
   }
 
   private void lost(PendingReplies.Route route, boolean abandoned) {

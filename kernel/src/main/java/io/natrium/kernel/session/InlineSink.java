@@ -55,6 +55,11 @@ final class InlineSink implements MeteredSink, Backlog {
   }
 
   @Override
+  public boolean isObserver() {
+    return sink.isObserver();
+  }
+
+  @Override
   public boolean await(Runnable resume) {
     synchronized (publishers) {
       publishers.add(resume);

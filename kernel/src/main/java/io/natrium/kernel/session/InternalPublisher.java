@@ -194,7 +194,7 @@ final class InternalPublisher implements MessagePublisher, Publisher {
         return true; // where a mapping leads may differ with each message
       }
     }
-    return !(at == account ? cache : context.cache(at)).match(there, 0, there.length).isEmpty();
+    return (at == account ? cache : context.cache(at)).match(there, 0, there.length).hasReceivers();
   }
 
   @Override

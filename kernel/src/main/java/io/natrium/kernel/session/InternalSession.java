@@ -177,7 +177,7 @@ final class InternalSession implements LocalClient, SubscriptionOwner {
             queue == null ? null : queue.getBytes(UTF_8),
             null,
             sink);
-    entry.stream(sink.stream());
+    entry.describe(sink);
     subscriptions.add(entry);
     account.index().add(entry);
     if (peer != null) {

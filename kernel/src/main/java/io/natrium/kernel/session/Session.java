@@ -309,7 +309,7 @@ public final class Session implements SubscriptionOwner, Publisher {
 
   /** True if an account has receivers for a subject. */
   public boolean isHeard(Account in, byte[] subject) {
-    return !context.cache(in).match(subject, 0, subject.length).isEmpty();
+    return context.cache(in).match(subject, 0, subject.length).hasReceivers();
   }
 
   public boolean route(MatchResult match, Publication publication) {

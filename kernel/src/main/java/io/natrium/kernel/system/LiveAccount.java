@@ -80,7 +80,7 @@ record LiveAccount(SessionEnvironment environment, Account account) implements A
   public boolean hasInterest(String subject) {
     byte[] bytes = subject.getBytes(UTF_8);
     MatchCache once = new MatchCache(account.index());
-    boolean found = !once.match(bytes, 0, bytes.length).isEmpty();
+    boolean found = once.match(bytes, 0, bytes.length).hasReceivers();
     once.drop();
     return found;
   }

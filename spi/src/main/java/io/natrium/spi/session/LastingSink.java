@@ -33,4 +33,9 @@ public record LastingSink(MessageSink sink) implements MessageSink {
   public String stream() {
     return sink.stream();
   }
+
+  @Override
+  public boolean isObserver() {
+    return sink.isObserver();
+  }
 }

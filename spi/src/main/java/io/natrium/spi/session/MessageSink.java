@@ -43,4 +43,12 @@ public interface MessageSink {
   default String stream() {
     return "";
   }
+
+  /**
+   * Whether an inline subscription only watches what is published on this server. Other servers do
+   * not learn of it, and a request that nobody else gets has no responders. Since SPI 1.4.
+   */
+  default boolean isObserver() {
+    return false;
+  }
 }

@@ -336,5 +336,10 @@ record SessionsView(Sessions sessions, StartScope scope) implements Sessions {
     public String stream() {
       return ask(MessageSink::stream, "");
     }
+
+    @Override
+    public boolean isObserver() {
+      return ask(MessageSink::isObserver, false);
+    }
   }
 }

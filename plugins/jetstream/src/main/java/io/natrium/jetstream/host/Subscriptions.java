@@ -12,6 +12,7 @@ import io.natrium.jetstream.ingest.StorageUsage;
 import io.natrium.jetstream.options.JetStreamOptions;
 import io.natrium.jetstream.shard.Junction;
 import io.natrium.jetstream.shard.Shard;
+import io.natrium.jetstream.stream.LeaderlessDrops;
 import io.natrium.jetstream.stream.Replica;
 import io.natrium.jetstream.stream.StandbyIntake;
 import io.natrium.jetstream.stream.Stream;
@@ -25,6 +26,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -51,7 +53,8 @@ final class Subscriptions implements StreamTable.Listener {
       MessageSink publishes,
       MessageSink gets,
       MessageSink originGets,
-      Map<String, Subscription> bySubject) {
+      Map<String, Subscription> bySubject,
+      Map<String, Subscription> observing) {
 
     /** What is to be subscribed to with the configuration and the role of a stream. */
     Map<String, MessageSink> wanted(Stream stream) {
@@ -149,6 +152,8 @@ final class Subscriptions implements StreamTable.Listener {
     Map<String, Subscription> present = interest.bySubject();
     Map<String, MessageSink> wanted = interest.wanted(stream);
 
+    observe(client, stream, interest.observing());
+
     // The new ones first, so that a subject of both configurations always has a subscription.
     wanted.forEach(
         (subject, sink) ->
@@ -163,6 +168,24 @@ final class Subscriptions implements StreamTable.Listener {
       if (!wanted.containsKey(subject)) {
         end(client, stream, present.remove(subject));
       }
+    }
+  }
+
+  /** Watches the subjects of a stream that has no leader, so that its drops are counted. */
+  private static void observe(
+      InternalClient client, Stream stream, Map<String, Subscription> present) {
+    Optional<LeaderlessDrops> drops =
+        Optional.ofNullable(stream.replica())
+            .filter(replica -> !replica.takesPublishes() && stream.lifecycle().servesClients())
+            .flatMap(Replica::leaderless);
+    List<String> wanted = drops.isPresent() ? stream.config().subjects() : List.of();
+    for (String subject : List.copyOf(present.keySet())) {
+      if (!wanted.contains(subject)) {
+        client.unsubscribe(present.remove(subject));
+      }
+    }
+    for (String subject : wanted) {
+      present.computeIfAbsent(subject, any -> client.subscribe(subject, null, drops.get()));
     }
   }
 
@@ -203,6 +226,7 @@ final class Subscriptions implements StreamTable.Listener {
         stream.config().mirror().isPresent() || stream.config().isRestoring()
             ? originGets(stream)
             : null,
+        new HashMap<>(),
         new HashMap<>());
   }
 
@@ -236,6 +260,7 @@ final class Subscriptions implements StreamTable.Listener {
     Interest interest = interests.remove(stream);
     if (interest != null) {
       interest.bySubject().values().forEach(each -> stream.outbox().client().drain(each));
+      interest.observing().values().forEach(each -> stream.outbox().client().unsubscribe(each));
     }
   }
 

@@ -99,6 +99,11 @@ public final class Ingest {
     drops = listener;
   }
 
+  /** What counts the stream's dropped messages, on any thread. */
+  public Drops drops() {
+    return drops;
+  }
+
   private void abandoned(String batch, String reason) {
     if (advisories != null) {
       String name = stream.name();

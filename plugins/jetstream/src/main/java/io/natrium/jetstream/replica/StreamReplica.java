@@ -13,6 +13,7 @@ import io.natrium.jetstream.shard.Junction;
 import io.natrium.jetstream.shard.Shard;
 import io.natrium.jetstream.stream.ConsumerReplica;
 import io.natrium.jetstream.stream.IndexPrefetch;
+import io.natrium.jetstream.stream.LeaderlessDrops;
 import io.natrium.jetstream.stream.Replica;
 import io.natrium.jetstream.stream.Stream;
 import io.natrium.jetstream.stream.StreamTable;
@@ -29,6 +30,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
+import java.util.Optional;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 
@@ -93,6 +95,7 @@ final class StreamReplica implements ReplicatedState, Replica {
   private RelayReceiver receiver;
   private Role role = Role.FOLLOWER;
   private Exit exit = Exit.NONE;
+  private Optional<LeaderlessDrops> leaderless = Optional.empty();
   private long ticketsGiven;
 
   StreamReplica(Shard shard, Group group, Replicas.Listener listener, GroupHost.Limits limits) {
@@ -149,6 +152,11 @@ final class StreamReplica implements ReplicatedState, Replica {
   @Override
   public boolean takesGets() {
     return takesPublishes() || sharesGets() && group.isInTouch();
+  }
+
+  @Override
+  public Optional<LeaderlessDrops> leaderless() {
+    return leaderless;
   }
 
   @Override
@@ -409,6 +417,9 @@ final class StreamReplica implements ReplicatedState, Replica {
     leavingByRecord.clear();
     leaving = 0;
     boolean isDeposed = decides() && group.takesPart();
+    if (isDeposed) {
+      leaderless = Optional.of(new LeaderlessDrops(stream.ingest().drops(), true));
+    }
     become(Role.FOLLOWER);
     sender.deposed();
     receiver.breakOff("the leader has changed again");
@@ -451,7 +462,14 @@ final class StreamReplica implements ReplicatedState, Replica {
   @Override
   public void changed(GroupStatus status) {
     if (stream != null) {
-      if (sharesGets()) {
+      boolean hasChanged = status.leader().isEmpty() != leaderless.isPresent();
+      if (hasChanged) {
+        leaderless =
+            leaderless.isPresent()
+                ? Optional.empty()
+                : Optional.of(new LeaderlessDrops(stream.ingest().drops(), false));
+      }
+      if (hasChanged || sharesGets()) {
         shard.table().announce(stream);
       }
       listener.changed(stream.account(), stream.name(), status);

@@ -2,6 +2,7 @@ package io.natrium.jetstream.stream;
 
 import io.natrium.shared.raft.Group;
 import io.natrium.spi.session.Message;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** A stream's part in its Raft group, as the stream and its shard see it. Owner: the shard. */
@@ -22,6 +23,9 @@ public interface Replica {
   boolean takesPublishes();
 
   boolean takesGets();
+
+  /** What counts the publishes while no leader is known; empty while one is. */
+  Optional<LeaderlessDrops> leaderless();
 
   /** Passes a direct get on to the next leader; false unless this replica has just handed over. */
   boolean relayGet(Message request);

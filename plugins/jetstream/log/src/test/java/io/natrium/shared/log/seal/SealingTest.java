@@ -24,6 +24,8 @@ import io.natrium.spi.store.JournalProvider;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -265,13 +267,16 @@ class SealingTest {
     store.workers = timers;
     ModelStreams streams = store.open();
     Path file = store.files("chunks").get(0);
-    // The link keeps the blocks of the file, as a disk does.
-    Path link = Files.createLink(store.directory.resolveSibling("link"), file);
-    streams.erase(1, 5);
-    store.commit();
+    // The open channel keeps the blocks of the file, as a disk does.
+    try (FileChannel kept = FileChannel.open(file)) {
+      streams.erase(1, 5);
+      store.commit();
 
-    store.owner.runUntil(() -> !Files.exists(file));
-    assertTrue(Arrays.equals(new byte[(int) Files.size(link)], Files.readAllBytes(link)));
+      store.owner.runUntil(() -> !Files.exists(file));
+      assertTrue(kept.size() > 0);
+      assertTrue(
+          Arrays.equals(new byte[(int) kept.size()], Channels.newInputStream(kept).readAllBytes()));
+    }
     store.assertOpensAs(streams.state());
   }
 

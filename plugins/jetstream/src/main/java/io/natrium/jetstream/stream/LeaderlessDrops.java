@@ -1,0 +1,41 @@
+package io.natrium.jetstream.stream;
+
+import io.natrium.jetstream.ingest.Ingest;
+import io.natrium.spi.session.Message;
+import io.natrium.spi.session.MessageSink;
+import java.time.Duration;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Counts what clients of this server publish to a stream while its replica here knows no leader. A
+ * publisher with a reply subject gets "no responders" instead. Thread: any.
+ */
+@NullMarked
+public final class LeaderlessDrops implements MessageSink {
+
+  /**
+   * A follower knows no leader for a moment at its start and in a transfer, and nothing is lost.
+   */
+  private static final Duration FOLLOWER_GRACE = Duration.ofSeconds(1);
+
+  private final Ingest.Drops drops;
+  private final long countsFrom;
+
+  /** Begins to count: at once if this server was the leader, and else after a grace period. */
+  public LeaderlessDrops(Ingest.Drops drops, boolean wasLeader) {
+    this.drops = drops;
+    countsFrom = System.nanoTime() + (wasLeader ? 0 : FOLLOWER_GRACE.toNanos());
+  }
+
+  @Override
+  public void onMessage(Message message) {
+    if (message.replyLength() == 0 && System.nanoTime() - countsFrom >= 0) {
+      drops.dropped(1, "it has no leader");
+    }
+  }
+
+  @Override
+  public boolean isObserver() {
+    return true;
+  }
+}
