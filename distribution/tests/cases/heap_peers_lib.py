@@ -77,6 +77,14 @@ class Nats(Connection):
         return self.ask("$JS.API." + subject, json.dumps(body).encode() if body else b"")
 
 
+class LooseNats(Nats):
+    """A client with two blanks between the arguments, whose messages the server must copy."""
+
+    def encode(self, subject, data, reply, headers):
+        line, rest = super().encode(subject, data, reply, headers).split(b"\r\n", 1)
+        return line.replace(b" ", b"  ") + b"\r\n" + rest
+
+
 class Link(Nats):
     """What scripted servers share. Routes and gateways name the account in each line, and leaf nodes do not."""
 

@@ -9,7 +9,7 @@ import time
 from cluster_lib import port, until
 from edge_lib import certificates
 from framing_lib import WebSocket, payload
-from heap_peers_lib import PATIENCE, Gateway, Http, Hub, Leaf, Nats, Route, Thing, far_away
+from heap_peers_lib import PATIENCE, Gateway, Http, Hub, Leaf, LooseNats, Nats, Route, Thing, far_away
 from heap_slope_lib import JAVA_OPTIONS, LARGE, MEDIUM, SMALL
 from peer import Server
 
@@ -140,7 +140,7 @@ class Scenario:
 
     def grow(self, count, is_brief):
         """Adds instances and uses each, with only one subject if it is to be brief."""
-        self.subjects, start = 1 if is_brief else self.most_subjects, count * len(self.kept)
+        self.subjects, start = 1 if is_brief else self.most_subjects, sum(map(len, self.kept))
         self.kept.append(self.open_all(range(start, start + count)))
         self.use_all(self.kept[-1])
 
@@ -507,6 +507,7 @@ SCENARIOS = [
     Accounts("account_mqtt", "accounts", "jetstream: enabled", Accounts.retain, subjects=20),
 
     Peers("nats", "clients short", client("plain")),
+    Peers("nats_loose_blanks", "clients", lambda site, _: LooseNats(site.server.port, "plain")),
     Peers("nats_verified_sender", "clients", client("stamped"), "stamped"),
     Peers("nats_mapped_traced", "clients", client("mapped"), "mapped", headers=TRACED),
     Peers("nats_permissions", "clients", client("guarded"), "free"),

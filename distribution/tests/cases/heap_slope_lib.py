@@ -107,17 +107,15 @@ class Slope:
         """Many subjects cost the wait for two upkeeps, so in the short form only the last scenario uses them."""
         for scenario in scenarios:
             scenario.grow(self.count, self.site.is_short)
+            scenario.grow(2, True)
+            scenario.shrink(scenario.kept[-1])  # the first deletion loads classes
         self.level()
         self.rest()
         first = last = self.census()
         for scenario in scenarios:
             last = self.measure(scenario, last, self.site.is_short and scenario is not scenarios[-1])
         self.check_direct(scenarios, first.direct)
-        for scenario in scenarios:
-            for instances in scenario.kept[1:]:
-                scenario.shrink(instances)
-        self.level()
-        self.check_return(first, self.count * len(scenarios))
+        self.check_return(scenarios, first)
 
     def measure(self, scenario, last, is_brief):
         """Adds instances, judges them, and returns the new census."""
@@ -155,14 +153,28 @@ class Slope:
             before, after = after, self.settled(lambda: direct(self.site.http), lambda now: now - after <= LIMIT * count)
         check(f"{self.site.name}: bytes of direct memory for each instance", after - before <= LIMIT * count, (after - before) // count)
 
-    def check_return(self, first, count):
+    def check_return(self, scenarios, first):
+        """Deletes what was added since a census. A thread's buffer may grow once, but what instances leave grows in each round."""
         def is_counted_back(now):
             return now.counted - now.cached - (first.counted - first.cached) <= LIMIT * self.count
 
         def is_freed(now):
-            return now.uncounted_since(first) <= LIMIT * count
+            return now.uncounted_since(before) <= LIMIT * count
 
-        last = self.settled(self.census, lambda now: is_counted_back(now) and is_freed(now))
+        before, added = first, [(scenario, instances) for scenario in scenarios for instances in scenario.kept[2:]]
+        for is_second in (False, True):
+            count = sum(len(instances) for _, instances in added)
+            for scenario, instances in added:
+                scenario.shrink(instances)
+            self.level()
+            self.rest()
+            last = self.settled(self.census, lambda now: is_counted_back(now) and is_freed(now))
+            if is_freed(last) or is_second:
+                break
+            note("the heap has grown after the deletions, so there is another round", last.uncounted_since(before) // count)
+            for scenario in scenarios:
+                scenario.grow(self.count, True)
+            before, added = last, [(scenario, scenario.kept[-1]) for scenario in scenarios]
         check(f"{self.site.name}: deleting gives back what was counted, but for caches", is_counted_back(last), dict(last.shares - first.shares))
-        if not check(f"{self.site.name}: uncounted bytes that stay of a deleted instance", is_freed(last), last.uncounted_since(first) // count):
-            last.show_growth(first, count)
+        if not check(f"{self.site.name}: uncounted bytes that stay of a deleted instance", is_freed(last), last.uncounted_since(before) // count):
+            last.show_growth(before, count)

@@ -44,11 +44,11 @@ final class ClientConnection implements StreamHandler {
   private final SessionEnvironment environment;
   private final Supplier<InfoDocument> info;
   private final Supplier<ListenerTls> tls;
-  private final ClientParser parser = new ClientParser(this);
   private CarryOver carry;
   private final ConnectOptions options = new ConnectOptions();
 
   private Session session;
+  private ClientParser parser;
   private Encryption encryption;
   private Authentication authentication;
   private ClientTrace trace;
@@ -72,6 +72,7 @@ final class ClientConnection implements StreamHandler {
   @Override
   public void onOpen(StreamChannel channel) {
     session = new Session(environment, channel);
+    parser = new ClientParser(this, session.batchMemory());
     session.binding().onAuthorizationChanged(this::lookAgain);
     authentication = new Authentication(session, environment.auth());
     session.input().onGivenUp(this::giveUp);

@@ -1,6 +1,7 @@
 package io.natrium.kernel.protocol;
 
 import io.natrium.kernel.interest.MatchResult;
+import io.natrium.kernel.route.BatchMemory;
 import io.natrium.kernel.route.Publication;
 import io.natrium.spi.session.Message;
 import io.natrium.spi.wire.Quoted;
@@ -34,7 +35,7 @@ final class ClientParser {
   private static final byte[] ERR = {'-', 'e', 'r', 'r'};
 
   private final ClientConnection connection;
-  private final Publication publication = new Publication();
+  private final Publication publication;
   private final int[] starts = new int[MOST_ARGUMENTS];
   private final int[] ends = new int[MOST_ARGUMENTS];
   private final LastPublish known = new LastPublish();
@@ -42,7 +43,8 @@ final class ClientParser {
   private boolean lineJudged;
   private int start;
 
-  ClientParser(ClientConnection connection) {
+  ClientParser(ClientConnection connection, BatchMemory memory) {
+    this.publication = new Publication(memory);
     this.connection = connection;
   }
 

@@ -477,7 +477,7 @@ public final class FanOut {
       return false;
     }
     Pausable peer = publisher.pausable();
-    Pausable former = peer == null ? null : CurrentPeer.swap(peer);
+    Pausable former = peer == null ? null : peer.swapCurrent(peer);
     try {
       sinks.pass(target, publication);
     } finally {
@@ -492,7 +492,7 @@ public final class FanOut {
     int bits = admit(entry, messages.count(), messages.bodyBytes());
     if (bits != 0) {
       Pausable peer = publisher.pausable();
-      Pausable former = peer == null ? null : CurrentPeer.swap(peer);
+      Pausable former = peer == null ? null : peer.swapCurrent(peer);
       try {
         messages.deliver(sinks, target, bits >>> COUNT_SHIFT);
       } finally {
@@ -504,7 +504,7 @@ public final class FanOut {
 
   private static void leave(Pausable peer, Pausable former) {
     if (peer != null) {
-      CurrentPeer.swap(former);
+      peer.swapCurrent(former);
     }
   }
 

@@ -12,6 +12,12 @@ public interface Pausable {
    */
   Runnable pauseFor(Object cause);
 
+  /**
+   * Makes a peer, or null, the one whose message the sinks on this thread are being given, and
+   * returns the former one. What a sink publishes in turn counts for the same peer.
+   */
+  Pausable swapCurrent(Pausable next);
+
   /** A sink has not taken its message. */
   void dropped(String reason);
 }

@@ -247,8 +247,12 @@ public final class Publication implements BatchMemory.Borrower {
         from);
   }
 
-  /** Points at nothing. */
+  /** Points at nothing, and lets go of a copy that it has allocated. */
   public void clear() {
+    if (memory == null) {
+      own = NONE;
+      used = 0;
+    }
     message.wrap(NONE).subject(0, 0).payload(0, 0);
     shown = NONE;
     shownLength = 0;

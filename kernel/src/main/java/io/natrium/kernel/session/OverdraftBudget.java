@@ -1,6 +1,5 @@
 package io.natrium.kernel.session;
 
-import io.natrium.kernel.route.CurrentPeer;
 import io.natrium.kernel.route.Pausable;
 import io.natrium.spi.memory.HeapMeter;
 import io.natrium.spi.memory.MemoryBudget;
@@ -41,6 +40,7 @@ public final class OverdraftBudget {
 
   private final HeapMeter meter;
   private final Map<String, Debtor> debtors = new ConcurrentHashMap<>();
+  private final ThreadLocal<Pausable> current = new ThreadLocal<>();
   private volatile boolean isShort;
 
   /** Bytes that stalled sinks keep. Nobody waits for them. */
@@ -52,6 +52,13 @@ public final class OverdraftBudget {
 
   Backpressure open() {
     return new Lender();
+  }
+
+  /** See {@link Pausable#swapCurrent}. */
+  Pausable swapCurrent(Pausable next) {
+    Pausable former = current.get();
+    current.set(next);
+    return former;
   }
 
   boolean throttles(String account) {
@@ -107,7 +114,7 @@ public final class OverdraftBudget {
 
     @Override
     public void dropped(String reason) {
-      Pausable peer = CurrentPeer.get();
+      Pausable peer = current.get();
       if (peer != null) {
         peer.dropped(reason);
       }
@@ -138,7 +145,7 @@ public final class OverdraftBudget {
 
     @Override
     public boolean borrow(int bytes, boolean awaitsAnswer) {
-      Pausable peer = CurrentPeer.get();
+      Pausable peer = current.get();
       if (peer == null && !awaitsAnswer) {
         return false;
       }

@@ -211,7 +211,7 @@ public final class Session implements SubscriptionOwner, Publisher {
   }
 
   /** Memory of the loop for copies of messages. */
-  BatchMemory batchMemory() {
+  public BatchMemory batchMemory() {
     return context.memory();
   }
 

@@ -107,6 +107,11 @@ public final class StreamWaits implements Pausable, ReadThrottle {
   }
 
   @Override
+  public Pausable swapCurrent(Pausable next) {
+    return budget.swapCurrent(next);
+  }
+
+  @Override
   public int limit() {
     boolean isFree = hasTurn || !budget.throttles(account());
     hasTurn = false;

@@ -36,7 +36,10 @@ final class ZerosAhead {
   private static final int MIN_AHEAD = 128 << 10;
   private static final int MAX_AHEAD = 1 << 20;
 
-  private final ByteBuffer zeros = ByteBuffer.allocateDirect(MAX_PIECE).limit(0);
+  /** Shared, since only a collection would free the direct memory of each ended segment. */
+  private static final ByteBuffer ZEROS = ByteBuffer.allocateDirect(MAX_PIECE);
+
+  private final ByteBuffer zeros = ZEROS.duplicate().limit(0);
   private final BatchWrites.Output file;
   private final LongSupplier usableSpace;
 

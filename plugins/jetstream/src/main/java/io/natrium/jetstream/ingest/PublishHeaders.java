@@ -34,8 +34,11 @@ public final class PublishHeaders {
   private static final byte[] DELETE = "DEL".getBytes(US_ASCII);
   private static final byte[] PURGE = "PURGE".getBytes(US_ASCII);
 
-  private final int[] offsets = new int[ALL.length];
-  private final int[] lengths = new int[ALL.length];
+  /** Stands for both arrays until a header is found. Each stream has six readers, most idle. */
+  private static final int[] UNUSED = new int[ALL.length];
+
+  private int[] offsets = UNUSED;
+  private int[] lengths = UNUSED;
   private byte[] bytes = {};
   private int found;
 
@@ -112,6 +115,10 @@ public final class PublishHeaders {
           start++;
         }
         found |= 1 << number;
+        if (offsets == UNUSED) {
+          offsets = new int[ALL.length];
+          lengths = new int[ALL.length];
+        }
         offsets[number] = start;
         lengths[number] = Math.max(0, end - 2 - start);
         return;

@@ -1,5 +1,6 @@
 package io.natrium.jetstream.shard;
 
+import io.natrium.jetstream.time.WallClock;
 import io.natrium.spi.json.JsonOut;
 import io.natrium.spi.wire.Quoted;
 import java.time.Instant;
@@ -43,7 +44,7 @@ public final class StreamDrops {
     long dropped;
     long logged;
     long nextLine;
-    Instant last = Instant.now();
+    Instant last = WallClock.instant();
   }
 
   private final Map<Key, Count> counts = new ConcurrentHashMap<>();
@@ -92,7 +93,7 @@ public final class StreamDrops {
       long unseen = each.getValue().unseen.getAndSet(0);
       if (unseen > 0) {
         each.getValue().dropped += unseen;
-        each.getValue().last = Instant.now();
+        each.getValue().last = WallClock.instant();
       }
     }
     all.sort(Comparator.comparing(each -> each.getValue().last, Comparator.reverseOrder()));

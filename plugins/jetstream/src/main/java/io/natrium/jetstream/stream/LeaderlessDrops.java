@@ -1,6 +1,7 @@
 package io.natrium.jetstream.stream;
 
 import io.natrium.jetstream.ingest.Ingest;
+import io.natrium.jetstream.time.Monotonic;
 import io.natrium.spi.session.Message;
 import io.natrium.spi.session.MessageSink;
 import java.time.Duration;
@@ -24,12 +25,12 @@ public final class LeaderlessDrops implements MessageSink {
   /** Begins to count: at once if this server was the leader, and else after a grace period. */
   public LeaderlessDrops(Ingest.Drops drops, boolean wasLeader) {
     this.drops = drops;
-    countsFrom = System.nanoTime() + (wasLeader ? 0 : FOLLOWER_GRACE.toNanos());
+    countsFrom = Monotonic.nanos() + (wasLeader ? 0 : FOLLOWER_GRACE.toNanos());
   }
 
   @Override
   public void onMessage(Message message) {
-    if (message.replyLength() == 0 && System.nanoTime() - countsFrom >= 0) {
+    if (message.replyLength() == 0 && Monotonic.nanos() - countsFrom >= 0) {
       drops.dropped(1, "it has no leader");
     }
   }

@@ -294,7 +294,9 @@ class RepairedDamageTest {
       assertEquals(!purged.contains(sequence), present.contains(sequence), "at " + sequence);
     }
     assertEquals(original.messages().get(1), messages().get(1));
-    assertTrue(key.isEmpty() || !StoreContent.has(server.store, "ORDERS.1"));
+    assertTrue(
+        key.isEmpty()
+            || !Files.readString(server.store.resolve("PURGES"), ISO_8859_1).contains("ORDERS"));
   }
 
   @Test

@@ -39,8 +39,8 @@ public record CatchUp(List<StreamCopy> copies, Room room, Supplier<List<String>>
   public Optional<String> run() {
     each(StreamCopy::defineOrYield);
     for (int passes = 1; ; passes++) {
-      append(); // first, since a bucket that has caught up shows by its count that it has no
-                // removals
+      // First, since a bucket that has caught up shows by its count that it has no removals.
+      append();
       Optional<String> gap = pass();
       if (gap.isEmpty() || passes == MAX_PASSES || !uncopied.get().isEmpty()) {
         return gap;
