@@ -170,7 +170,8 @@ for row, told in answers.items():
         check(f"{row}: the publisher has waited", stored == COUNT and not told["declined"])
     if dropped:
         check(f"{row}: the log names the stream", cluster.running["a"].wait_for(f'messages for stream "{row}" of account "APP"'))
-        check(f"{row}: so does a metric", any("stream_dropped_messages" in line and f'"{row}"' in line for line in http_text(place["http"], "/metrics").splitlines()))
+        metrics = http_text(place["http"], "/metrics").splitlines()
+        check(f"{row}: so does a metric", any("stream_dropped_messages" in line and f'"{row}"' in line for line in metrics))
 overdraft = until(lambda: cluster.http("a", "/varz")["memory_budget"]["shares"]["overdraft"]["used"], 0, 10)
 check("the memory is given back", overdraft == 0, overdraft)
 done()
