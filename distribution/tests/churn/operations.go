@@ -110,6 +110,12 @@ func availableOperations() []operation {
 			{"server-return", 3, wholeServer, nil, turn.returnRemovedServer},
 		}...)
 	}
+	if hasLargeMessages() && !isCluster() {
+		all = append(all, []operation{
+			{"flood-delete", 1, wholeServer, nil, flooding(nil)},
+			{"flood-plugin", 1, wholeServer, nil, flooding(turn.reloadPlugin)},
+		}...)
+	}
 	if hasLargeMessages() {
 		return append(withoutRestarts(all), operation{"plugin-leaf", 2, wholeServer, nil, func(t turn) error { return t.reloadPluginOf(t.leaf) }})
 	}

@@ -40,7 +40,10 @@ public final class OverdraftBudget {
 
   private final HeapMeter meter;
   private final Map<String, Debtor> debtors = new ConcurrentHashMap<>();
+
+  @SuppressWarnings("ThreadLocalUsage") // two servers in one JVM share nothing
   private final ThreadLocal<Pausable> current = new ThreadLocal<>();
+
   private volatile boolean isShort;
 
   /** Bytes that stalled sinks keep. Nobody waits for them. */

@@ -17,9 +17,9 @@ import java.util.concurrent.CompletionStage;
  * group.
  *
  * <p>The other messages are dropped, as are those that exceed the room: an eighth of the heap, up
- * to 128 MiB, of which an account gets half of what the others leave. The log counts them, and a
- * request that has no other subscriber gets "no responders". Thread: any but that of a sink. Since
- * SPI 1.3.
+ * to 128 MiB, of which an account gets half of what the others leave. Publishers that can wait do
+ * so instead, see {@link Backpressure}. The log counts them, and a request that has no other
+ * subscriber gets "no responders". Thread: any but that of a sink. Since SPI 1.3.
  */
 @Stable
 @DoNotImplement

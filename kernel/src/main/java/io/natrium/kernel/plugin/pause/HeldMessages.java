@@ -2,7 +2,9 @@ package io.natrium.kernel.plugin.pause;
 
 import io.natrium.kernel.interest.MeteredSink;
 import io.natrium.spi.memory.HeapMeter;
+import io.natrium.spi.session.Backpressure;
 import io.natrium.spi.session.Message;
+import io.natrium.spi.session.Overdraft;
 import io.natrium.spi.session.Sessions;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -40,16 +42,19 @@ final class HeldMessages {
     REPLAYING
   }
 
-  private record Held(Slot slot, Message message) {}
+  /** A message, and the bytes that count for it here; 0 if an overdraft has them. */
+  private record Held(Slot slot, Message message, long counted) {}
 
   private final String plugin;
   private final HeapMeter heap;
   private final Sessions sessions;
   private final Refusals refusals;
+  private final Map<String, Overdraft> overdrafts = new HashMap<>();
   private final Map<String, Long> bytesByAccount = new HashMap<>();
   private final List<Runnable> publishers = new ArrayList<>();
   private ArrayDeque<Held> waiting = new ArrayDeque<>(0);
   private volatile State state = State.OFF;
+  private volatile Backpressure backpressure = Backpressure.NONE;
   private long bytes;
   private long overflow;
 
@@ -80,6 +85,7 @@ final class HeldMessages {
   }
 
   void hold() {
+    backpressure = sessions.backpressure();
     become(State.HOLDING);
   }
 
@@ -95,8 +101,14 @@ final class HeldMessages {
         return false;
       }
       long room = Math.min(heap.max() - bytes, heap.free());
-      if (bytesByAccount.getOrDefault(slot.account(), 0L) + size <= room) {
-        waiting.add(new Held(slot, message.copy()));
+      long wanted = bytesByAccount.getOrDefault(slot.account(), 0L) + size;
+      // The other half is for publishers that cannot wait. Those that await answers may exceed it.
+      if (wanted > room / 2 && borrows(slot, size, wanted > room && message.replyLength() > 0)) {
+        waiting.add(new Held(slot, message.copy(), 0));
+        return true;
+      }
+      if (wanted <= room) {
+        waiting.add(new Held(slot, message.copy(), size));
         count(slot, size);
         return true;
       }
@@ -104,8 +116,16 @@ final class HeldMessages {
         LOG.warn("Too many messages wait for plugin {}; it misses the newest", plugin);
       }
     }
+    backpressure.dropped("too many messages wait for a plugin that reloads");
     refusals.refuse(slot, message, 1);
     return true;
+  }
+
+  /** Has the publisher wait for the end of the pause; see {@link Overdraft#borrow}. */
+  private boolean borrows(Slot slot, long size, boolean awaitsAnswer) {
+    return overdrafts
+        .computeIfAbsent(slot.account(), backpressure::overdraft)
+        .borrow((int) size, awaitsAnswer);
   }
 
   /** Refuses a message that had matched a slot before that was given up. */
@@ -176,15 +196,17 @@ final class HeldMessages {
   /** Ends the pause if nothing is left. */
   private synchronized List<Held> nextBatch() {
     List<Held> batch = new ArrayList<>();
-    long rest = bytes - BATCH_BYTES;
-    while (bytes > rest && !waiting.isEmpty()) {
+    for (long taken = 0; taken < BATCH_BYTES && !waiting.isEmpty(); ) {
       Held next = waiting.remove();
-      count(next.slot(), -size(next.message()));
+      taken += size(next.message());
+      count(next.slot(), -next.counted());
       batch.add(next);
     }
     if (batch.isEmpty()) {
       waiting = new ArrayDeque<>(0);
       bytesByAccount.clear();
+      backpressure.close();
+      overdrafts.clear();
       become(State.OFF);
     }
     return batch;

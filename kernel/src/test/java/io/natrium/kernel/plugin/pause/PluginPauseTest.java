@@ -5,6 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.natrium.spi.memory.HeapMeter;
 import io.natrium.spi.memory.MemoryBudget;
+import io.natrium.spi.session.Sessions;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -18,7 +21,13 @@ class PluginPauseTest {
     ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
     try {
       HeapMeter none = MemoryBudget.of(1 << 20).meter("none", HeapMeter.Kind.EACH, 0);
-      PluginPause pause = new PluginPause("slow", null, none, Duration.ofMillis(20), timer);
+      Sessions sessions =
+          (Sessions)
+              Proxy.newProxyInstance(
+                  Sessions.class.getClassLoader(),
+                  new Class<?>[] {Sessions.class},
+                  InvocationHandler::invokeDefault);
+      PluginPause pause = new PluginPause("slow", sessions, none, Duration.ofMillis(20), timer);
       AtomicInteger closed = new AtomicInteger();
       pause.begin();
       pause.keep(closed::incrementAndGet).close();

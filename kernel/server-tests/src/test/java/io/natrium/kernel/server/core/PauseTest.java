@@ -246,17 +246,28 @@ class PauseTest {
   }
 
   @Test
-  void shouldRefuseWhatExceedsTheRoomOfAnAccount() {
+  void shouldRefuseRequestsThatExceedTheRoomOfAnAccountAndTheOverdraft() {
     String padding = " ".repeat(1 << 20);
+    meanwhile = () -> IntStream.range(0, 90).forEach(i -> ask("subscribed", "A" + padding));
+
+    reload();
+
+    assertEquals(16 + 64, taken.size());
+    assertEquals(Collections.nCopies(10, nobody("subscribed")), answers);
+  }
+
+  @Test
+  void shouldDropWhatExceedsTheRoomOfAnAccount() {
+    String padding = " ".repeat(1 << 20);
+    byte[] large = ("A" + padding).getBytes(UTF_8);
     meanwhile =
         () -> {
-          IntStream.range(0, 20).forEach(i -> ask("subscribed", "A" + padding));
+          IntStream.range(0, 20).forEach(i -> server.client("A").publish("subscribed", large));
           server.client("B").publish("offered", ("B" + padding).getBytes(UTF_8));
         };
 
     reload();
 
     assertEquals("A".repeat(16) + "B", String.join("", taken));
-    assertEquals(Collections.nCopies(4, nobody("subscribed")), answers);
   }
 }
