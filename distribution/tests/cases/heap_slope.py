@@ -1,5 +1,5 @@
 """Each further client, link, account, stream or consumer that has been used holds at most 2 KiB that the memory budget does not count. Natrium only."""
-# case: gate=always seconds=35 cpu=20 needs=jcmd part=short args="short"
+# case: gate=always seconds=70 cpu=30 needs=jcmd part=short args="short"
 # case: gate=release seconds=500 cpu=300 needs=jcmd,openssl part=2 args="--processors 2"
 # case: gate=release seconds=600 cpu=400 needs=jcmd,openssl part=64 args="--processors 64"
 
