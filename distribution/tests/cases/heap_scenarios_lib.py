@@ -281,7 +281,9 @@ class Listeners(Peers):
 
 class Monitors(Scenario):
     def open(self, _):
-        return Http(self.site.http)
+        one = Http(self.site.http)
+        one.flush()  # the server waits only five seconds for the first request
+        return one
 
     def use(self, n, one):
         for page in ("/varz", "/metrics", "/connz?subs=1&limit=200")[::1 if n % 2 else -1]:
