@@ -208,6 +208,9 @@ class Retainers(Peers):
         for n in instances:
             js.api("STREAM.PURGE.$MQTT_rmsgs", filter=f"$MQTT.rmsgs.up.{self.name}{n}.>")
         js.close()
+        one = self.connect(self.site, "looker")
+        one.listen(f"up.{self.name}{min(instances)}.>")  # a subscription makes the server compare its index with the stream
+        one.close()
 
 
 class Remotes(Peers):

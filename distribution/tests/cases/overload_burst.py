@@ -1,7 +1,8 @@
 """Many devices send at the same moment to a small bundle with a slow disk. They wait, and the stream has every message. Natrium only."""
-# case: gate=release seconds=40 cpu=20 needs=cc
+# case: gate=release seconds=60 cpu=30 needs=cc
 
 import os
+import threading
 from concurrent.futures import ThreadPoolExecutor
 
 from cluster_lib import Worker, until
@@ -9,6 +10,7 @@ from edge_lib import Mqtt, complaints
 from heap_lib import many_sockets, small_bundle
 from peer import Client, Disk, Server, check, done
 
+CROWD = 400
 SITE = """server_name: site, listen: "127.0.0.1:@PORT@", ping_interval: "1s"
 jetstream { store_dir: "@DIR@/store" }
 mqtt { listen: "127.0.0.1:@WS@", js_api_timeout: "60s" }
@@ -24,6 +26,17 @@ def burst(what, devices, size, retain):
     expect(what, devices)
 
 
+def join_crowd(_):
+    """Each waits with a part of its next message, and all parts together are more than the server may hold."""
+    one = Client(site.port, timeout=90)
+    one.flush()
+    together.wait()
+    for _ in range(3):
+        one.pub("crowd.1", b"x" * 60_000)
+    one.flush()
+    one.close()
+
+
 def expect(stream, count):
     stored = until(lambda: Worker(site, None).state(stream).get("messages"), count, 60)
     check(f"{stream}: all are stored", stored == count, stored)
@@ -32,7 +45,7 @@ def expect(stream, count):
 many_sockets()
 disk = Disk()
 with Server(SITE, exe=small_bundle("jetstream,mqtt"), env=disk.variables) as site:
-    for name in ("reports", "pictures", "beats", "last"):
+    for name in ("reports", "pictures", "crowd", "beats", "last"):
         Worker(site, None).stream(name, subjects=[name + ".*"])
     Mqtt(site.ws, "first").pub("other", "x", 1)
     disk.delay(0.1)
@@ -53,5 +66,11 @@ with Server(SITE, exe=small_bundle("jetstream,mqtt"), env=disk.variables) as sit
         leaving.pub("last.1", b"x" * 20_000)
     leaving.sock.shutdown(1)
     expect("last", 300)
+
+    disk.delay(0.05)
+    together = threading.Barrier(CROWD)
+    with ThreadPoolExecutor(CROWD) as pool:
+        list(pool.map(join_crowd, range(CROWD)))
+    expect("crowd", 3 * CROWD)
     check("nothing is dropped or closed", not [line for line in complaints(site) if "Dropped" in line or "[ERR]" in line], complaints(site)[-3:])
 done()

@@ -63,7 +63,7 @@ final class CarryOver implements ReadTarget {
     if (bytes.length >= total) {
       return;
     }
-    int ahead = Math.min(expected, Math.max(SMALL, total * AHEAD));
+    int ahead = Math.min(expected, Math.max(share.isSparing() ? 0 : SMALL, total * AHEAD));
     int wanted = Math.max(total, Math.max(ahead, Math.min(bytes.length * 2, SMALL)));
     if (wanted > SMALL && !share.reserve(Math.max(wanted, expected), total > SMALL)) {
       wanted = total; // which is here; the rest may have to wait in the socket

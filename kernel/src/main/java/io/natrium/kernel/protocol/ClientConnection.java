@@ -244,6 +244,7 @@ final class ClientConnection implements StreamHandler {
   }
 
   private void finishBatch() {
+    session.input().unfinished(carry.length(), parser.needed());
     publishing.endBatch(active);
     parser.endBatch();
     active = false;

@@ -8,7 +8,9 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Deque;
+import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -104,6 +106,11 @@ public final class InputBudget {
     return small.get() > meter.limit() + meter.limit() / 2;
   }
 
+  /** True if small messages use half of what they may before clients are closed. */
+  boolean isCrowded() {
+    return small.get() > meter.limit() / 4;
+  }
+
   void enter(InputShare share) {
     shares.add(share);
   }
@@ -151,7 +158,10 @@ public final class InputBudget {
         excess -= share.bytes();
       }
     }
-    oldest.sort(Comparator.comparingLong(share -> share.since() - now));
+    // Their loops may change the times meanwhile, which a sort must not see.
+    Map<InputShare, Long> ages = new IdentityHashMap<>();
+    oldest.forEach(share -> ages.put(share, share.since() - now));
+    oldest.sort(Comparator.comparing(ages::get));
     for (InputShare share : oldest) {
       if (share.wanted() > 0) {
         waiters.add(share);

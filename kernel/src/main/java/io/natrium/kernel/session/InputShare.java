@@ -32,6 +32,8 @@ public final class InputShare {
   private long carried;
   private long heldBack;
   private long judged;
+  private int missing;
+  private int frame;
   private boolean isBetweenFrames;
   private boolean entered;
   private boolean ended;
@@ -122,11 +124,36 @@ public final class InputShare {
   public void hold(int held, int whole) {
     received((int) Math.max(0, held - carried));
     isBetweenFrames = held == 0;
+    unfinished(held, whole);
     carries(held);
     if (held > 0 && whole > InputBudget.SMALL) {
       reserve(whole, true);
     }
     freeIfIdle();
+  }
+
+  /** Sets the bytes that have come of a frame, 0 for none, and its length, 0 while unknown. */
+  public void unfinished(int come, int whole) {
+    missing = come == 0 ? 0 : Math.max(0, whole - come);
+    frame = whole;
+  }
+
+  /** Reserves the unfinished frame like a large one; false if the client's reads pause for that. */
+  boolean reserveFrame() {
+    return missing <= FREE || reserve(frame, true);
+  }
+
+  int missing() {
+    return missing;
+  }
+
+  boolean isCrowded() {
+    return budget.isCrowded();
+  }
+
+  /** True if the client may have to wait with what it holds, so that it should take no spare. */
+  public boolean isSparing() {
+    return session.pausable().isSparing();
   }
 
   /** A frame can end before its first bytes were many enough to count, or before its turn. */
@@ -233,7 +260,7 @@ public final class InputShare {
 
   /** True if the message has made no progress, or too little, since {@code from}. */
   boolean stands(long now, long from) {
-    if (session.pausable().isWaiting()) {
+    if (granted || session.pausable().isWaiting()) {
       return false;
     }
     long come = received.getOpaque();

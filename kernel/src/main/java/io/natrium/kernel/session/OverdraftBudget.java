@@ -64,6 +64,10 @@ public final class OverdraftBudget {
     return former;
   }
 
+  boolean owes(String account) {
+    return !debtors.isEmpty() && debtors.containsKey(account);
+  }
+
   boolean throttles(String account) {
     return isShort && debtors.containsKey(account);
   }

@@ -1,6 +1,7 @@
 package io.natrium.kernel.session;
 
 import io.natrium.kernel.options.WriteTimeout;
+import io.natrium.spi.link.LinkRole;
 import io.natrium.spi.session.CloseReason;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -24,15 +25,23 @@ final class SlowConsumer implements WriteDeadline.Peer {
     }
     FlightEvents.slowConsumer(session.id(), pending);
     long most = session.limits().maxPending();
-    if (pending > most) {
-      LOG.info("{} - Slow Consumer Detected: MaxPending of {} Exceeded", session.label(), most);
-    } else {
-      LOG.info(
-          "{} - Slow Consumer Detected: the server has no memory left for outbound data and {}"
-              + " bytes are pending here",
-          session.label(),
-          pending);
+    String cause =
+        pending > most
+            ? "MaxPending of " + most + " Exceeded"
+            : "the server has no memory left for outbound data and "
+                + pending
+                + " bytes are pending here";
+    report("Slow Consumer Detected: " + cause, true);
+  }
+
+  /** A leaf node connection carries the messages of clients that do not learn of its end. */
+  private void report(String what, boolean isClosed) {
+    if (!isClosed || !session.isLeafNode()) {
+      LOG.info("{} - {}", session.label(), what);
+      return;
     }
+    session.environment().traffic().over(LinkRole.LEAF).slow();
+    LOG.warn("{} - {}; the pending messages are dropped", session.label(), what);
   }
 
   @Override
@@ -51,7 +60,7 @@ final class SlowConsumer implements WriteDeadline.Peer {
       return false; // it is closed for another reason
     }
     FlightEvents.slowConsumer(session.id(), pending);
-    LOG.info("{} - {}", session.label(), what);
+    report(what, !stays);
     return stays;
   }
 }

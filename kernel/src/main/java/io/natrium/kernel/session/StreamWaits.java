@@ -14,7 +14,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Pauses a peer for the sinks that it has overdrawn. While the {@link OverdraftBudget} throttles
  * its account, it is also read in small pieces, and paused if it has more to send. So pings and
- * short requests go on. Owned by the peer's loop.
+ * short requests go on. Reads then end with a frame where they can, because the sum of what waiting
+ * peers have sent in part would fill the {@link InputBudget}. Owned by the peer's loop.
  */
 public final class StreamWaits implements Pausable, ReadThrottle {
 
@@ -25,11 +26,24 @@ public final class StreamWaits implements Pausable, ReadThrottle {
 
   private static final int THROTTLED_READ = 1 << 10;
 
+  /** Whether the peer may be read in spite of the throttle. */
+  private enum Turn {
+    NONE,
+    GRANTED,
+    /** It lasts until the end of the current frame, if that is near. */
+    FINISHING
+  }
+
   private final Session session;
   private final OverdraftBudget budget;
   private final List<Wait> waits = new ArrayList<>(0);
   private volatile boolean isWaiting;
-  private boolean hasTurn;
+  private Turn turn = Turn.NONE;
+  private boolean isThrottled;
+
+  /** Whether it has waited, or its account has, and the crowd has not been read since. */
+  private boolean isAmongWaiters;
+
   private String dropped = "";
 
   StreamWaits(Session session, OverdraftBudget budget) {
@@ -51,6 +65,7 @@ public final class StreamWaits implements Pausable, ReadThrottle {
     void begin() {
       waits.add(this);
       isWaiting = true;
+      isAmongWaiters = true;
       session.pause();
       timer = session.schedule(LONGEST_WAIT, this::expire);
     }
@@ -79,7 +94,7 @@ public final class StreamWaits implements Pausable, ReadThrottle {
     private void end(boolean withTurn) {
       if (waits.remove(this)) {
         timer.close();
-        hasTurn |= withTurn;
+        turn = withTurn ? Turn.GRANTED : turn;
         session.input().excuse();
         session.keepalive().excuse();
         isWaiting = !waits.isEmpty();
@@ -113,13 +128,37 @@ public final class StreamWaits implements Pausable, ReadThrottle {
 
   @Override
   public int limit() {
-    boolean isFree = hasTurn || !budget.throttles(account());
-    hasTurn = false;
-    return isFree ? Integer.MAX_VALUE : THROTTLED_READ;
+    int missing = session.input().missing();
+    boolean hasTurn = turn == Turn.GRANTED || (turn == Turn.FINISHING && missing > 0);
+    turn = hasTurn && missing > 0 && missing <= InputBudget.SMALL ? Turn.FINISHING : Turn.NONE;
+    isThrottled = isWaiting || (!hasTurn && budget.throttles(account()));
+    if (isThrottled) { // a transport cannot read nothing
+      return missing > THROTTLED_READ ? 1 : THROTTLED_READ;
+    }
+    boolean isCrowded = session.input().isCrowded();
+    isAmongWaiters = budget.owes(account()) || (isAmongWaiters && isCrowded);
+    if (!isAmongWaiters || !isCrowded || session.isLeafNode()) {
+      return Integer.MAX_VALUE;
+    }
+    if (missing == 0) {
+      return THROTTLED_READ;
+    }
+    return session.input().reserveFrame() ? missing : 1;
+  }
+
+  /** See {@link InputShare#isSparing}. */
+  boolean isSparing() {
+    return turn != Turn.FINISHING && (budget.owes(account()) || session.input().isCrowded());
   }
 
   @Override
   public void reached() {
+    if (isThrottled) {
+      awaitTurn();
+    }
+  }
+
+  private void awaitTurn() {
     if (waits.isEmpty()) {
       Wait wait = new Wait(budget);
       if (budget.await(wait.account, wait)) {
@@ -131,7 +170,7 @@ public final class StreamWaits implements Pausable, ReadThrottle {
   /** Throttles a peer after its read, for transports that cannot shrink one. */
   public void published(long bytes) {
     if (bytes > THROTTLED_READ && budget.throttles(account())) {
-      reached();
+      awaitTurn();
     }
   }
 

@@ -55,11 +55,16 @@ final class RouteWatch implements ClusterGossip.Listener {
 
   @Override
   public void joined(String serverId, JsonObject info) {
-    connected.put(serverId, info.text("server_name", serverId));
+    String name = info.text("server_name", serverId);
+    connected.put(serverId, name);
+    running.get().ifPresent(open -> open.onRouteChanged(name, true));
   }
 
   @Override
   public void left(String serverId) {
-    connected.remove(serverId);
+    String name = connected.remove(serverId);
+    if (name != null && !connected.containsValue(name)) { // its next start may have joined already
+      running.get().ifPresent(open -> open.onRouteChanged(name, false));
+    }
   }
 }

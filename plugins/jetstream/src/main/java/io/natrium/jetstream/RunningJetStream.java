@@ -367,6 +367,13 @@ final class RunningJetStream {
     return cluster.isEmpty() ? CompletableFuture.completedStage(null) : cluster.get().stepAside();
   }
 
+  /** Thread: any. */
+  void onRouteChanged(String server, boolean isOpen) {
+    if (cluster.isPresent()) {
+      streams.onRouteChanged(Peer.idOf(server), isOpen);
+    }
+  }
+
   StoreGuard guard() {
     return streams.guard();
   }

@@ -47,6 +47,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -377,6 +378,18 @@ public final class StreamHost extends ReplicaHost implements HealthCheck {
     clients.follow(account);
     if (accounts.containsKey(account) && limits.apply(account).isEmpty()) {
       shards.forEach(shard -> shard.release(account));
+    }
+  }
+
+  /** Tells the replicas that the routes to a peer have opened or closed. */
+  public void onRouteChanged(String peer, boolean isOpen) {
+    for (Shard shard : shards) {
+      shard.execute(
+          () ->
+              List.copyOf(shard.table().all()).stream()
+                  .map(stream -> stream.replica())
+                  .filter(Objects::nonNull)
+                  .forEach(replica -> replica.routeChanged(peer, isOpen)));
     }
   }
 

@@ -96,6 +96,7 @@ final class StreamReplica implements ReplicatedState, Replica {
   private Role role = Role.FOLLOWER;
   private Exit exit = Exit.NONE;
   private Optional<LeaderlessDrops> leaderless = Optional.empty();
+  private String leader = "";
   private long ticketsGiven;
 
   StreamReplica(Shard shard, Group group, Replicas.Listener listener, GroupHost.Limits limits) {
@@ -157,6 +158,18 @@ final class StreamReplica implements ReplicatedState, Replica {
   @Override
   public Optional<LeaderlessDrops> leaderless() {
     return leaderless;
+  }
+
+  /** The group misses its leader only after an election timeout, and publishes are lost at once. */
+  @Override
+  public void routeChanged(String peer, boolean isOpen) {
+    if (peer.equals(leader)) {
+      leaderless =
+          isOpen
+              ? Optional.empty()
+              : Optional.of(new LeaderlessDrops(stream.ingest().drops(), true));
+      shard.table().announce(stream);
+    }
   }
 
   @Override
@@ -462,6 +475,7 @@ final class StreamReplica implements ReplicatedState, Replica {
   @Override
   public void changed(GroupStatus status) {
     if (stream != null) {
+      leader = status.leader();
       boolean hasChanged = status.leader().isEmpty() != leaderless.isPresent();
       if (hasChanged) {
         leaderless =

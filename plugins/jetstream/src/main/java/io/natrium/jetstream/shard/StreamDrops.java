@@ -8,7 +8,9 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.NullMarked;
@@ -30,6 +32,7 @@ public final class StreamDrops {
   /** Beyond so many streams that wait for their line in the log, drops count without a name. */
   private static final int MAX_STREAMS = 1000;
 
+  private static final int MAX_REASONS = 4;
   private static final int LINES_PER_REPORT = 10;
   private static final int REPORTS_PER_LINE = 10;
 
@@ -37,10 +40,11 @@ public final class StreamDrops {
 
   private static final Key OTHERS = new Key("", "");
 
-  /** All but the first two fields are guarded by the lock of the whole. */
+  /** All but the first three fields are guarded by the lock of the whole. */
   private static final class Count {
     final AtomicLong unseen = new AtomicLong();
     volatile String reason = "";
+    final Set<String> unloggedReasons = new CopyOnWriteArraySet<>();
     long dropped;
     long logged;
     long nextLine;
@@ -59,6 +63,9 @@ public final class StreamDrops {
         (same, known) -> {
           Count count = known == null ? new Count() : known;
           count.reason = reason;
+          if (count.unloggedReasons.size() < MAX_REASONS) {
+            count.unloggedReasons.add(reason);
+          }
           count.unseen.addAndGet(messages);
           return count;
         });
@@ -103,13 +110,15 @@ public final class StreamDrops {
   private void log(Map.Entry<Key, Count> entry) {
     Key key = entry.getKey();
     Count count = entry.getValue();
+    List<String> reasons = List.copyOf(count.unloggedReasons);
+    reasons.forEach(count.unloggedReasons::remove);
     LOG.warn(
         "Dropped {} messages for {}: {}",
         count.dropped - count.logged,
         key.equals(OTHERS)
             ? "further streams"
             : "stream " + Quoted.of(key.stream()) + " of account " + Quoted.of(key.account()),
-        count.reason);
+        reasons.isEmpty() ? count.reason : String.join("; ", reasons));
     count.logged = count.dropped;
     count.nextLine = reports + REPORTS_PER_LINE;
   }

@@ -8,8 +8,8 @@ import java.time.Duration;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Counts what clients of this server publish to a stream while its replica here knows no leader. A
- * publisher with a reply subject gets "no responders" instead. Thread: any.
+ * Counts what clients of this server publish to a stream while its replica here reaches no leader.
+ * A publisher with a reply subject gets "no responders" instead. Thread: any.
  */
 @NullMarked
 public final class LeaderlessDrops implements MessageSink {
@@ -22,10 +22,10 @@ public final class LeaderlessDrops implements MessageSink {
   private final Ingest.Drops drops;
   private final long countsFrom;
 
-  /** Begins to count: at once if this server was the leader, and else after a grace period. */
-  public LeaderlessDrops(Ingest.Drops drops, boolean wasLeader) {
+  /** Begins to count: at once if the leader is known to be gone, and else after a grace period. */
+  public LeaderlessDrops(Ingest.Drops drops, boolean isGone) {
     this.drops = drops;
-    countsFrom = Monotonic.nanos() + (wasLeader ? 0 : FOLLOWER_GRACE.toNanos());
+    countsFrom = Monotonic.nanos() + (isGone ? 0 : FOLLOWER_GRACE.toNanos());
   }
 
   @Override

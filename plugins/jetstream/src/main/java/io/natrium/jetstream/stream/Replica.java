@@ -27,6 +27,9 @@ public interface Replica {
   /** What counts the publishes while no leader is known; empty while one is. */
   Optional<LeaderlessDrops> leaderless();
 
+  /** Says that the routes to a peer have opened or closed. */
+  void routeChanged(String peer, boolean isOpen);
+
   /** Passes a direct get on to the next leader; false unless this replica has just handed over. */
   boolean relayGet(Message request);
 

@@ -328,20 +328,26 @@ public final class RetainedMessages {
   public CompletableFuture<Optional<Retained>> get(String subject) {
     RetainedWrite own = ahead.get(subject);
     RetainedEntry entry = lookUp(in -> in.get(subject));
-    if (own != null || entry == null) {
-      return CompletableFuture.completedFuture(
-          Optional.ofNullable(own)
-              .map(RetainedWrite::retained)
-              .filter(it -> it.message().payloadLength() > 0));
+    if (own == null ? entry == null : own.isRemoval()) {
+      return CompletableFuture.completedFuture(Optional.empty());
+    }
+    if (own != null) {
+      Retained inFlight = own.retained();
+      return inFlight != null
+          ? CompletableFuture.completedFuture(Optional.of(inFlight))
+          : read(subject, stored -> new Retained(stored.message(), own.time()));
     }
     Message cached = entry.cached;
     if (cached != null) {
       return CompletableFuture.completedFuture(Optional.of(new Retained(cached, entry.time())));
     }
+    return read(subject, stored -> remember(entry, stored));
+  }
+
+  private CompletableFuture<Optional<Retained>> read(
+      String subject, Function<Stored, Retained> dated) {
     return api.last(MqttStreams.RETAINED, PREFIX + subject)
-        .thenApply(
-            found ->
-                found.filter(it -> it.message().payloadLength() > 0).map(it -> remember(entry, it)))
+        .thenApply(found -> found.filter(it -> it.message().payloadLength() > 0).map(dated))
         .toCompletableFuture();
   }
 

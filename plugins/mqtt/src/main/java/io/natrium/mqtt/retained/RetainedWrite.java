@@ -25,7 +25,12 @@ final class RetainedWrite {
   private static final String EXPECTED = "Nats-Expected-Last-Subject-Sequence";
 
   private final StreamApi api;
-  private final RetainedMessages.Retained retained;
+  private final boolean isRemoval;
+  private final long time;
+
+  /** Null once the stream has it. No budget counts it, and the index may lag for long. */
+  private volatile RetainedMessages.Retained retained;
+
   private final CompletableFuture<Void> sent = new CompletableFuture<>();
   private final CompletableFuture<PubAck> stored = new CompletableFuture<>();
 
@@ -35,8 +40,19 @@ final class RetainedWrite {
   RetainedWrite(StreamApi api, RetainedMessages.Retained retained) {
     this.api = api;
     this.retained = retained;
+    isRemoval = retained.message().payloadLength() == 0;
+    time = retained.time();
   }
 
+  boolean isRemoval() {
+    return isRemoval;
+  }
+
+  long time() {
+    return time;
+  }
+
+  /** Null if it has to be read from the stream. */
   RetainedMessages.Retained retained() {
     return retained;
   }
@@ -70,6 +86,7 @@ final class RetainedWrite {
             (ack, failure) -> {
               sent.complete(null);
               if (failure == null) {
+                retained = null;
                 stored.complete(ack);
               } else {
                 stored.completeExceptionally(failure);

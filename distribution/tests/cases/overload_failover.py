@@ -1,0 +1,38 @@
+"""What a follower's client publishes between the death of the leader and the next election is counted as dropped. Natrium only."""
+# case: gate=release seconds=20 cpu=15
+
+import time
+
+from cluster_lib import Cluster, until
+from peer import check, done
+
+cluster = Cluster()
+js = cluster.client("a")
+js.stream("TICKS", num_replicas=3)
+js.lead("b", "TICKS")
+
+
+def dropped():
+    return cluster.http("a", "/varz")["stream_drops"]["total"]
+
+
+def routes():
+    return {route["remote_name"] for route in cluster.http("a", "/routez")["routes"]}
+
+
+js.lead("c", "TICKS")
+js.put("TICKS")
+check("a transfer drops nothing", dropped() == 0, dropped())
+
+cluster.kill("c")
+until(routes, {"b"}, 10)
+sent = 0
+while "leader" not in (known := js.ask("$JS.API.STREAM.INFO.TICKS", "", None, 0.05).get("cluster", {})) or known["leader"] == "c":
+    js.pub("TICKS", "tick")
+    sent += 1
+    time.sleep(0.02)
+stored = js.state("TICKS")["messages"] - 1
+check("the gap is long enough to lose messages", stored < sent, (stored, sent))
+check("all is stored or counted", until(lambda: stored + dropped() >= sent, True, 5), (stored, dropped(), sent))
+check("the log names the stream", cluster.running["a"].wait_for('messages for stream "TICKS" of account "APP": it has no leader'))
+done()
