@@ -97,7 +97,7 @@ public final class LoopContext {
   }
 
   /** Has a context without a loop tidied at the end of its next batch. Thread: any. */
-  void tidyLater(Predicate<Account> current) {
+  public void tidyLater(Predicate<Account> current) {
     asked = current;
   }
 

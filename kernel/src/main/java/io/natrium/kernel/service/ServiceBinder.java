@@ -233,7 +233,8 @@ public final class ServiceBinder {
       account.replies().expire(now, this::isAbandoned, this::lost);
       left |= !account.replies().isEmpty();
     }
-    context.fanOut().endBatch();
+    context.tidyLater(any -> false); // nothing else would free the caches of removed accounts
+    context.endBatch();
     return left;
   }
 
