@@ -70,7 +70,7 @@ public final class StreamWaits implements Pausable, ReadThrottle {
       timer = session.schedule(LONGEST_WAIT, this::expire);
     }
 
-    /** A leaf node must get rid of enough bytes for its write deadline to start anew. */
+    /** A leaf node must get rid of enough bytes for its write deadline to start again. */
     private void expire() {
       budget.forget(account, this);
       end(session.isLeafNode());

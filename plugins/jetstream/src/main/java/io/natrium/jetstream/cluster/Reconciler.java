@@ -59,7 +59,7 @@ final class Reconciler {
   private final Map<StreamId, String> failures = new ConcurrentHashMap<>();
   private final Set<StreamId> unassigned = new HashSet<>();
 
-  /** The streams that this server has lost, and is about to begin anew. */
+  /** The streams that this server has lost, and is about to create again. */
   private final Set<StreamId> renewed = ConcurrentHashMap.newKeySet();
 
   private long discarded;

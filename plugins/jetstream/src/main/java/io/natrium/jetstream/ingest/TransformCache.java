@@ -7,7 +7,7 @@ import java.util.Map;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/** What the transforms of a shard have worked out. It starts anew when full. Owner: the shard. */
+/** What the transforms of a shard have worked out. It is emptied when full. Owner: the shard. */
 @NullMarked
 public final class TransformCache {
   /** An entry with its key, beside the bytes of the two subjects. */

@@ -26,7 +26,7 @@ final class ConnectedClient {
 
   private static final byte[] PING_RESPONSE = {(byte) PacketType.PINGRESP, 0};
 
-  /** A busy client makes its queues anew at most once in so long. */
+  /** A busy client allocates its queues at most once in so long. */
   private static final long TRIM_MILLIS = 2000;
 
   private final MqttConnection connection;
