@@ -5,17 +5,19 @@ import json
 
 from cluster_lib import port, until
 from edge_lib import complaints
+from heap_lib import small_heap
 from heap_peers_lib import Leaf
 from peer import Client, Server, check, done
 from rig import http_text
 
 LEAF, HTTP = port(), port()
-CONFIG = f'listen: "127.0.0.1:@PORT@", http: "127.0.0.1:{HTTP}", max_pending: 2MB, leafnodes {{ listen: "127.0.0.1:{LEAF}" }}'
+CONFIG = f'listen: "127.0.0.1:@PORT@", http: "127.0.0.1:{HTTP}", leafnodes {{ listen: "127.0.0.1:{LEAF}" }}'
 
+small_heap(32)  # its buffers are full before max_pending is reached
 with Server(CONFIG) as hub:
     deaf = Leaf(LEAF, "deaf").listen("news")
     publisher = Client(hub.port, timeout=30)
-    for _ in range(400):
+    for _ in range(600):
         publisher.pub("news", b"x" * 60_000)
     publisher.flush()
     counted = until(lambda: json.loads(http_text(HTTP, "/varz"))["slow_consumer_stats"]["leafs"], 1, 15)
