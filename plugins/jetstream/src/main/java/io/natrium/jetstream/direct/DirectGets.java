@@ -263,9 +263,10 @@ public final class DirectGets implements Receiver, WaitingGets.Answerer {
     return true;
   }
 
-  private void reply(Message message) {
+  /** Returns false if nobody got it, as while the account may not use JetStream. */
+  private boolean reply(Message message) {
     messages.readers().meter().spend(WorkMeter.sending(1, size(message)));
-    stream.outbox().send(message);
+    return stream.outbox().send(message);
   }
 
   private boolean mayAnswer() {
@@ -463,9 +464,10 @@ public final class DirectGets implements Receiver, WaitingGets.Answerer {
         if (read == ReadResult.PENDING) {
           return this;
         }
-        if (read == ReadResult.FOUND) {
-          send(record);
-        } else if (read == ReadResult.FAILED || messages.awaitsRepair()) {
+        // A client would take a gap in the batch for removed messages.
+        if (read == ReadResult.FOUND
+            ? !send(record)
+            : read == ReadResult.FAILED || messages.awaitsRepair()) {
           return abort(reply);
         }
         cursor.sequence++;
@@ -479,16 +481,18 @@ public final class DirectGets implements Receiver, WaitingGets.Answerer {
       return sent < request.batch() && bytes < maxBytes(request);
     }
 
-    private void send(Record message) {
+    private boolean send(Record message) {
+      boolean isDelivered;
       if (request.noHeaders()) {
-        reply(answer.payload(reply, message));
+        isDelivered = reply(answer.payload(reply, message));
       } else {
         pending = Math.max(0, pending - 1);
-        reply(answer.message(reply, name, message, pending, last));
+        isDelivered = reply(answer.message(reply, name, message, pending, last));
       }
       last = message.sequence();
       bytes += size(message.message());
       sent++;
+      return isDelivered;
     }
   }
 
@@ -553,7 +557,9 @@ public final class DirectGets implements Receiver, WaitingGets.Answerer {
         }
         passed++;
         if (read == ReadResult.FOUND) {
-          reply(answer.message(reply, name, record, lasts.length - passed, last));
+          if (!reply(answer.message(reply, name, record, lasts.length - passed, last))) {
+            return abort(reply);
+          }
           last = sequence;
           bytes += size(record.message());
           if (bytes >= maxBytes(request) || ++sent == request.batch()) {
