@@ -20,7 +20,11 @@ func migrating(disturb func(turn) error) func(turn) error {
 		}
 		defer target.Close()
 		ended := make(chan error, 1)
-		go func() { ended <- t.migrate("copy", "--rate", "200KB") }()
+		rate := "200KB"
+		if hasLargeMessages() { // the stream grows about that fast
+			rate = "2MB"
+		}
+		go func() { ended <- t.migrate("copy", "--rate", rate) }()
 		for len(ended) == 0 && target.api("STREAM.INFO."+t.name, nil, nil) != nil && sleep(t.ctx, 10*time.Millisecond) {
 		}
 		t.pause()

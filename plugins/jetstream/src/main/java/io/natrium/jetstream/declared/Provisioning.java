@@ -147,12 +147,16 @@ final class Provisioning {
 
   /** Opens a closed stream once it has its consumers. Returns why that needs another round. */
   private Optional<String> openIfComplete(Name name) throws InterruptedException, TimeoutException {
-    if (!closed.contains(name) || !hasConsumers(declared(name))) {
+    if (!closed.contains(name)) {
       return Optional.empty();
     }
     Asset stream = Asset.of(declared(name));
     String opening = Asset.json(Incomplete.opening(declared(name).config()));
     try {
+      if (!hasConsumers(declared(name))) {
+        get(review(stream)); // they may be missing because a client has deleted it
+        return Optional.empty();
+      }
       Outcome found =
           compare(stream, get(api.ask(name.account(), stream.subject("UPDATE"), opening)));
       if (found == Outcome.DIFFERENT) {
