@@ -346,7 +346,10 @@ public final class RetainedMessages {
 
   private CompletableFuture<Optional<Retained>> read(
       String subject, Function<Stored, Retained> dated) {
+    // A failure closes the subscriber, and an election or a failed plugin may have lost the
+    // request.
     return api.last(MqttStreams.RETAINED, PREFIX + subject)
+        .exceptionallyCompose(first -> api.last(MqttStreams.RETAINED, PREFIX + subject))
         .thenApply(found -> found.filter(it -> it.message().payloadLength() > 0).map(dated))
         .toCompletableFuture();
   }
