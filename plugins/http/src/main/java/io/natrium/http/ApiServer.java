@@ -248,6 +248,15 @@ final class ApiServer implements Connection.Service {
   public CompletableFuture<Void> serve(Exchange exchange) {
     requests.increment();
     Problem refusal = state != State.SERVING ? STOPPING : surplus.get(exchange.connection());
+    if (!exchange
+        .connection()
+        .encryption()
+        .map(Connection.Encryption::options)
+        .equals(settings.options.tls())) {
+      // The loop has read this request before it ran the reload's task that closes the connection.
+      refusal = RECONFIGURED;
+      exchange.connection().cut();
+    }
     if (refusal != null) {
       exchange.abort(refusal);
     }
