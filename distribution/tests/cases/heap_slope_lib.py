@@ -15,6 +15,7 @@ LIMIT = 2048
 SIZES = SMALL, MEDIUM, LARGE = 100, 60_000, (1 << 20) - 1000  # the last leaves room in max_payload for headers
 UPKEEP = 5  # seconds between two passes of the server over its idle caches
 MATCHES, SPARES = "match_results", "spare_arrays"  # shares of the budget that the upkeep empties
+POOL = "transport_pool"  # like a cache, it belongs to no instance
 # What zlib holds outside the heap for each of these objects.
 NATIVE = {"java.util.zip.Deflater": 256 << 10, "java.util.zip.Inflater": 40 << 10}
 # A complete collection may otherwise leave dead objects in place, and the histogram shows them as arrays.
@@ -49,7 +50,7 @@ class Census:
         assert self.bytes, histogram
         self.live, self.counted = sum(self.bytes.values()), figures["memory_budget"]["used"]
         self.shares = collections.Counter({name: share["used"] for name, share in figures["memory_budget"]["shares"].items()})
-        self.cached = figures["memory_budget"].get("kinds", {}).get("cache", 0)
+        self.cached = figures["memory_budget"].get("kinds", {}).get("cache", 0) + self.shares[POOL]
         self.direct = figures["resources"]["memory"]["buffers_used"]
 
     def uncounted_since(self, former):

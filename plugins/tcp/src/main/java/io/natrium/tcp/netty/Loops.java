@@ -39,6 +39,7 @@ public final class Loops {
   private final HeapMeter pipelines;
   private final ThreadFactory threads;
   private final TcpLoop accepting;
+  private final PooledHeap pooled;
   private final int most;
   private final AtomicInteger turn = new AtomicInteger();
   private volatile List<TcpLoop> loops;
@@ -50,6 +51,9 @@ public final class Loops {
     this.heap = memory.meter("loops", HeapMeter.Kind.LASTING, memory.total());
     this.pipelines = memory.meter("transport_output", HeapMeter.Kind.TRANSIENT, memory.total() / 8);
     this.accepting = new TcpLoop(threads.apply("accept"), sockets, pipelines);
+    this.pooled =
+        new PooledHeap(
+            memory.meter("transport_pool", HeapMeter.Kind.LASTING, memory.total()), accepting);
     int count = options.count(Runtime.getRuntime().availableProcessors(), memory.total());
     this.most = 2 * count;
     List<TcpLoop> made = new ArrayList<>();
@@ -81,6 +85,7 @@ public final class Loops {
    * none answers, the one that is silent for the shortest time, or a new one.
    */
   public TcpLoop next() {
+    pooled.start();
     List<TcpLoop> among = loops;
     int first = Math.floorMod(turn.getAndIncrement(), among.size());
     TcpLoop best = null;
