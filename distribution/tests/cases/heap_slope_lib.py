@@ -155,9 +155,9 @@ class Slope:
         check(f"{self.site.name}: bytes of direct memory for each instance", after - before <= LIMIT * count, (after - before) // count)
 
     def check_return(self, scenarios, first):
-        """Deletes what was added since a census. A thread's buffer may grow once, but what instances leave grows in each round."""
+        """Deletes what was added since a census. A thread's buffer or a stream's index may grow once, but what instances leave grows in each round."""
         def is_counted_back(now):
-            return now.counted - now.cached - (first.counted - first.cached) <= LIMIT * self.count
+            return now.counted - now.cached - (before.counted - before.cached) <= LIMIT * self.count
 
         def is_freed(now):
             return now.uncounted_since(before) <= LIMIT * count
@@ -170,12 +170,12 @@ class Slope:
             self.level()
             self.rest()
             last = self.settled(self.census, lambda now: is_counted_back(now) and is_freed(now))
-            if is_freed(last) or is_second:
+            if is_counted_back(last) and is_freed(last) or is_second:
                 break
             note("the heap has grown after the deletions, so there is another round", last.uncounted_since(before) // count)
             for scenario in scenarios:
                 scenario.grow(self.count, True)
             before, added = last, [(scenario, scenario.kept[-1]) for scenario in scenarios]
-        check(f"{self.site.name}: deleting gives back what was counted, but for caches", is_counted_back(last), dict(last.shares - first.shares))
+        check(f"{self.site.name}: deleting gives back what was counted, but for caches", is_counted_back(last), dict(last.shares - before.shares))
         if not check(f"{self.site.name}: uncounted bytes that stay of a deleted instance", is_freed(last), last.uncounted_since(before) // count):
             last.show_growth(before, count)

@@ -324,7 +324,7 @@ public final class Conductor {
             current.identity(),
             transports,
             protocols,
-            new ServerSessions(sessions.environment(), true),
+            new ServerSessions(sessions.environment(), true, true),
             sessions,
             links,
             accountControl,

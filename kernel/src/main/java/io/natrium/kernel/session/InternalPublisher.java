@@ -55,14 +55,11 @@ final class InternalPublisher implements MessagePublisher, Publisher {
   private Backlog behind;
   private volatile boolean closed;
 
-  /**
-   * Makes a publisher; without a peer it is the server's, and no mappings apply to its messages.
-   */
   InternalPublisher(
       LoopContext context,
       Accounts accounts,
       Account account,
-      TracePeer peer,
+      boolean isMapped,
       OutboundBuffer gate,
       Function<Message, Origin> origins,
       boolean keepsSenders) {
@@ -73,7 +70,7 @@ final class InternalPublisher implements MessagePublisher, Publisher {
     this.gate = gate;
     this.context = context;
     this.cache = context.cache(account);
-    this.mapped = peer == null ? null : new MappedSubjects(context.memory());
+    this.mapped = isMapped ? new MappedSubjects(context.memory()) : null;
     this.publication = new Publication(context.memory());
     this.heap = new Charge(accounts.heap());
     heap.set(BYTES);

@@ -46,6 +46,7 @@ final class InternalSession implements LocalClient, SubscriptionOwner {
   private final TracePeer peer;
   private final Function<Message, Origin> origins;
   private final boolean keepsSenders;
+  private final boolean isMapped;
   private final List<InternalPublisher> publishers = new CopyOnWriteArrayList<>();
   private final Set<SubscriptionEntry> subscriptions = ConcurrentHashMap.newKeySet();
 
@@ -60,13 +61,15 @@ final class InternalSession implements LocalClient, SubscriptionOwner {
   private boolean inboxOpen;
   private boolean closed;
 
-  /** Makes a client; one without a name is the server's: no mappings apply, no trace shows it. */
+  /** Makes a client; one without a name is the server's, which no trace shows. */
   InternalSession(
       SessionEnvironment environment,
       Account account,
       String name,
       Function<Message, Origin> origins,
-      boolean keepsSenders) {
+      boolean keepsSenders,
+      boolean isMapped) {
+    this.isMapped = isMapped;
     this.origins = origins;
     this.keepsSenders = keepsSenders;
     this.environment = environment;
@@ -110,7 +113,7 @@ final class InternalSession implements LocalClient, SubscriptionOwner {
   @Override
   public InternalClient twin() {
     return new InternalSession(
-        environment, account, peer == null ? null : peer.name(), origins, keepsSenders);
+        environment, account, peer == null ? null : peer.name(), origins, keepsSenders, isMapped);
   }
 
   @Override
@@ -139,7 +142,7 @@ final class InternalSession implements LocalClient, SubscriptionOwner {
             environment.loops().inside(),
             environment.accounts(),
             account,
-            peer,
+            isMapped,
             gate,
             origins,
             keepsSenders);

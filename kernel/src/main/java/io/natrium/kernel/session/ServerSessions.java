@@ -13,12 +13,18 @@ import java.util.Objects;
  * Opens sessions for protocols and clients inside the server. Thread: any.
  *
  * @param keepsSenders whether the clients inside may pass verified senders on, as streams do
+ * @param isMapped whether the mappings of their accounts apply to them
  */
-public record ServerSessions(SessionEnvironment environment, boolean keepsSenders)
+public record ServerSessions(SessionEnvironment environment, boolean keepsSenders, boolean isMapped)
     implements Sessions {
 
   public ServerSessions(SessionEnvironment environment) {
-    this(environment, false);
+    this(environment, false, true);
+  }
+
+  @Override
+  public Sessions withoutMappings() {
+    return new ServerSessions(environment, keepsSenders, false);
   }
 
   @Override
@@ -33,7 +39,8 @@ public record ServerSessions(SessionEnvironment environment, boolean keepsSender
         owner(account),
         Objects.requireNonNull(name, "name"),
         message -> Origin.SENDER,
-        keepsSenders);
+        keepsSenders,
+        isMapped);
   }
 
   @Override
@@ -43,7 +50,8 @@ public record ServerSessions(SessionEnvironment environment, boolean keepsSender
         owner(account),
         Objects.requireNonNull(name, "name"),
         Origin::ofPlugin,
-        keepsSenders);
+        keepsSenders,
+        isMapped);
   }
 
   @Override
@@ -64,7 +72,7 @@ public record ServerSessions(SessionEnvironment environment, boolean keepsSender
   }
 
   private InternalClient server(Account account) {
-    return new InternalSession(environment, account, null, Origin::ofServer, keepsSenders);
+    return new InternalSession(environment, account, null, Origin::ofServer, keepsSenders, false);
   }
 
   public InternalClient system() {

@@ -35,6 +35,7 @@ import io.natrium.spi.plugin.PluginContext;
 import io.natrium.spi.plugin.ServerProfile;
 import io.natrium.spi.session.JetStreamSandbox;
 import io.natrium.spi.session.Pause;
+import io.natrium.spi.session.Sessions;
 import io.natrium.spi.store.Archives;
 import io.natrium.spi.store.JournalProvider;
 import java.io.IOException;
@@ -102,7 +103,10 @@ final class RunningJetStream {
       Archives archives,
       KernelServices kernel,
       RouteWatch routes) {
-    pause = context.sessions().pause();
+    // As in nats-server, only what clients and leaf nodes publish is mapped. So a republished
+    // message, or a request that names the domain, is mapped once and cannot come round again.
+    Sessions sessions = context.sessions().withoutMappings();
+    pause = sessions.pause();
     sandboxes = new Sandboxes(context);
     memory = context.executors().memory().scope();
     EntitledAccounts entitled = new EntitledAccounts(context.accounts());
@@ -115,7 +119,7 @@ final class RunningJetStream {
         new StreamHost(
             options,
             directory,
-            context.sessions(),
+            sessions,
             kernel.handover(),
             context.executors(),
             memory,
@@ -126,8 +130,7 @@ final class RunningJetStream {
                     shard, this::reachable, consumers, options.get().domain(), ackForms),
             shard -> new HostedSources(shard, options.get().domain()));
     disk = new StoreDisk(directory.getParent());
-    HostedAccounts accounts =
-        new HostedAccounts(context.sessions(), entitled, streams, consumers, disk);
+    HostedAccounts accounts = new HostedAccounts(sessions, entitled, streams, consumers, disk);
     cluster =
         options.get().cluster().isClustered()
             ? Optional.of(
@@ -157,7 +160,7 @@ final class RunningJetStream {
     api =
         new JetStreamApi(
             context.server(),
-            context.sessions(),
+            sessions,
             answering,
             context.executors().pool("listing", 1),
             memory,

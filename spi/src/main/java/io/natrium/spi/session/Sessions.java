@@ -36,6 +36,17 @@ public interface Sessions {
   }
 
   /**
+   * The same ways, but the subject mappings of an account do not apply to what their internal
+   * clients publish. Use them to pass on a message that has been mapped on its way in, and for
+   * answers. Imports and exports apply as usual. Thread: any.
+   *
+   * @since 1.4
+   */
+  default Sessions withoutMappings() {
+    return this;
+  }
+
+  /**
    * Opens a way for inline sinks to make publishers wait. Thread: any.
    *
    * @since 1.4

@@ -51,6 +51,11 @@ record SessionsView(Sessions sessions, StartScope scope) implements Sessions {
   }
 
   @Override
+  public Sessions withoutMappings() {
+    return new SessionsView(sessions.withoutMappings(), scope);
+  }
+
+  @Override
   public Backpressure backpressure() {
     Backpressure opened = sessions.backpressure();
     return new BackpressureView(opened, scope.ledger().enter(Kind.BACKPRESSURE, "", () -> opened));

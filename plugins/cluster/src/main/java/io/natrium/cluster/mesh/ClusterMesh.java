@@ -300,17 +300,18 @@ public final class ClusterMesh implements Mesh {
             .with("gossip_mode", mode)
             .with("route_account", account.isEmpty() ? null : account)
             .frame();
-    for (RouteConnection other : table.oneOfEach()) {
-      boolean understands = account.isEmpty() || other.info().poolSize() > 0;
-      if (understands && !other.info().id().equals(info.id())) {
-        other.tell(frame);
-      }
-    }
+    table.tell(
+        frame,
+        other -> (account.isEmpty() || other.poolSize() > 0) && !other.id().equals(info.id()));
   }
 
   @Override
   public void confirmed(RouteConnection route) {
     table.confirm(route);
+    RouteInfo own = ownInfo.get();
+    if (!own.equals(route.ownInfoAtGreeting())) { // it has changed before the server was known
+      table.tell(own.frame(), other -> other.id().equals(route.info().id()));
+    }
     dialer.established(route);
     if (others != null && route.carries(context.accounts().system())) {
       others.alive(route.info().id());

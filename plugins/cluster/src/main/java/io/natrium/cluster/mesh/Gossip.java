@@ -39,8 +39,7 @@ final class Gossip implements ClusterGossip {
 
   @Override
   public void tell(JsonObject info) {
-    byte[] frame = new RouteInfo(info).frame();
-    table.oneOfEach().forEach(route -> route.tell(frame));
+    table.tell(new RouteInfo(info).frame(), any -> true);
   }
 
   @Override

@@ -14,10 +14,17 @@ import java.util.Set;
 /** Another server with its connections. Guarded by the lock of the {@link RouteTable}. */
 final class Peer {
 
+  private static final int MAX_UNTOLD = 1024;
+
   private final RouteInfo info;
   private RouteConnection[] pool;
   private final Map<String, RouteConnection> byAccount = new HashMap<>();
   private final Set<RouteConnection> confirmed = new HashSet<>();
+
+  /** The confirmed connection that carries INFO, so that they stay in order; null if none is. */
+  private RouteConnection speaker;
+
+  private final List<byte[]> untold = new ArrayList<>();
 
   Peer(RouteInfo info, int poolSize) {
     this.info = info;
@@ -65,6 +72,9 @@ final class Peer {
   /** Removes a connection; false if it had no place. */
   boolean remove(RouteConnection route) {
     confirmed.remove(route);
+    if (route == speaker) {
+      speaker = routes().stream().filter(confirmed::contains).findFirst().orElse(null);
+    }
     if (!route.account().isEmpty()) {
       return byAccount.remove(route.account(), route);
     }
@@ -78,7 +88,29 @@ final class Peer {
   }
 
   void confirm(RouteConnection route) {
+    if (!routes().contains(route)) {
+      return; // another one has replaced it
+    }
     confirmed.add(route);
+    if (speaker == null) {
+      speaker = route;
+      untold.forEach(route::tell);
+      untold.clear();
+    }
+  }
+
+  /**
+   * Sends an INFO. It waits for a connection that the server has confirmed, because that discards
+   * one of two that have crossed, with all that was sent over it.
+   */
+  void tell(byte[] frame) {
+    if (speaker != null) {
+      speaker.tell(frame);
+    } else if (untold.size() < MAX_UNTOLD) {
+      untold.add(frame);
+    } else {
+      routes().get(0).close("Stale Connection"); // the next connection tells all anew
+    }
   }
 
   boolean isConfirmed(RouteConnection route) {

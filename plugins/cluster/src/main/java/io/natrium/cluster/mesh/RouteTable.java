@@ -10,6 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
  * The connections to other servers by server. Every server is connected by a pool, and by one more
@@ -109,6 +110,13 @@ final class RouteTable {
     if (peer != null) {
       peer.confirm(route);
     }
+  }
+
+  /** Sends an INFO to each of the chosen servers. */
+  synchronized void tell(byte[] frame, Predicate<RouteInfo> choice) {
+    List.copyOf(peers.values()).stream()
+        .filter(peer -> choice.test(peer.info()))
+        .forEach(peer -> peer.tell(frame));
   }
 
   /** Removes a connection; true if it was the last one to its server. */

@@ -58,6 +58,7 @@ public final class RouteConnection extends LinkConnection implements LinkHeads {
    */
   private ClusterOptions unsentInfo;
 
+  private RouteInfo ownInfoAtGreeting;
   private State state = State.GREETING;
   private SubjectFilter accepted;
   private volatile String account = "";
@@ -154,7 +155,13 @@ public final class RouteConnection extends LinkConnection implements LinkHeads {
         });
   }
 
+  /** What this server said of itself when the handshake began. Thread: the loop. */
+  public RouteInfo ownInfoAtGreeting() {
+    return ownInfoAtGreeting;
+  }
+
   private void greet(ClusterOptions options) {
+    ownInfoAtGreeting = mesh.ownInfo();
     if (target == null) {
       unsentInfo = options;
       if (options.access().user().isEmpty()) {

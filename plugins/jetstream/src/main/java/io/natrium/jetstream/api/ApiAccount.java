@@ -55,7 +55,7 @@ final class ApiAccount implements AutoCloseable {
       throw new IllegalStateException("account " + name + " is gone");
     }
     if (client == null) {
-      client = sessions.onBehalf(name, "JetStream API");
+      client = open(true);
     }
     return client;
   }
@@ -66,9 +66,16 @@ final class ApiAccount implements AutoCloseable {
       throw new IllegalStateException("account " + name + " is gone");
     }
     if (requester == null) {
-      requester = sessions.internal(name, "JetStream API");
+      requester = open(false);
     }
     return requester;
+  }
+
+  /** Opens a client like {@link #client} or {@link #requester}, which the caller closes. */
+  InternalClient open(boolean isOnBehalf) {
+    return isOnBehalf
+        ? sessions.onBehalf(name, "JetStream API")
+        : sessions.internal(name, "JetStream API");
   }
 
   /** Frees the clients of an account that was removed. Late answers are dropped. */

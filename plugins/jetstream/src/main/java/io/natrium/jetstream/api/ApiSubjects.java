@@ -13,14 +13,16 @@ import io.natrium.spi.session.PublishResult;
 import io.natrium.spi.subject.Subjects;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
  * The subjects on which accounts reach the API. Pulls and direct gets are not among them: consumers
  * and streams are subscribed to those, so that who asks for one that is not there learns that
- * nobody answers. Thread: one.
+ * nobody answers. Thread: one, but any for the sinks.
  */
 final class ApiSubjects {
 
@@ -32,6 +34,9 @@ final class ApiSubjects {
 
   /** What else the prefix of a domain may stand before. */
   private static final List<String> BUCKETS = List.of("$KV.>", "$OBJ.>");
+
+  /** How often one request may name the domain, through imports. */
+  private static final int MAX_DEPTH = 3;
 
   /** Gives what takes the messages of an account. */
   @FunctionalInterface
@@ -47,6 +52,9 @@ final class ApiSubjects {
 
   private final Accounts accounts;
   private final List<Registration> offers = new ArrayList<>();
+
+  /** How many forwards each thread is within. */
+  private final Map<Thread, Integer> forwarding = new ConcurrentHashMap<>();
 
   ApiSubjects(Accounts accounts) {
     this.accounts = accounts;
@@ -111,15 +119,38 @@ final class ApiSubjects {
                 one instanceof AccountImport.Service && Subjects.covers(one.to(), PREFIX + "INFO"));
   }
 
-  private static void forward(ApiAccount account, Message message, int prefix) {
+  private void forward(ApiAccount account, Message message, int prefix) {
     String rest = message.subject().substring(prefix);
     boolean isOfBucket = rest.startsWith("$");
     String subject = isOfBucket ? rest : PREFIX + rest;
-    InternalClient client = isOfBucket ? account.client() : account.requester();
     Message forwarded = Message.of(subject, message.reply(), message.headers(), message.payload());
-    if (client.publish(forwarded) == PublishResult.NO_INTEREST && message.replyLength() > 0) {
+    if (publish(account, forwarded, isOfBucket) == PublishResult.NO_INTEREST
+        && message.replyLength() > 0) {
       byte[] nobody = ("NATS/1.0 503\r\nNats-Subject: " + subject + "\r\n\r\n").getBytes(UTF_8);
       account.client().publish(Message.of(message.reply(), null, nobody, new byte[0]));
+    }
+  }
+
+  /**
+   * An import may lead to the domain of another account, and from there back again. That client is
+   * opened for the one message, so that no thread waits for the lock of a second account.
+   */
+  private PublishResult publish(ApiAccount account, Message message, boolean isOfBucket) {
+    Thread thread = Thread.currentThread();
+    int depth = forwarding.merge(thread, 1, Integer::sum);
+    try {
+      if (depth == 1) {
+        return (isOfBucket ? account.client() : account.requester()).publish(message);
+      }
+      if (depth > MAX_DEPTH) {
+        account.noteInvalid(message.subject(), "imports lead it to the domain again and again");
+        return PublishResult.NO_INTEREST;
+      }
+      try (InternalClient client = account.open(isOfBucket)) {
+        return client.publish(message);
+      }
+    } finally {
+      forwarding.compute(thread, (same, count) -> count == 1 ? null : count - 1);
     }
   }
 }

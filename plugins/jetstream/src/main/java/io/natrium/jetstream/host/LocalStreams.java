@@ -23,6 +23,7 @@ import io.natrium.jetstream.stream.LimitPlan;
 import io.natrium.jetstream.stream.PurgePlan;
 import io.natrium.jetstream.stream.RangePlan;
 import io.natrium.jetstream.stream.RemovalPlan;
+import io.natrium.jetstream.stream.SourcePosition;
 import io.natrium.jetstream.stream.SourceRewind;
 import io.natrium.jetstream.stream.Stream;
 import io.natrium.jetstream.stream.StreamLifecycle.Access;
@@ -272,7 +273,9 @@ final class LocalStreams implements AccountStreams {
     Change update =
         (same, ticket, now) -> {
           rewind.rewind(added.get());
-          stream.changes().update(config, ticket, now);
+          Map<String, SourcePosition> positions =
+              place.shard().sources().positionsAfter(stream.copying(), config);
+          stream.changes().update(config, positions, ticket, now);
         };
     Supplier<CompletionStage<Long>> write =
         () ->

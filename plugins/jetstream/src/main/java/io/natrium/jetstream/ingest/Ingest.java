@@ -26,6 +26,21 @@ public final class Ingest {
     void dropped(long count, String reason);
   }
 
+  /**
+   * What a stream publishes to itself. Such a message takes the steps of a client's, once each,
+   * except as stated here. It passes no mapping or permission, because it never leaves the stream,
+   * and may have headers that only the server may write.
+   */
+  public enum Own {
+    /** The message of a schedule that is due. */
+    SCHEDULED,
+    /**
+     * The delete marker of a subject. That subject is transformed already, and no limit refuses a
+     * marker, since it replaces the message that expires.
+     */
+    MARKER
+  }
+
   private static final byte[] NO_SUBJECT = {};
   private static final int EMPTY_HEADERS = "NATS/1.0\r\n\r\n".length();
 
@@ -129,6 +144,17 @@ public final class Ingest {
     }
     release();
     return isTaken;
+  }
+
+  /** Takes a message of the stream itself. The answer says why it is not stored. */
+  public Outcome publishOwn(Message message, Own kind, long now, Answer answer) {
+    Message stored = kind == Own.MARKER ? message : transform(message);
+    Outcome outcome = publishing.accept(stored, headers.read(stored), kind, now, record, answer);
+    if (outcome == Outcome.STORE) {
+      log.add(record);
+    }
+    release();
+    return outcome;
   }
 
   /** Lets go of the last message, or each stream would keep an array of the inbox alive. */
@@ -247,6 +273,12 @@ public final class Ingest {
       headers.read(clean);
     }
     return clean;
+  }
+
+  /** The subject that the stream knows a message by. */
+  public byte[] subjectOf(Message message) {
+    byte[] subject = subjects == null ? NO_SUBJECT : subjects.of(message, buffers.transforms);
+    return subject.length == 0 ? message.subject().getBytes(UTF_8) : subject;
   }
 
   /** Gives the message the subject that the stream knows it by. */

@@ -78,7 +78,10 @@ public final class PublishCheck {
   private final PublishReads reads;
   private StreamConfig config;
   private Message passed;
-  private boolean isTrusted;
+
+  /** Null while it checks a message of a client. */
+  private Ingest.Own own;
+
   private boolean isRoomWaived;
   private long bytesWhenFull = NOT_FULL;
 
@@ -105,9 +108,9 @@ public final class PublishCheck {
     config = changed;
   }
 
-  /** Whether the next ones come from the server itself, which may say more than its clients. */
-  void trust(boolean trusted) {
-    isTrusted = trusted;
+  /** Sets what the next ones are if the server itself makes them, and null for a client's. */
+  void trust(Ingest.Own kind) {
+    own = kind;
   }
 
   /** Whether the next ones are stored in a full stream too. */
@@ -255,7 +258,7 @@ public final class PublishCheck {
     if (addsId && heap.isFullOfIds(config.storage())) {
       return reject(answer, WINDOW_FULL);
     }
-    if (isRoomWaived || deletesKey(headers)) {
+    if (isRoomWaived || own == Ingest.Own.MARKER || deletesKey(headers)) {
       return Outcome.STORE;
     }
     if (messages.isDiskFull() || !heap.admits(config, passed, headers, batch)) {
@@ -320,7 +323,7 @@ public final class PublishCheck {
   /** Why a message is too large, null if it is not. */
   ApiError size(Message message) {
     int headers = message.headerLength();
-    int most = config.maxMsgSize();
+    int most = own == Ingest.Own.MARKER ? -1 : config.maxMsgSize();
     if (most >= 0 && (long) headers + message.payloadLength() > most && !config.isBeingFilled()) {
       return ErrorCode.STREAM_MESSAGE_EXCEEDS_MAXIMUM.with();
     }
@@ -333,7 +336,7 @@ public final class PublishCheck {
   }
 
   private ApiError check(Message message, PublishHeaders headers, BatchCheck batch) {
-    if (isTrusted) {
+    if (own != null) {
       return null;
     }
     ApiError error = headers.has(INCREMENT) ? checkIncrement(message, headers) : null;
@@ -499,7 +502,7 @@ public final class PublishCheck {
 
   /** The sequence of an earlier message with the same id, 0 if the window has none. */
   public long duplicate(PublishHeaders headers, long now) {
-    if (!headers.has(MSG_ID) || isTrusted) {
+    if (!headers.has(MSG_ID) || own != null) {
       return 0;
     }
     ids.forgetBefore(now - config.duplicateWindow().toNanos());
@@ -520,7 +523,7 @@ public final class PublishCheck {
 
   /** Why a message may not replace others, empty if it may. */
   private String checkRollup(Message message, PublishHeaders headers, BatchCheck batch) {
-    if (!isTrusted && (!config.allowRollupHdrs() || config.denyPurge())) {
+    if (own == null && (!config.allowRollupHdrs() || config.denyPurge())) {
       return "rollup not permitted";
     }
     if (headers.rollsUpSubject()) {

@@ -190,13 +190,18 @@ public final class Publishing {
   }
 
   /** Decides likewise on a message that the server itself makes. */
-  public Outcome accept(
-      Message message, PublishHeaders headers, long now, Record into, Answer answer) {
-    check.trust(true);
+  Outcome accept(
+      Message message,
+      PublishHeaders headers,
+      Ingest.Own kind,
+      long now,
+      Record into,
+      Answer answer) {
+    check.trust(kind);
     try {
       return decide(message, headers, now, into, answer);
     } finally {
-      check.trust(false);
+      check.trust(null);
     }
   }
 

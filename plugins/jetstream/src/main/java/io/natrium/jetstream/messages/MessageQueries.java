@@ -364,6 +364,9 @@ public final class MessageQueries implements StoredMessages {
 
   @Override
   public void settled(long sequence) {
-    onSettled.accept(sequence);
+    // A consumer may acknowledge a schedule that it got before the retention changed.
+    if (!withheld.contains(sequence)) {
+      onSettled.accept(sequence);
+    }
   }
 }

@@ -56,7 +56,7 @@ public interface StreamListener {
     onRemoved(message);
   }
 
-  /** Many messages are gone at once, and were not told one by one. */
+  /** Many messages are gone at once, or are withheld or no longer, and were not told one by one. */
   void onPurged();
 
   /**

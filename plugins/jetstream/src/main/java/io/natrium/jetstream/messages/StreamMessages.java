@@ -219,8 +219,23 @@ public final class StreamMessages {
     }
   }
 
-  /** Keeps consumers from a message that is about to be added, or was just restored. */
-  public void withhold(Record record) {
+  /** Sets whether consumers are kept from schedules, also from those that are stored already. */
+  public void withholdSchedules(boolean wanted) {
+    if (withheld.putInEffect(wanted)) {
+      listener.onPurged();
+    }
+  }
+
+  public boolean isSchedule(long sequence) {
+    return withheld.isSchedule(sequence);
+  }
+
+  public boolean isWithheld(long sequence) {
+    return withheld.contains(sequence);
+  }
+
+  /** Notes a message with a schedule that is about to be added, or was just restored. */
+  public void noteSchedule(Record record) {
     Message message = record.message();
     withheld.add(
         record.sequence(),

@@ -5,11 +5,23 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.stream.LongStream;
 
-/** The messages that consumers are kept from. Most streams have none. Owner: the shard. */
+/**
+ * The messages with a schedule, from which consumers are kept while the configuration says so. Most
+ * streams have none. Owner: the shard.
+ */
 final class Withheld {
 
   /** The numbers of their subjects, so that a count needs no index entries. */
   private Map<Long, Integer> sequences = Map.of();
+
+  private boolean isInEffect;
+
+  /** Begins or ends to withhold them; true if that changes what consumers see. */
+  boolean putInEffect(boolean wanted) {
+    boolean changes = wanted != isInEffect && !sequences.isEmpty();
+    isInEffect = wanted;
+    return changes;
+  }
 
   void add(long sequence, int subject) {
     if (sequences.isEmpty()) {
@@ -19,16 +31,20 @@ final class Withheld {
   }
 
   boolean contains(long sequence) {
+    return isInEffect && isSchedule(sequence);
+  }
+
+  boolean isSchedule(long sequence) {
     return !sequences.isEmpty() && sequences.containsKey(sequence);
   }
 
   /** Forgets a message that is gone; false if it was not withheld. */
   boolean remove(long sequence) {
-    boolean wasWithheld = !sequences.isEmpty() && sequences.remove(sequence) != null;
-    if (wasWithheld && sequences.isEmpty()) {
+    boolean wasSchedule = !sequences.isEmpty() && sequences.remove(sequence) != null;
+    if (wasSchedule && sequences.isEmpty()) {
       clear();
     }
-    return wasWithheld;
+    return wasSchedule && isInEffect;
   }
 
   void clear() {
@@ -37,6 +53,9 @@ final class Withheld {
 
   /** Counts the chosen ones from a sequence on. */
   long count(long from, Choice choice) {
+    if (!isInEffect) {
+      return 0;
+    }
     long count = 0;
     for (Map.Entry<Long, Integer> each : sequences.entrySet()) {
       count += each.getKey() >= from && choice.chooses(each.getValue()) ? 1 : 0;
@@ -46,6 +65,8 @@ final class Withheld {
 
   /** Those of some messages that are not withheld. */
   long[] without(long[] all) {
-    return sequences.isEmpty() ? all : LongStream.of(all).filter(each -> !contains(each)).toArray();
+    return !isInEffect || sequences.isEmpty()
+        ? all
+        : LongStream.of(all).filter(each -> !contains(each)).toArray();
   }
 }

@@ -3,7 +3,9 @@ package io.natrium.jetstream.shard;
 import io.natrium.jetstream.config.StreamConfig;
 import io.natrium.jetstream.messages.SourceInfo;
 import io.natrium.jetstream.stream.CopyingStream;
+import io.natrium.jetstream.stream.SourcePosition;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 /**
@@ -37,6 +39,11 @@ public interface ShardSources {
   /** The names of the sources that an update adds with a start sequence or time. */
   default Set<String> addedWithStart(StreamConfig former, StreamConfig changed) {
     return Set.of();
+  }
+
+  /** The positions to store with an update, so that an edited source copies nothing twice. */
+  default Map<String, SourcePosition> positionsAfter(CopyingStream stream, StreamConfig changed) {
+    return Map.of();
   }
 
   /** A stream is gone. */

@@ -7,7 +7,6 @@ import io.natrium.jetstream.config.ConsumerConfig;
 import io.natrium.jetstream.config.ConsumerConfigJson;
 import io.natrium.jetstream.config.DeliverPolicy;
 import io.natrium.jetstream.config.StreamSource;
-import io.natrium.jetstream.config.SubjectTransform;
 import io.natrium.jetstream.stream.CopyingStream;
 import io.natrium.jetstream.stream.SourcePosition;
 import io.natrium.spi.json.JsonOut;
@@ -90,12 +89,8 @@ record ConsumerRequest(CopyingStream copying, Origin origin, String domain) {
             .inactiveThreshold(INACTIVE)
             .metadata(metadata());
     start(position, config);
-    List<String> filters =
-        origin.source().subjectTransforms().stream()
-            .map(SubjectTransform::src)
-            .map(filter -> filter.isEmpty() ? ">" : filter)
-            .toList();
-    if (filters.isEmpty()) {
+    List<String> filters = origin.eachFilter();
+    if (origin.source().subjectTransforms().isEmpty()) {
       config.filterSubject(origin.source().filterSubject());
     } else if (filters.size() == 1) {
       config.filterSubject(filters.get(0));

@@ -1,6 +1,7 @@
 package io.natrium.jetstream.source;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
+import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.natrium.jetstream.config.ApiError;
 import io.natrium.jetstream.config.ErrorCode;
@@ -11,6 +12,8 @@ import io.natrium.jetstream.stream.SourcePosition;
 import io.natrium.spi.session.HeaderBlock;
 import io.natrium.spi.session.Message;
 import java.util.Arrays;
+import java.util.List;
+import java.util.function.UnaryOperator;
 
 /**
  * Stores what the consumer of an origin delivers, and knows how far that is. Owner: the shard's
@@ -41,6 +44,10 @@ final class Copier {
   private final FlowAnswers answers;
   private final Delivery delivery = new Delivery();
   private final Copy copy;
+  private final UnaryOperator<Message> renaming = this::renamed;
+
+  /** What the source has copied before it was edited. */
+  private final List<SourceEdits.Range> copiedBefore;
 
   /** The last message that was copied, in effect or not. */
   private long copied;
@@ -70,6 +77,7 @@ final class Copier {
     this.origin = origin;
     copy = new Copy(copying.buffers().copied);
     answers = new FlowAnswers(copying);
+    copiedBefore = origin.isMirror() ? List.of() : new SourceEdits(copying).of(origin);
     resume();
   }
 
@@ -83,6 +91,10 @@ final class Copier {
   /** Last message of the origin that was copied. */
   long sequence() {
     return copied;
+  }
+
+  SourcePosition position() {
+    return new SourcePosition(copied, copiedFrom);
   }
 
   long lag() {
@@ -104,7 +116,7 @@ final class Copier {
 
   /** Behind which message the next consumer is to begin. */
   SourcePosition begin() {
-    return isProving ? new SourcePosition(copied - 1, "") : new SourcePosition(copied, copiedFrom);
+    return isProving ? new SourcePosition(copied - 1, "") : position();
   }
 
   /**
@@ -180,7 +192,7 @@ final class Copier {
       return Outcome.MISSED; // also if the consumer was reset, or created anew
     }
     Outcome outcome = isProving ? prove() : Outcome.FINE;
-    if (outcome == Outcome.FINE && sequence > copied) {
+    if (outcome == Outcome.FINE && sequence > copied && !wasCopied(message, sequence)) {
       outcome = store(message, sequence, now);
     }
     if (outcome == Outcome.FINE) {
@@ -190,6 +202,15 @@ final class Copier {
       behind(delivery.pending());
     }
     return outcome;
+  }
+
+  private boolean wasCopied(Message message, long sequence) {
+    for (int i = 0; i < copiedBefore.size(); i++) {
+      if (copiedBefore.get(i).has(message, sequence, delivery.time(), identity)) {
+        return true;
+      }
+    }
+    return false;
   }
 
   private Outcome prove() {
@@ -206,8 +227,9 @@ final class Copier {
     byte[] subject = origin.transform(message, copying.buffers().transforms);
     Copied result =
         origin.isMirror()
-            ? copying.mirror(copy.mirrored(message, subject), sequence, delivery.time(), now)
-            : copying.source(copy.sourced(message, subject, sequence), now);
+            ? copying.mirror(
+                copy.mirrored(message, subject), renaming, sequence, delivery.time(), now)
+            : copying.source(copy.sourced(message, subject, sequence), renaming, now);
 
     refusal = result == Copied.REFUSED ? copying.refusal() : null;
     return switch (result) {
@@ -215,6 +237,13 @@ final class Copier {
       case WAIT -> Outcome.WAIT;
       case REFUSED -> Outcome.REFUSED;
     };
+  }
+
+  private Message renamed(Message named) {
+    byte[] subject = origin.transform(named, copying.buffers().transforms);
+    return subject == null
+        ? named
+        : Message.of(new String(subject, UTF_8), null, null, new byte[0]);
   }
 
   private static boolean isControl(Message message) {

@@ -6,6 +6,7 @@ import io.natrium.jetstream.messages.SourceInfo;
 import io.natrium.jetstream.shard.Shard;
 import io.natrium.jetstream.shard.ShardSources;
 import io.natrium.jetstream.stream.CopyingStream;
+import io.natrium.jetstream.stream.SourcePosition;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -100,6 +101,19 @@ public final class HostedSources implements ShardSources {
     }
     former.sources().forEach(source -> names.remove(Origin.of(source, false).name()));
     return names;
+  }
+
+  @Override
+  public Map<String, SourcePosition> positionsAfter(CopyingStream stream, StreamConfig changed) {
+    return new SourceEdits(stream).positions(changed, origin -> reached(stream, origin));
+  }
+
+  private SourcePosition reached(CopyingStream stream, Origin origin) {
+    return streams.getOrDefault(stream, List.of()).stream()
+        .filter(each -> each.origin().name().equals(origin.name()))
+        .map(OriginConsumer::position)
+        .findAny()
+        .orElseGet(() -> stream.position(origin.name()));
   }
 
   @Override

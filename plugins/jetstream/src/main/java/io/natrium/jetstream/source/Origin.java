@@ -69,6 +69,13 @@ record Origin(
     return filter.isEmpty() ? ">" : filter;
   }
 
+  /** The subjects that are taken. */
+  List<String> eachFilter() {
+    return source.subjectTransforms().isEmpty()
+        ? List.of(all(source.filterSubject()))
+        : source.subjectTransforms().stream().map(change -> all(change.src())).toList();
+  }
+
   /** What tells it from the other sources of the stream. */
   String name() {
     return stream + ' ' + filters + ' ' + destinations;

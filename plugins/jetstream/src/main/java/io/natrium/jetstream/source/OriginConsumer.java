@@ -12,6 +12,7 @@ import io.natrium.jetstream.messages.SourceInfo;
 import io.natrium.jetstream.shard.Parking;
 import io.natrium.jetstream.shard.Shard;
 import io.natrium.jetstream.stream.CopyingStream;
+import io.natrium.jetstream.stream.SourcePosition;
 import io.natrium.spi.json.JsonException;
 import io.natrium.spi.json.JsonObject;
 import io.natrium.spi.session.HeaderBlock;
@@ -184,6 +185,11 @@ final class OriginConsumer {
 
   Origin origin() {
     return origin;
+  }
+
+  /** The last message that was copied, in effect or not. */
+  SourcePosition position() {
+    return copier.position();
   }
 
   /** When {@link #run} is to be called. */

@@ -1,6 +1,7 @@
 package io.natrium.jetstream.stream;
 
 import io.natrium.jetstream.config.Discard;
+import io.natrium.jetstream.config.Retention;
 import io.natrium.jetstream.config.Standby;
 import io.natrium.jetstream.config.StoredConfig;
 import io.natrium.jetstream.config.StreamConfig;
@@ -77,21 +78,36 @@ public final class AppliedState {
     account = state.account();
     created = state.created();
     ids = storedIds.window();
-    config = state.config();
-    storedConfig = state.stored();
-    republisher = Republisher.of(config);
     checkpoint = state;
     lastId = state.lastId();
     messages.erased(state.erased());
-    takeLimits();
-    schedules.read(state.schedules());
     sources.read(state.sources());
+    derive(state);
+    schedules.read(state, hasCopied());
   }
 
-  private void takeLimits() {
+  /**
+   * Takes a configuration, for a recovery and for an update alike. What is known of messages is
+   * gathered whatever the configuration says, and only here is it switched on or off. So a stream
+   * does the same after an update as after a restart.
+   */
+  private void derive(StreamState state) {
+    storedConfig = state.stored();
+    configJson = null;
+    config = state.config();
+    republisher = Republisher.of(config);
     isStandby = config.isStandby();
     maxPerSubject = Standby.maxPerSubject(config);
     messages.subjects().maxPerSubject(maxPerSubject);
+    // A stream that keeps messages only for its consumers would lose a schedule before it is due.
+    messages.withholdSchedules(
+        config.allowMsgSchedules() && config.retention() != Retention.LIMITS);
+    expiry.configure(config);
+    schedules.configure(config);
+  }
+
+  private boolean hasCopied() {
+    return config.mirror().isPresent() || !config.sources().isEmpty() || sources.hasOrigins();
   }
 
   SourcePositions sources() {
@@ -119,8 +135,8 @@ public final class AppliedState {
     Message message = stored.message();
     if (message.headerLength() > 0) {
       expiry.noteLife(stored, headers.read(message));
-      if (schedules.withholds(headers)) {
-        messages.withhold(stored);
+      if (headers.has(PublishHeader.SCHEDULE)) {
+        messages.noteSchedule(stored);
       }
       schedules.add(stored, headers);
     }
@@ -165,21 +181,20 @@ public final class AppliedState {
     }
     long last = subjects.last(subject);
     last = messages.deferred().covers(last, subject) ? 0 : last;
-    boolean isWithheld = message.headerLength() > 0 && schedules.withholds(headers.read(message));
-    if (isWithheld) {
-      messages.withhold(stored);
+    boolean hasHeaders = message.headerLength() > 0;
+    if (hasHeaders && headers.read(message).has(PublishHeader.SCHEDULE)) {
+      messages.noteSchedule(stored);
     }
+    boolean isWithheld = messages.isWithheld(stored.sequence());
     // A rollup removes the schedule instead.
-    if (config.allowMsgSchedules()
-        && (message.headerLength() == 0
-            || (ScheduleEnds.isEnd(headers) && !headers.has(PublishHeader.ROLLUP)))) {
+    if (!hasHeaders || (ScheduleEnds.isEnd(headers) && !rollsUp())) {
       schedules.end(last);
     }
     messages.add(stored, position, subject);
     if (republisher != null && outbox != null && !isReplaying) {
       republisher.publish(stored, last, outbox, buffers);
     }
-    if (message.headerLength() > 0) {
+    if (hasHeaders) {
       applyHeaders(stored, subject, isReplaying);
     } else if (lastId.length > 0) {
       lastId = new byte[0];
@@ -214,10 +229,7 @@ public final class AppliedState {
       sources.note(headers.bytes(), headers.offset(source), headers.length(source));
     }
     expiry.noteLife(stored, headers);
-    if (headers.has(PublishHeader.ROLLUP)
-        && config.allowRollupHdrs()
-        && !config.denyPurge()
-        && !isStandby) {
+    if (rollsUp()) {
       if (headers.rollsUpSubject()) {
         messages.rollUp(stored.message(), subject);
       } else {
@@ -225,9 +237,16 @@ public final class AppliedState {
       }
     }
     schedules.add(stored, headers);
-    if (config.allowMsgSchedules() && headers.has(PublishHeader.SCHEDULE_NEXT)) {
+    if (headers.has(PublishHeader.SCHEDULE_NEXT)) {
       schedules.follow(headers);
     }
+  }
+
+  private boolean rollsUp() {
+    return headers.has(PublishHeader.ROLLUP)
+        && config.allowRollupHdrs()
+        && !config.denyPurge()
+        && !isStandby;
   }
 
   long remove(Record stored, boolean isReplaying) {
@@ -259,13 +278,7 @@ public final class AppliedState {
   void configure(StreamState state) {
     boolean isTighter = state.config().maxMsgsPerSubject() != config.maxMsgsPerSubject();
     sources.read(state.sources());
-    storedConfig = state.stored();
-    configJson = null;
-    config = state.config();
-    republisher = Republisher.of(config);
-    takeLimits();
-    expiry.configure(config);
-    schedules.configure(config);
+    derive(state);
     if (isTighter && config.maxMsgsPerSubject() > 0 && !isStandby) {
       messages.keepOfEach(config.maxMsgsPerSubject());
     }
@@ -330,7 +343,7 @@ public final class AppliedState {
     messages.timeline().addStepsBack(state.stepsBack());
     lastId = state.lastId();
     sources.read(state.sources());
-    schedules.read(state.schedules());
+    schedules.read(state, hasCopied());
   }
 
   /** A message has moved within the log. */

@@ -13,8 +13,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Reads the messages that a stream has now, once and slowly. Chunks that releases before 0.5.0 have
- * sealed do not have the expiry of MQTT messages in their index. Owner: the shard.
+ * Reads a range of messages once and slowly, to learn what an earlier release has not noted of
+ * them. Owner: the shard.
  */
 @NullMarked
 final class BacklogScan {
@@ -33,18 +33,23 @@ final class BacklogScan {
   /** The work since the last pause. */
   private long steps;
 
-  BacklogScan(StoredMessages messages, Runnable wake, Consumer<Record> listener) {
+  BacklogScan(
+      StoredMessages messages, long first, long last, Runnable wake, Consumer<Record> listener) {
     this.messages = messages;
     this.listener = listener;
     all = messages.filter(List.of());
     waiter = Waiter.retrying(wake);
-    cursor.at(Math.max(1, messages.firstSequence()));
-    last = messages.lastSequence();
+    cursor.at(Math.max(1, first));
+    this.last = last;
+  }
+
+  boolean isDone() {
+    return cursor.sequence > last;
   }
 
   /** When it goes on, unless it wakes its owner. */
   long due() {
-    return cursor.sequence > last || waiter.isWaiting() ? Stream.NEVER : due;
+    return isDone() || waiter.isWaiting() ? Stream.NEVER : due;
   }
 
   void run(Record into, long now) {

@@ -4,19 +4,25 @@ import io.natrium.jetstream.cold.ArchiveStatus;
 import io.natrium.jetstream.config.ApiError;
 import io.natrium.jetstream.config.StreamConfig;
 import io.natrium.jetstream.index.Lookup;
+import io.natrium.jetstream.index.SubjectIndex;
 import io.natrium.jetstream.ingest.Answer;
 import io.natrium.jetstream.ingest.Ingest;
 import io.natrium.jetstream.ingest.PublishCheck;
+import io.natrium.jetstream.ingest.PublishHeader;
 import io.natrium.jetstream.ingest.PublishHeaders;
 import io.natrium.jetstream.ingest.Publishing;
 import io.natrium.jetstream.ingest.Publishing.Outcome;
+import io.natrium.jetstream.ingest.ScheduleCheck;
 import io.natrium.jetstream.ingest.ShardBuffers;
 import io.natrium.jetstream.ingest.Stall;
 import io.natrium.jetstream.messages.Removal;
+import io.natrium.jetstream.messages.StreamMessages;
 import io.natrium.shared.log.Record;
 import io.natrium.shared.log.RecordLog;
 import io.natrium.spi.session.Message;
+import io.natrium.spi.subject.Subjects;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 
 /** Stores what a stream copies from others. Owner: the shard. */
 public final class Copying implements CopyingStream {
@@ -92,7 +98,8 @@ public final class Copying implements CopyingStream {
   }
 
   @Override
-  public Copied mirror(Message message, long sequence, long time, long now) {
+  public Copied mirror(
+      Message message, UnaryOperator<Message> renaming, long sequence, long time, long now) {
     if (isClosed()) {
       return turnAway();
     }
@@ -104,6 +111,9 @@ public final class Copying implements CopyingStream {
       return result(Outcome.WAIT);
     }
     Outcome outcome = publishing.check().checkCopy(copy, headers, now, answer);
+    if (outcome == Outcome.STORE && !removeEndedSchedule(renaming, now)) {
+      return result(Outcome.WAIT);
+    }
     if (outcome == Outcome.STORE) {
       // What is skipped is in the log before the message, and only with it.
       if (sequence > next()) {
@@ -161,7 +171,7 @@ public final class Copying implements CopyingStream {
   }
 
   @Override
-  public Copied source(Message message, long now) {
+  public Copied source(Message message, UnaryOperator<Message> renaming, long now) {
     if (isClosed()) {
       return turnAway();
     }
@@ -175,11 +185,48 @@ public final class Copying implements CopyingStream {
       return result(Outcome.WAIT);
     }
     Outcome outcome = check.checkSourced(copy, headers, now, answer);
+    if (outcome == Outcome.STORE && !removeEndedSchedule(renaming, now)) {
+      return result(Outcome.WAIT);
+    }
     if (outcome == Outcome.STORE) {
       publishing.number(check.passed(), headers, now, record);
       log.add(record);
     }
     return result(outcome);
+  }
+
+  /**
+   * Removes the schedule that the copy in {@link #headers} ends, as its origin has. That takes a
+   * record of its own, because replicas of earlier releases would keep the schedule. False if the
+   * schedule may be in flight.
+   */
+  private boolean removeEndedSchedule(UnaryOperator<Message> renaming, long now) {
+    StreamConfig config = config();
+    if (!headers.has(PublishHeader.SCHEDULE_NEXT)
+        || !headers.text(PublishHeader.SCHEDULE_NEXT).equals(ScheduleCheck.PURGE)
+        || config.isBeingFilled()
+        || config.denyPurge()) {
+      return true;
+    }
+    String scheduler = headers.text(PublishHeader.SCHEDULER);
+    if (!Subjects.isValidLiteral(scheduler)) {
+      return true;
+    }
+    byte[] name = ingest.subjectOf(renaming.apply(Message.of(scheduler, null, null, new byte[0])));
+    StreamMessages messages = stream.messages();
+    SubjectIndex subjects = messages.subjects();
+    int subject = subjects.find(name, 0, name.length);
+    if (subject == SubjectIndex.NONE) {
+      return true;
+    }
+    if (subjects.flights(subject) > 0) {
+      return false;
+    }
+    long last = subjects.last(subject);
+    if (messages.isSchedule(last)) {
+      stream.changes().remove(new long[] {last}, 0, now);
+    }
+    return true;
   }
 
   private boolean isClosed() {

@@ -11,9 +11,9 @@ import io.natrium.jetstream.index.MessageIndex.Entry;
 import io.natrium.jetstream.index.SubjectIndex;
 import io.natrium.jetstream.index.Waiter;
 import io.natrium.jetstream.ingest.Answer;
+import io.natrium.jetstream.ingest.Ingest;
 import io.natrium.jetstream.ingest.MqttHeaders;
 import io.natrium.jetstream.ingest.PublishHeaders;
-import io.natrium.jetstream.ingest.Publishing;
 import io.natrium.jetstream.ingest.Publishing.Outcome;
 import io.natrium.jetstream.messages.Era;
 import io.natrium.jetstream.messages.ReadResult;
@@ -59,7 +59,7 @@ public final class Expiry {
   private final long number;
   private final RecordLog log;
   private final StreamMessages messages;
-  private final Publishing publishing;
+  private final Ingest ingest;
   private final Timeline timeline;
   private final DuplicateWindow ids;
   private final Expiries expiries = new Expiries();
@@ -113,14 +113,14 @@ public final class Expiry {
       StreamConfig config,
       RecordLog log,
       StreamMessages messages,
-      Publishing publishing,
+      Ingest ingest,
       DuplicateWindow ids) {
     this.number = number;
     take(config);
     this.log = log;
     this.messages = messages;
     timeline = messages.timeline();
-    this.publishing = publishing;
+    this.ingest = ingest;
     this.ids = ids;
     waiter = Waiter.retrying(this::wake);
   }
@@ -194,11 +194,16 @@ public final class Expiry {
     return ids.count() == 0 ? NEVER : Math.max(now + MILLISECOND, ids.oldest() + 2 * window);
   }
 
+  /** Chunks that releases before 0.5.0 have sealed lack the expiry of MQTT messages. */
   private void scanBacklog(long now) {
     if (scan == null) {
       scan =
           new BacklogScan(
-              messages.queries(), this::wake, each -> noteLife(each, headers.read(each.message())));
+              messages.queries(),
+              messages.firstSequence(),
+              messages.lastSequence(),
+              this::wake,
+              each -> noteLife(each, headers.read(each.message())));
     }
     scan.run(record, now);
     headers.release();
@@ -255,7 +260,9 @@ public final class Expiry {
   }
 
   private boolean hasTtl() {
-    return config.allowMsgTtl() || isOfMqtt;
+    // A sealed stream takes no marker, so watchers would never learn that a key has expired.
+    boolean cannotMark = config.sealed() && !config.subjectDeleteMarkerTtl().isZero();
+    return (config.allowMsgTtl() && !cannotMark) || isOfMqtt;
   }
 
   private boolean expireByAge(long now, Set<Long> byTtl, LongStream.Builder expired) {
@@ -313,7 +320,7 @@ public final class Expiry {
   /**
    * Stores a marker behind the last message of a subject, if the stream wants one.
    *
-   * @return false if the message has to stay, because it cannot be read at the moment
+   * @return false if the message has to stay, because it cannot be read or marked at the moment
    */
   private boolean leave(long sequence, int subject, long now) {
     SubjectIndex subjects = messages.subjects();
@@ -338,11 +345,7 @@ public final class Expiry {
             + GoDuration.format(config.subjectDeleteMarkerTtl())
             + "\r\nNats-Rollup: sub\r\n\r\n";
     Message marker = Message.of(name, null, block.getBytes(UTF_8), new byte[0]);
-    headers.read(marker);
-    if (publishing.decide(marker, headers, now, record, new Answer()) == Outcome.STORE) {
-      log.add(record);
-    }
-    return true;
+    return ingest.publishOwn(marker, Ingest.Own.MARKER, now, new Answer()) == Outcome.STORE;
   }
 
   private long dueByTtl() {

@@ -3,7 +3,6 @@ package io.natrium.jetstream.stream;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.natrium.jetstream.config.Retention;
 import io.natrium.jetstream.config.StreamConfig;
 import io.natrium.jetstream.index.Cursor;
 import io.natrium.jetstream.index.Lookup;
@@ -12,9 +11,9 @@ import io.natrium.jetstream.index.ReadQueue;
 import io.natrium.jetstream.index.SubjectIndex;
 import io.natrium.jetstream.index.Waiter;
 import io.natrium.jetstream.ingest.Answer;
+import io.natrium.jetstream.ingest.Ingest;
 import io.natrium.jetstream.ingest.PublishHeader;
 import io.natrium.jetstream.ingest.PublishHeaders;
-import io.natrium.jetstream.ingest.Publishing;
 import io.natrium.jetstream.ingest.Publishing.Outcome;
 import io.natrium.jetstream.ingest.ScheduleCheck;
 import io.natrium.jetstream.ingest.ScheduleEnds;
@@ -28,7 +27,6 @@ import io.natrium.jetstream.time.WallClock;
 import io.natrium.jetstream.work.WorkMeter;
 import io.natrium.shared.log.Packed;
 import io.natrium.shared.log.Record;
-import io.natrium.shared.log.RecordLog;
 import io.natrium.spi.session.Message;
 import io.natrium.spi.session.SenderHeaders;
 import java.time.DateTimeException;
@@ -44,8 +42,9 @@ import java.util.Set;
 
 /**
  * The messages of a stream that have a schedule: when it is due, a copy is stored on the subject
- * that they name. The copy says what becomes of the schedule, so both happen or none. Owner: the
- * shard.
+ * that they name. The copy says what becomes of the schedule, so both happen or none. A mirror or
+ * source follows the schedules that it copies, and fires them once an update allows that. Owner:
+ * the shard.
  */
 final class Schedules {
 
@@ -59,6 +58,9 @@ final class Schedules {
   private static final long UNREVIEWED = Long.MIN_VALUE;
   private static final int READS_AT_ONCE = 4096;
 
+  /** In a checkpoint, the entry of {@link #unfollowed}. No message has this sequence. */
+  private static final long UNFOLLOWED = 0;
+
   private enum Standing {
     ACTIVE,
     ENDED,
@@ -66,13 +68,11 @@ final class Schedules {
     UNKNOWN
   }
 
-  private final RecordLog log;
   private final StreamMessages messages;
-  private final Publishing publishing;
+  private final Ingest ingest;
   private final Expiry expiry;
   private final ShardTime clock;
   private final Waiter waiter;
-  private final Record record = new Record();
   private final Record found = new Record();
   private final Entry entry = new Entry();
   private final PublishHeaders headers = new PublishHeaders();
@@ -100,38 +100,35 @@ final class Schedules {
   /** The offset of the clock with which the dates were last compared. */
   private long reviewed = UNREVIEWED;
 
+  /**
+   * Up to this sequence, a release before 0.7.0 has copied messages from another stream without
+   * noting which schedules they end; 0 if none has.
+   */
+  private long unfollowed;
+
+  /** Null unless those are being read. */
+  private BacklogScan scan;
+
   private StreamConfig config;
 
   Schedules(
       StreamConfig config,
-      RecordLog log,
       StreamMessages messages,
-      Publishing publishing,
+      ScheduleEnds ends,
+      Ingest ingest,
       Expiry expiry) {
     this.config = config;
-    this.log = log;
     this.messages = messages;
-    this.publishing = publishing;
+    this.ingest = ingest;
     this.expiry = expiry;
     clock = messages.timeline().clock();
     waiter = Waiter.retrying(expiry::wake);
-    publishing.check().scheduleEnds().schedules(subject -> isRunning(scheduleOn(subject)));
-  }
-
-  /**
-   * Whether consumers are kept from a message. In a stream that keeps messages for its consumers
-   * only, one with a schedule would be gone before it is due.
-   */
-  boolean withholds(PublishHeaders of) {
-    return config.retention() != Retention.LIMITS
-        && config.allowMsgSchedules()
-        && of.has(PublishHeader.SCHEDULE);
+    ends.schedules(subject -> isRunning(scheduleOn(subject)));
   }
 
   /** Takes a message that is in the stream. */
   void add(Record stored, PublishHeaders of) {
-    Optional<Schedule> schedule =
-        config.allowMsgSchedules() ? ScheduleCheck.schedule(of) : Optional.empty();
+    Optional<Schedule> schedule = ScheduleCheck.schedule(of);
     if (schedule.isPresent()) {
       long sequence = stored.sequence();
       if (schedule.get().repeats()) {
@@ -181,9 +178,11 @@ final class Schedules {
 
   private void set(long sequence, long date) {
     due.put(sequence, date);
-    queue.add(sequence, date);
-    expiry.want(clock.timeOf(date));
-    queue.tidy(messages);
+    if (config.allowMsgSchedules()) {
+      queue.add(sequence, date);
+      expiry.want(clock.timeOf(date));
+      queue.tidy(messages);
+    }
     if (due.size() > 1_000 + 2 * messages.count()) {
       due.keySet().removeIf(each -> !messages.queries().mayContain(each));
       repeated.keySet().retainAll(due.keySet());
@@ -196,34 +195,68 @@ final class Schedules {
 
   /** Takes what a message that has just been stored says of the schedule that it comes from. */
   void follow(PublishHeaders of) {
-    byte[] scheduler = of.text(PublishHeader.SCHEDULER).getBytes(UTF_8);
-    int subject = messages.subjects().find(scheduler, 0, scheduler.length);
+    int subject = scheduler(of);
     if (subject == SubjectIndex.NONE) {
       return;
     }
     String next = of.text(PublishHeader.SCHEDULE_NEXT);
-    if (next.equals(ScheduleCheck.PURGE)) {
+    if (next.equals(ScheduleCheck.PURGE) && config.allowMsgSchedules()) {
       firing.remove(scheduleOn(subject));
       messages.keep(subject, 0);
-      return;
-    }
-    if (messages.deferred().covers(messages.subjects().first(subject), subject)) {
+    } else if (messages.deferred().covers(messages.subjects().first(subject), subject)) {
       messages.deferred().finish();
       follow(of);
-      return;
+    } else {
+      follow(scheduleOn(subject), next, Long.MIN_VALUE);
     }
-    long sequence = scheduleOn(subject);
-    if (due.containsKey(sequence)) {
+  }
+
+  private int scheduler(PublishHeaders of) {
+    byte[] scheduler = of.text(PublishHeader.SCHEDULER).getBytes(UTF_8);
+    return messages.subjects().find(scheduler, 0, scheduler.length);
+  }
+
+  /** Ends a schedule, or moves it to its next date if that is not before the earliest one. */
+  private void follow(long sequence, String next, long earliest) {
+    if (next.equals(ScheduleCheck.PURGE)) {
+      end(sequence);
+    } else if (isRunning(sequence)) {
       // The header of a copied or restored message has passed no check.
-      time(next)
-          .ifPresent(
-              nanos -> {
-                repeated.put(sequence, nanos);
-                firing.remove(sequence);
-                planned.remove(sequence);
-                reviewIfAhead(messages.lastTime());
-                set(sequence, nanos);
-              });
+      long date = time(next).orElse(Long.MIN_VALUE);
+      if (date > earliest) {
+        repeated.put(sequence, date);
+        firing.remove(sequence);
+        planned.remove(sequence);
+        reviewIfAhead(messages.lastTime());
+        set(sequence, date);
+      }
+    }
+  }
+
+  /** Reads on in what an earlier release has copied; false once it is known what has ended. */
+  private boolean isCatchingUp(long now) {
+    if (unfollowed == 0) {
+      return false;
+    }
+    if (scan == null) {
+      long first = due.keySet().stream().min(Long::compare).orElse(unfollowed + 1);
+      scan = new BacklogScan(messages.queries(), first, unfollowed, expiry::wake, this::followLate);
+    }
+    scan.run(found, now);
+    headers.release();
+    if (scan.isDone()) {
+      scan = null;
+      unfollowed = 0;
+    }
+    return scan != null;
+  }
+
+  private void followLate(Record copy) {
+    boolean isOfSchedule = headers.read(copy.message()).has(PublishHeader.SCHEDULE_NEXT);
+    int subject = isOfSchedule ? scheduler(headers) : SubjectIndex.NONE;
+    long sequence = subject == SubjectIndex.NONE ? 0 : scheduleOn(subject);
+    if (isRunning(sequence) && sequence < copy.sequence()) {
+      follow(sequence, headers.text(PublishHeader.SCHEDULE_NEXT), due.get(sequence));
     }
   }
 
@@ -257,6 +290,12 @@ final class Schedules {
 
   /** Adds records of what is due; gives the time at which to look again. */
   long fire(long now) {
+    if (!config.allowMsgSchedules()) {
+      return Stream.NEVER;
+    }
+    if (isCatchingUp(now)) {
+      return scan.due();
+    }
     long date = clock.date();
     if (reviewed != clock.offset()) {
       review(date);
@@ -296,8 +335,6 @@ final class Schedules {
       }
     }
     headers.release();
-    record.release();
-    publishing.check().release();
     return waiter.isWaiting() ? Stream.NEVER : Math.max(now + 1, clock.timeOf(queue.due()));
   }
 
@@ -360,13 +397,15 @@ final class Schedules {
       return;
     }
     messages.queries().readers().meter().spend(WorkMeter.sending(1, copy.payloadLength()));
-    Outcome outcome = publishing.accept(copy, headers.read(copy), now, record, new Answer());
-    if (outcome == Outcome.STORE) {
-      log.add(record);
+    Answer answer = new Answer();
+    if (ingest.publishOwn(copy, Ingest.Own.SCHEDULED, now, answer) == Outcome.STORE) {
       firing.add(sequence);
-    } else {
-      move(sequence, Math.max(next, clock.date() + SECOND));
+      return;
     }
+    if (next > 0 && answer.error() != null) {
+      ingest.drops().dropped(1, answer.error().description()); // a single one is tried again
+    }
+    move(sequence, Math.max(next, clock.date() + SECOND));
   }
 
   /**
@@ -409,17 +448,20 @@ final class Schedules {
   }
 
   void configure(StreamConfig changed) {
-    if (config.allowMsgSchedules() && !changed.allowMsgSchedules()) {
-      clear(); // an orphan that is adopted under another name
-    }
+    boolean isSwitched = changed.allowMsgSchedules() != config.allowMsgSchedules();
     config = changed;
+    if (isSwitched) {
+      rejected();
+    }
   }
 
   /** Nothing that is in flight was stored, so what was due is due again. */
   void rejected() {
     firing.clear();
     queue.clear();
-    due.forEach(queue::add);
+    if (config.allowMsgSchedules()) {
+      due.forEach(queue::add);
+    }
   }
 
   /** Empties the queue on a follower, where nothing fires. A new leader fills it again. */
@@ -436,6 +478,8 @@ final class Schedules {
     checked = new HashMap<>();
     repeating = new HashMap<>();
     planned = new HashMap<>();
+    unfollowed = 0;
+    scan = null;
   }
 
   /** Bytes of heap for the schedules, with the set that keeps them from consumers. */
@@ -449,6 +493,10 @@ final class Schedules {
   /** Writes what {@link #read} needs. */
   byte[] state() {
     Packed packed = new Packed();
+    if (!due.isEmpty()) {
+      packed.put(UNFOLLOWED);
+      packed.put(unfollowed);
+    }
     repeated.forEach(
         (sequence, time) -> {
           packed.put(sequence);
@@ -457,14 +505,24 @@ final class Schedules {
     return Arrays.copyOf(packed.bytes(), packed.position());
   }
 
-  /** Takes what was true at a checkpoint. The messages follow. */
-  void read(byte[] state) {
+  /**
+   * Takes what was true at a checkpoint. The messages follow.
+   *
+   * @param hasCopied whether the stream may have messages from a mirror or source
+   */
+  void read(StreamState state, boolean hasCopied) {
     reviewed = UNREVIEWED;
     planned.clear();
-    Packed packed = new Packed(state, 0, state.length);
+    unfollowed = hasCopied && state.messages() > 0 ? state.last() : 0;
+    scan = null;
+    Packed packed = new Packed(state.schedules(), 0, state.schedules().length);
     while (packed.hasMore()) {
       long sequence = packed.get();
       long time = packed.get();
+      if (sequence == UNFOLLOWED) {
+        unfollowed = time;
+        continue;
+      }
       repeated.put(sequence, time);
       due.replace(sequence, time);
     }

@@ -52,13 +52,26 @@ final class SourcePositions {
 
   /** Writes where a source is. */
   static byte[] of(String name, SourcePosition position) {
-    int blank = name.indexOf(' ');
+    return of(Map.of(name, position));
+  }
+
+  /** Writes where sources are, by their names. */
+  static byte[] of(Map<String, SourcePosition> positions) {
     Packed packed = new Packed();
-    packed.put(name.substring(0, blank).getBytes(UTF_8));
-    packed.put(name.substring(blank + 1).getBytes(UTF_8));
-    packed.put(position.identity().getBytes(UTF_8));
-    packed.put(position.sequence());
+    positions.forEach(
+        (name, position) -> {
+          int blank = name.indexOf(' ');
+          packed.put(name.substring(0, blank).getBytes(UTF_8));
+          packed.put(name.substring(blank + 1).getBytes(UTF_8));
+          packed.put(position.identity().getBytes(UTF_8));
+          packed.put(position.sequence());
+        });
     return Arrays.copyOf(packed.bytes(), packed.position());
+  }
+
+  /** Whether the stream has copied another one, at any time. */
+  boolean hasOrigins() {
+    return byName.size() > (byName.containsKey(CREATED) ? 1 : 0);
   }
 
   /** Where a source is. */

@@ -115,8 +115,8 @@ public final class Stream implements PublishTarget {
     changes = new StreamChanges(number, account, created, log, removals, publishing, lifecycle);
     ingest = new Ingest(this, log, publishing, batches, buffers);
 
-    expiry = new Expiry(number, config, log, messages, publishing, ids);
-    schedules = new Schedules(config, log, messages, publishing, expiry);
+    expiry = new Expiry(number, config, log, messages, ingest, ids);
+    schedules = new Schedules(config, messages, publishing.check().scheduleEnds(), ingest, expiry);
     applied =
         new AppliedState(number, state, messages, storedIds, expiry, schedules, removals, buffers);
     copying = new Copying(this, log, publishing, ingest, applied.sources());

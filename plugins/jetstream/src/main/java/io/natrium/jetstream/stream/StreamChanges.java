@@ -10,6 +10,7 @@ import io.natrium.jetstream.ingest.Removals;
 import io.natrium.shared.log.Record;
 import io.natrium.shared.log.RecordLog;
 import io.natrium.shared.log.RecordType;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -110,10 +111,16 @@ public final class StreamChanges {
 
   /** Adds a record of another configuration, whose result has the ticket. */
   public void update(StreamConfig changed, long ticket, long now) {
+    update(changed, Map.of(), ticket, now);
+  }
+
+  /** Adds such a record that also sets positions in other streams, by the names of the sources. */
+  public void update(
+      StreamConfig changed, Map<String, SourcePosition> positions, long ticket, long now) {
     removals.writeSettled(now);
     upcoming = changed;
     log.add(
-        StreamState.of(account, created, changed)
+        StreamState.of(account, created, changed, SourcePositions.of(positions))
             .write(record, number, ticket, now)
             .storeTwice(true));
   }

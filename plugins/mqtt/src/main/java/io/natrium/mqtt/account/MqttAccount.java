@@ -14,6 +14,7 @@ import io.natrium.mqtt.stream.LoopPublisher;
 import io.natrium.mqtt.stream.MqttStreams;
 import io.natrium.mqtt.stream.Requests;
 import io.natrium.mqtt.stream.StreamApi;
+import io.natrium.mqtt.stream.StreamException;
 import io.natrium.mqtt.time.Monotonic;
 import io.natrium.mqtt.will.WillHeap;
 import io.natrium.mqtt.will.Wills;
@@ -175,7 +176,7 @@ public final class MqttAccount {
                   LOG.debug(
                       "Found no MQTT sessions in account {}: {}",
                       Quoted.of(name),
-                      failure.getMessage());
+                      StreamException.reasonOf(failure));
                 }
               },
               thread);

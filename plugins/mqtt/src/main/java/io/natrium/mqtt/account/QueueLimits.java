@@ -100,7 +100,7 @@ final class QueueLimits {
         LOG.warn(
             "Unable to update the MQTT queue limits of account {}, will try again: {}",
             Quoted.of(account),
-            StreamException.causeOf(failure).getMessage());
+            StreamException.reasonOf(failure));
       }
     }
     return null;

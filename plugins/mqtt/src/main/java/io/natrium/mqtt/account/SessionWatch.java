@@ -123,7 +123,7 @@ final class SessionWatch {
       if (!StreamException.lacksStream(failure)) {
         LOG.warn(
             "Unable to read the MQTT sessions, so wills may be late: {}",
-            StreamException.causeOf(failure).getMessage());
+            StreamException.reasonOf(failure));
       }
       stop();
     }

@@ -118,7 +118,7 @@ final class Lookup {
         .thenApply(Optional::of)
         .exceptionally(
             failure -> {
-              errors.add(source + ": " + StreamException.causeOf(failure).getMessage());
+              errors.add(source + ": " + StreamException.reasonOf(failure));
               return Optional.empty();
             });
   }

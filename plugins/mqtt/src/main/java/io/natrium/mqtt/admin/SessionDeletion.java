@@ -87,8 +87,7 @@ final class SessionDeletion {
                 failure ->
                     error(
                         UNAVAILABLE,
-                        "the session may not be deleted: "
-                            + StreamException.causeOf(failure).getMessage()))
+                        "the session may not be deleted: " + StreamException.reasonOf(failure)))
             .thenAccept(
                 result -> {
                   room.release();

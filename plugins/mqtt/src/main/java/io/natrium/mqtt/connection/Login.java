@@ -542,7 +542,7 @@ final class Login implements Occupant {
             LOG.warn(
                 "{} - unable to store the end of the connection: {}",
                 connection.name(),
-                StreamException.causeOf(failure).getMessage());
+                StreamException.reasonOf(failure));
           }
           if (account != null) {
             account.identifiers().leave(id, this);

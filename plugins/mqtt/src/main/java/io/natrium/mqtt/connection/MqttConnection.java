@@ -339,7 +339,7 @@ public final class MqttConnection implements StreamHandler, PacketFramer.Packets
     } else if (cause instanceof PacketException refused) {
       refuse(refused);
     } else {
-      fail("unable to keep the MQTT session in JetStream: " + cause.getMessage());
+      fail("unable to keep the MQTT session in JetStream: " + StreamException.reasonOf(cause));
     }
   }
 

@@ -216,7 +216,7 @@ final class Group {
       warnedAt = reviewedAt;
       LOG.warn(
           "A JetStream limit holds up an MQTT shared subscription: {}",
-          StreamException.causeOf(failure).getMessage());
+          StreamException.reasonOf(failure));
     } else if (failure != null) {
       LOG.debug("Unable to review MQTT group {}, will try again: {}", name, failure.toString());
     }

@@ -4,6 +4,7 @@ import io.natrium.mqtt.message.Sparkplug;
 import io.natrium.mqtt.stream.LatestRun;
 import io.natrium.mqtt.stream.MqttStreams;
 import io.natrium.mqtt.stream.StreamApi;
+import io.natrium.mqtt.stream.StreamException;
 import io.natrium.mqtt.stream.StreamFeed;
 import io.natrium.mqtt.time.MessageAges;
 import io.natrium.mqtt.time.WallClock;
@@ -390,7 +391,7 @@ public final class RetainedMessages {
                       LOG.error(
                           "Unable to remove the retained message of \"{}\": {}",
                           subject,
-                          failure.getMessage());
+                          StreamException.reasonOf(failure));
                       return null;
                     });
           }

@@ -176,7 +176,7 @@ public final class SurvivingSessions implements MqttStreams.Survivors {
         "Unable to rebuild the consumer of MQTT client {} in account {}, which misses messages until it connects: {}",
         Quoted.of(clientId),
         Quoted.of(account),
-        Quoted.of(String.valueOf(StreamException.causeOf(failure).getMessage())));
+        Quoted.of(StreamException.reasonOf(failure)));
     return DONE;
   }
 }

@@ -147,12 +147,12 @@ public final class ApplicationStreams {
   }
 
   private void noteFailure(Object result, Throwable failure) {
-    if (failure != null) {
+    if (failure != null && !StreamException.isCancelled(failure)) {
       failedAt = Monotonic.nanos();
       failed = true;
       LOG.warn(
           "Unable to follow the streams for MQTT subscribers: {}",
-          StreamException.causeOf(failure).getMessage());
+          StreamException.reasonOf(failure));
     }
   }
 

@@ -255,7 +255,7 @@ public final class MqttStreams {
                 LOG.warn(
                     "nats-server leaf nodes cannot store QoS 2 publishes in {}: {}",
                     INCOMING,
-                    StreamException.causeOf(failure).getMessage());
+                    StreamException.reasonOf(failure));
               }
               return null;
             });

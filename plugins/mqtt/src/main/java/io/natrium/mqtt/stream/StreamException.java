@@ -4,6 +4,7 @@ import io.natrium.shared.jetstream.ApiError;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeoutException;
 
 /** JetStream refused a request. The error codes are those of nats-server. */
 public final class StreamException extends RuntimeException {
@@ -33,6 +34,18 @@ public final class StreamException extends RuntimeException {
   /** What a stage failed with, without the wrapper that dependent stages add. */
   public static Throwable causeOf(Throwable failure) {
     return failure instanceof CompletionException ? failure.getCause() : failure;
+  }
+
+  /** Says why a stage failed. A timeout and a cancellation have no message of their own. */
+  public static String reasonOf(Throwable failure) {
+    Throwable cause = causeOf(failure);
+    if (cause.getMessage() != null) {
+      return cause.getMessage();
+    }
+    if (cause instanceof TimeoutException) {
+      return "no answer in time";
+    }
+    return isCancelled(cause) ? "the plugin has stopped" : cause.toString();
   }
 
   /** Whether a request was sent, and the plugin stopped before the answer came. */

@@ -171,7 +171,7 @@ public final class Departure {
           "The {} of MQTT client {} is not stored: {}",
           what(),
           Quoted.of(session.clientId()),
-          cause.getMessage());
+          StreamException.reasonOf(cause));
       advance();
       wills.enqueue(this);
     } else if (wills.isClosed() || (urged && refusals > 1)) {
@@ -179,7 +179,7 @@ public final class Departure {
           "Unable to store the {} of MQTT client {}: {}",
           what(),
           Quoted.of(session.clientId()),
-          cause.getMessage());
+          StreamException.reasonOf(cause));
       end();
     } else {
       if (failures == 3) {

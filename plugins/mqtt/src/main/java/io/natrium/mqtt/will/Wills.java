@@ -162,7 +162,7 @@ public final class Wills {
                           LOG.error(
                               "The will of MQTT client {} is not stored: {}",
                               Quoted.of(session.clientId()),
-                              StreamException.causeOf(failure).getMessage());
+                              StreamException.reasonOf(failure));
                           return CompletableFuture.allOf();
                         }));
   }
@@ -234,7 +234,7 @@ public final class Wills {
           "Unable to store the {} of MQTT client {}, will try again: {}",
           what,
           Quoted.of(clientId),
-          cause.getMessage());
+          StreamException.reasonOf(cause));
     }
   }
 

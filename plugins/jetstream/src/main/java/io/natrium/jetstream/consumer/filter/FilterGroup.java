@@ -217,8 +217,9 @@ public final class FilterGroup {
     }
   }
 
-  /** Many messages are gone: consumers count anew when they need to. */
-  public void onPurged() {
+  /** Many messages up to the last one have changed: consumers search and count anew. */
+  public void onPurged(long last) {
+    follow(last);
     for (Upcoming each : counted) {
       each.place(-1);
     }

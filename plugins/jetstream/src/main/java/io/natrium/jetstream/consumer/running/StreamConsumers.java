@@ -313,7 +313,7 @@ public final class StreamConsumers implements StreamListener {
 
   @Override
   public void onPurged() {
-    index.groups().forEach(FilterGroup::onPurged);
+    index.groups().forEach(group -> group.onPurged(messages.lastSequence()));
     for (ScheduledConsumer each : consumers.values()) {
       each.consumer().onPurged(host.latest());
       host.log().onChanged(each, host.latest());

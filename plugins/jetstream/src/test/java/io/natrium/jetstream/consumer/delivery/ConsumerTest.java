@@ -296,7 +296,7 @@ class ConsumerTest {
     it.consumer(config -> config).publish("s.a", "1", "2", "3");
     it.fetch(1);
     it.stream.messages.clear();
-    it.consumer.upcoming().group().onPurged();
+    it.consumer.upcoming().group().onPurged(3);
     it.consumer.onPurged(it.now);
     assertEquals(0, ackPending());
     assertEquals("1/3", floor());
