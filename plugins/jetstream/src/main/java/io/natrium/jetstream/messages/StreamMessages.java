@@ -226,8 +226,13 @@ public final class StreamMessages {
     }
   }
 
-  public boolean isSchedule(long sequence) {
-    return withheld.isSchedule(sequence);
+  /** The sequence of the schedule on a subject, 0 if it has none. */
+  public long scheduleOn(int subject) {
+    long last = subjects.last(subject);
+    // A schedule rolls its subject up, so it is the first one where others have sent copies. The
+    // index knows only a lower bound of that, which may be a message of another subject.
+    long sequence = withheld.isSchedule(last, subject) ? last : subjects.first(subject);
+    return withheld.isSchedule(sequence, subject) ? sequence : 0;
   }
 
   public boolean isWithheld(long sequence) {

@@ -31,11 +31,12 @@ final class Withheld {
   }
 
   boolean contains(long sequence) {
-    return isInEffect && isSchedule(sequence);
+    return isInEffect && !sequences.isEmpty() && sequences.containsKey(sequence);
   }
 
-  boolean isSchedule(long sequence) {
-    return !sequences.isEmpty() && sequences.containsKey(sequence);
+  boolean isSchedule(long sequence, int subject) {
+    Integer own = sequences.isEmpty() ? null : sequences.get(sequence);
+    return own != null && own == subject;
   }
 
   /** Forgets a message that is gone; false if it was not withheld. */

@@ -16,6 +16,7 @@ import io.natrium.jetstream.ingest.ShardBuffers;
 import io.natrium.jetstream.messages.ArchivedMessages;
 import io.natrium.jetstream.messages.RemovalCause;
 import io.natrium.jetstream.messages.StreamMessages;
+import io.natrium.jetstream.messages.Timestamp;
 import io.natrium.shared.log.Record;
 import io.natrium.shared.log.RecordType;
 import io.natrium.spi.session.Message;
@@ -275,7 +276,13 @@ public final class AppliedState {
     return gone;
   }
 
-  void configure(StreamState state) {
+  /** Takes an update that was made at a time. */
+  void configure(StreamState state, long time) {
+    if (state.config().duplicateWindow().compareTo(config.duplicateWindow()) > 0) {
+      // IDs are forgotten lazily, and a longer window must not bring back those that have expired.
+      long now = messages.timeline().clock().now();
+      ids.forgetBefore(Math.min(time, now) - Timestamp.span(config.duplicateWindow()));
+    }
     boolean isTighter = state.config().maxMsgsPerSubject() != config.maxMsgsPerSubject();
     sources.read(state.sources());
     derive(state);

@@ -222,9 +222,9 @@ public final class Copying implements CopyingStream {
     if (subjects.flights(subject) > 0) {
       return false;
     }
-    long last = subjects.last(subject);
-    if (messages.isSchedule(last)) {
-      stream.changes().remove(new long[] {last}, 0, now);
+    long schedule = messages.scheduleOn(subject);
+    if (schedule > 0) {
+      stream.changes().remove(new long[] {schedule}, 0, now);
     }
     return true;
   }

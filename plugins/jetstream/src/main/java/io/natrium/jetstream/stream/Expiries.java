@@ -32,12 +32,17 @@ final class Expiries {
       sequences = Arrays.copyOf(sequences, size * 2);
     }
     int at = size++;
-    while (at > 0 && (isFirst || times[(at - 1) / 2] > time)) {
+    while (at > 0 && (isFirst || !isBefore((at - 1) / 2, time, sequence))) {
       set(at, (at - 1) / 2);
       at = (at - 1) / 2;
     }
     times[at] = time;
     sequences[at] = sequence;
+  }
+
+  /** Equal times go by their sequence, so that the order is the same after a restart. */
+  private boolean isBefore(int at, long time, long sequence) {
+    return times[at] < time || (times[at] == time && sequences[at] < sequence);
   }
 
   private void set(int at, int from) {
@@ -64,10 +69,10 @@ final class Expiries {
   private void sink(int from, long time, long sequence) {
     int at = from;
     for (int child = 2 * at + 1; child < size; child = 2 * at + 1) {
-      if (child + 1 < size && times[child + 1] < times[child]) {
+      if (child + 1 < size && isBefore(child + 1, times[child], sequences[child])) {
         child++;
       }
-      if (times[child] >= time) {
+      if (!isBefore(child, time, sequence)) {
         break;
       }
       set(at, child);

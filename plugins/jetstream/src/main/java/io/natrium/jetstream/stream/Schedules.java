@@ -123,7 +123,7 @@ final class Schedules {
     this.expiry = expiry;
     clock = messages.timeline().clock();
     waiter = Waiter.retrying(expiry::wake);
-    ends.schedules(subject -> isRunning(scheduleOn(subject)));
+    ends.schedules(subject -> isRunning(messages.scheduleOn(subject)));
   }
 
   /** Takes a message that is in the stream. */
@@ -201,13 +201,13 @@ final class Schedules {
     }
     String next = of.text(PublishHeader.SCHEDULE_NEXT);
     if (next.equals(ScheduleCheck.PURGE) && config.allowMsgSchedules()) {
-      firing.remove(scheduleOn(subject));
+      firing.remove(messages.scheduleOn(subject));
       messages.keep(subject, 0);
     } else if (messages.deferred().covers(messages.subjects().first(subject), subject)) {
       messages.deferred().finish();
       follow(of);
     } else {
-      follow(scheduleOn(subject), next, Long.MIN_VALUE);
+      follow(messages.scheduleOn(subject), next, Long.MIN_VALUE);
     }
   }
 
@@ -254,17 +254,10 @@ final class Schedules {
   private void followLate(Record copy) {
     boolean isOfSchedule = headers.read(copy.message()).has(PublishHeader.SCHEDULE_NEXT);
     int subject = isOfSchedule ? scheduler(headers) : SubjectIndex.NONE;
-    long sequence = subject == SubjectIndex.NONE ? 0 : scheduleOn(subject);
+    long sequence = subject == SubjectIndex.NONE ? 0 : messages.scheduleOn(subject);
     if (isRunning(sequence) && sequence < copy.sequence()) {
       follow(sequence, headers.text(PublishHeader.SCHEDULE_NEXT), due.get(sequence));
     }
-  }
-
-  /** The sequence of the schedule on a subject, if it has one. */
-  private long scheduleOn(int subject) {
-    // A schedule rolls its subject up, so it is the first one where others have sent copies.
-    long last = messages.subjects().last(subject);
-    return last == 0 || due.containsKey(last) ? last : messages.subjects().first(subject);
   }
 
   private boolean isRunning(long sequence) {
@@ -450,6 +443,9 @@ final class Schedules {
   void configure(StreamConfig changed) {
     boolean isSwitched = changed.allowMsgSchedules() != config.allowMsgSchedules();
     config = changed;
+    if (!planned.isEmpty()) {
+      reviewed = UNREVIEWED; // what was refused is tried again now, as it is after a restart
+    }
     if (isSwitched) {
       rejected();
     }

@@ -398,7 +398,7 @@ public final class Stream implements PublishTarget {
       case MESSAGE -> store(stored, position);
       case REMOVED -> result = applied.remove(stored, isReplaying());
       case PURGED -> result = applied.purge(stored);
-      case STREAM -> configure(StreamState.read(stored));
+      case STREAM -> configure(StreamState.read(stored), stored.time());
       case STREAM_DELETED -> delete();
       case ARCHIVE -> ArchiveRecord.apply(stored, messages.catalog(), applied.archived());
       case ARCHIVE_LEDGER -> applied.archived().change(LedgerChange.read(stored));
@@ -432,7 +432,7 @@ public final class Stream implements PublishTarget {
     return changes;
   }
 
-  private void configure(StreamState state) {
+  private void configure(StreamState state, long time) {
     StreamConfig changed = state.config();
     lifecycle.configured(changed, state.stored().reason());
     acknowledgement = Answer.start(changed.name(), domain);
@@ -441,7 +441,7 @@ public final class Stream implements PublishTarget {
     publishing.configure(changed);
     ingest.configure(changed);
     versions.configure(changed);
-    applied.configure(state);
+    applied.configure(state, time);
     prepareStandby();
   }
 

@@ -13,7 +13,7 @@ import java.util.List;
 /** A log whose disk is as slow as a test wants: records are applied, or rejected, when it says. */
 public final class HeldLog implements RecordLog {
 
-  private final MemoryLog log = new MemoryLog(1 << 30);
+  private MemoryLog log = new MemoryLog(1 << 30);
   private final List<Record> held = new ArrayList<>();
   private Applier applier;
 
@@ -63,6 +63,14 @@ public final class HeldLog implements RecordLog {
   public void recover(Applier receiver) {
     applier = receiver;
     log.recover(receiver);
+    log.dropCheckpoint();
+  }
+
+  /** Has the next recovery take what was added as its checkpoint. */
+  void reopen() {
+    held.forEach(log::add);
+    held.clear();
+    log = new MemoryLog(1 << 30, log.blocks());
   }
 
   @Override

@@ -32,9 +32,8 @@ public final class StreamFixture implements StreamTable.Listener {
   public final HeldLog log = new HeldLog();
   public final ShardBuffers buffers = new ShardBuffers(MemoryBudget.of(1 << 30), 1);
   public final Answers answers = new Answers(buffers);
-  final StreamTable table =
-      new StreamTable(
-          log, answers, this, IndexCache.forHeap(HEAP, 1), new ReadQueue(Runnable::run));
+  StreamTable table;
+  private final ShardConsumers consumers;
   final FakeClient client = new FakeClient();
   long mostBytes = -1;
   final StorageUsage usage = new StorageUsage(MemoryBudget.of(HEAP), (kind, copies) -> mostBytes);
@@ -45,13 +44,33 @@ public final class StreamFixture implements StreamTable.Listener {
   public Stream stream;
 
   public StreamFixture(UnaryOperator<StreamConfig.Builder> config) {
-    table.consumers(new NoConsumers());
-    log.recover(table);
-    table.recovered(now);
+    this(config, new NoConsumers());
+  }
+
+  StreamFixture(UnaryOperator<StreamConfig.Builder> config, ShardConsumers consumers) {
+    this.consumers = consumers;
+    recover();
     StreamConfig made =
         config.apply(StreamConfig.builder().name("S").subjects(List.of("s.>"))).build();
     table.create(StreamState.of("A", now, made), new CompletableFuture<>(), now);
     log.store();
+  }
+
+  private void recover() {
+    table =
+        new StreamTable(
+            log, answers, this, IndexCache.forHeap(HEAP, 1), new ReadQueue(Runnable::run));
+    table.consumers(consumers);
+    log.recover(table);
+    table.recovered(now);
+  }
+
+  /** Replaces the stream by one that is restored from a checkpoint. */
+  void restart() {
+    table.checkpoint();
+    log.reopen();
+    recover();
+    alarm(stream, now);
   }
 
   @Override
