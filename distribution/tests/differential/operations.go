@@ -40,6 +40,7 @@ var operations = []operation{
 	{"backup", 1, (*run).backup},
 	{"mirror", 1, (*run).mirror},
 	{"sources", 1, (*run).source},
+	{"schedules", 1, (*run).combineFeatures},
 
 	{"busy", 4, (*run).readWhileWriting},
 	{"overlap", 4, (*run).overlap},

@@ -53,6 +53,10 @@ final class SourceEdits {
               message.subjectLength());
     }
 
+    private boolean concerns(Origin source) {
+      return source.eachFilter().stream().anyMatch(each -> Subjects.overlap(each, filter));
+    }
+
     private boolean covers(Range other) {
       return last.sequence() >= other.last.sequence()
           && first <= other.first
@@ -62,7 +66,10 @@ final class SourceEdits {
     }
   }
 
-  /** By the name of the source that has taken their place. */
+  /**
+   * By the name of an origin, what all its former sources have copied. By the name of an edited
+   * source, what that was at the edit.
+   */
   private final Map<String, List<Range>> ranges = new LinkedHashMap<>();
 
   private final CopyingStream stream;
@@ -89,8 +96,8 @@ final class SourceEdits {
   }
 
   /**
-   * The positions to store with an update. A new source that comes as others of its origin go is an
-   * edit of those.
+   * The positions to store with an update. A new source is an edit if the update also removes one
+   * of the same origin. If it is only added beside others, it copies everything.
    *
    * @param reached how far a present source is, with its copies in flight
    */
@@ -101,24 +108,33 @@ final class SourceEdits {
     Map<String, SourcePosition> positions = new LinkedHashMap<>();
     Map<String, List<Range>> kept = new LinkedHashMap<>();
     for (Origin source : wanted.values()) {
-      List<Range> copied = new ArrayList<>(of(source));
-      if (!former.containsKey(source.name())) {
-        for (Origin gone : former.values()) {
-          if (gone.stream().equals(source.stream()) && !wanted.containsKey(gone.name())) {
-            of(gone).forEach(range -> add(copied, range));
-            rangesOf(gone, reached.apply(gone)).forEach(range -> add(copied, range));
-          }
-        }
-        shortcut(source, copied).ifPresent(start -> positions.put(source.name(), start));
-      }
-      if (!copied.isEmpty()) {
-        kept.put(source.name(), copied);
+      List<Origin> gone =
+          former.values().stream()
+              .filter(
+                  each -> each.stream().equals(source.stream()) && !wanted.containsKey(each.name()))
+              .toList();
+      List<Range> ofOrigin =
+          kept.computeIfAbsent(source.stream(), name -> retire(name, gone, reached));
+      boolean isEdit = !gone.isEmpty() && !former.containsKey(source.name());
+      kept.put(
+          source.name(),
+          isEdit ? ofOrigin.stream().filter(range -> range.concerns(source)).toList() : of(source));
+      if (isEdit) {
+        shortcut(source, ofOrigin).ifPresent(start -> positions.put(source.name(), start));
       }
     }
+    kept.values().removeIf(List::isEmpty);
     if (!kept.equals(ranges)) {
       positions.put(ENTRY, new SourcePosition(0, kept.isEmpty() ? "" : write(kept)));
     }
     return positions;
+  }
+
+  private List<Range> retire(
+      String origin, List<Origin> gone, Function<Origin, SourcePosition> reached) {
+    List<Range> copied = new ArrayList<>(ranges.getOrDefault(origin, List.of()));
+    gone.forEach(each -> rangesOf(each, reached.apply(each)).forEach(range -> add(copied, range)));
+    return copied;
   }
 
   private static Map<String, Origin> origins(StreamConfig config) {

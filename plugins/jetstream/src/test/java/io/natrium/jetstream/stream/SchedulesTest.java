@@ -3,11 +3,20 @@ package io.natrium.jetstream.stream;
 import static io.natrium.jetstream.stream.StreamFixture.SECOND;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.natrium.jetstream.config.Discard;
 import io.natrium.jetstream.config.Retention;
+import io.natrium.jetstream.config.StreamConfig;
+import io.natrium.jetstream.config.SubjectTransform;
 import io.natrium.jetstream.messages.ReadResult;
 import io.natrium.shared.log.Record;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Messages with a schedule are copied to their target when they are due. */
 class SchedulesTest {
@@ -244,5 +253,130 @@ class SchedulesTest {
     it.store("s.plain");
     it.pass(5 * SECOND);
     assertEquals("2 3 4 5 6", it.messages());
+  }
+
+  private static void update(StreamFixture of, UnaryOperator<StreamConfig.Builder> change) {
+    of.stream.changes().update(change.apply(of.stream.config().toBuilder()).build(), 0, of.now);
+    of.log.store();
+  }
+
+  @Test
+  void shouldTransformTheTargetOnce() {
+    update(
+        it,
+        config -> config.subjectTransform(Optional.of(new SubjectTransform("s.t.>", "s.t.x.>"))));
+    it.store("s.1", "Nats-Schedule", "@every 1s", "Nats-Schedule-Target", "s.t.a");
+    it.pass(SECOND);
+    assertTrue(headers(it, 2).startsWith("s.t.x.a "));
+  }
+
+  @Test
+  void shouldWithholdAsTheRetentionOfTheMomentSays() {
+    it.store("s.1", "Nats-Schedule", "@every 10s", "Nats-Schedule-Target", "s.t");
+    update(it, config -> config.retention(Retention.INTEREST));
+    it.stream.messages().queries().settled(1);
+    assertEquals("", it.messages());
+    update(it, config -> config.retention(Retention.LIMITS));
+    assertEquals("1", it.messages());
+  }
+
+  @Test
+  void shouldNotTakeTheScheduleOfAnotherSubjectForItsOwn() {
+    it.store("s.t", "Nats-TTL", "1s");
+    it.store("s.1", "Nats-Schedule", "@every 5s", "Nats-Schedule-Target", "s.t");
+    it.store("s.t");
+    it.pass(2 * SECOND);
+    it.pass(3 * SECOND);
+    assertEquals(
+        "s.t Nats-Scheduler: s.1 Nats-Schedule-Next: 2023-11-14T22:13:30Z", headers(it, 4));
+  }
+
+  /**
+   * A mirror of three schedules: one has fired, one is cancelled, and one waits for ten seconds.
+   */
+  private StreamFixture mirror(boolean deniesPurge) {
+    StreamFixture mirror = new StreamFixture(config -> config.denyPurge(deniesPurge));
+    it.store("s.1", "Nats-Schedule", "@at 2023-11-14T22:13:21Z", "Nats-Schedule-Target", "s.t");
+    it.store("s.2", "Nats-Schedule", "@at 2023-11-14T22:13:29Z", "Nats-Schedule-Target", "s.t");
+    it.store("s.3", "Nats-Schedule", "@at 2023-11-14T22:13:30Z", "Nats-Schedule-Target", "s.t");
+    copy(mirror, 3);
+    it.store("s.any", "Nats-Scheduler", "s.2", "Nats-Schedule-Next", "purge");
+    it.pass(SECOND);
+    copy(mirror, 5);
+    mirror.stream.copying().identify("O > >", "id");
+    mirror.log.store();
+    return mirror;
+  }
+
+  private void copy(StreamFixture to, long last) {
+    Record record = new Record();
+    for (long at = to.stream.copying().next(); at <= last; at++) {
+      it.stream.messages().readBlocking(at, record);
+      to.stream.copying().mirror(record.message(), at, record.time(), to.now);
+      to.log.store();
+    }
+  }
+
+  private static void assertOnlyTheWaitingOneFires(StreamFixture mirror) {
+    update(mirror, config -> config.allowMsgSchedules(true));
+    mirror.pass(9 * SECOND);
+    assertEquals(5, mirror.stream.lastGiven());
+    mirror.restart();
+    mirror.pass(2 * SECOND);
+    assertEquals(6, mirror.stream.lastGiven());
+    assertEquals("s.t Nats-Scheduler: s.3 Nats-Schedule-Next: purge", headers(mirror, 6));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void shouldKeepEndedInAPromotedMirrorWhatHasEndedInItsOrigin(boolean deniesPurge) {
+    StreamFixture mirror = mirror(deniesPurge);
+    assertEquals(deniesPurge ? "1 2 3 4 5" : "3 4 5", mirror.messages());
+    assertOnlyTheWaitingOneFires(mirror);
+  }
+
+  @Test
+  void shouldFindWhatHasEndedInAMirrorOfAnEarlierRelease() {
+    StreamFixture mirror = mirror(true);
+    mirror.restart(
+        now ->
+            new StreamState(
+                now.account(),
+                now.created(),
+                now.stored(),
+                now.messages(),
+                now.last(),
+                now.lastTime(),
+                now.lost(),
+                now.lastId(),
+                now.ids(),
+                new byte[0],
+                now.sources(),
+                now.erased(),
+                now.archive(),
+                now.stepsBack()));
+    mirror.restart();
+    assertOnlyTheWaitingOneFires(mirror);
+  }
+
+  @Test
+  void shouldStoreAMarkerWhateverTheLimitsOfMessagesAre() {
+    StreamFixture of =
+        new StreamFixture(
+            config ->
+                config
+                    .allowMsgTtl(true)
+                    .allowRollupHdrs(true)
+                    .subjectDeleteMarkerTtl(Duration.ofHours(1))
+                    .maxMsgSize(64)
+                    .maxBytes(100)
+                    .maxMsgs(1)
+                    .maxMsgsPerSubject(1)
+                    .discard(Discard.NEW)
+                    .discardNewPerSubject(true));
+    assertEquals("1", of.store("s.key", "Nats-TTL", "1s"));
+    of.pass(2 * SECOND);
+    assertEquals("2", of.messages());
+    assertTrue(headers(of, 2).contains("Nats-Marker-Reason: MaxAge"));
   }
 }

@@ -15,6 +15,7 @@ import io.natrium.jetstream.messages.Resident;
 import io.natrium.jetstream.messages.StoredMessages;
 import io.natrium.jetstream.messages.StreamMessages;
 import io.natrium.jetstream.time.TestTime;
+import io.natrium.shared.log.Record;
 import io.natrium.shared.log.RecordLog;
 import io.natrium.spi.memory.MemoryBudget;
 import io.natrium.spi.session.Message;
@@ -67,7 +68,13 @@ public final class StreamFixture implements StreamTable.Listener {
 
   /** Replaces the stream by one that is restored from a checkpoint. */
   void restart() {
-    table.checkpoint();
+    restart(same -> same);
+  }
+
+  /** Restarts likewise, from a checkpoint such as another release would have written. */
+  void restart(UnaryOperator<StreamState> change) {
+    StreamState state = StreamState.read(stream.applied().state(new Record()));
+    log.add(change.apply(state).write(new Record(), stream.number(), 0, now));
     log.reopen();
     recover();
     alarm(stream, now);

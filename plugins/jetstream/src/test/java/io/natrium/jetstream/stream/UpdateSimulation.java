@@ -79,9 +79,6 @@ final class UpdateSimulation implements ConfiguredStreams {
     field("metadata", "{}", "{'a':'b'}");
   }
 
-  /** These cannot be undone, and would soon leave little to try. */
-  private static final Set<String> RARE = Set.of("sealed", "deny_purge");
-
   private static final List<String> DECISIVE =
       List.of(
           "retention",
@@ -216,7 +213,8 @@ final class UpdateSimulation implements ConfiguredStreams {
     Map<String, Object> changes = new TreeMap<>();
     for (int left = random.nextInt(1, 4); left > 0; left--) {
       String name = pick(random.nextInt(3) == 0 ? DECISIVE : List.copyOf(FIELDS.keySet()));
-      if (!RARE.contains(name) || random.nextInt(6) == 0) {
+      // A seal cannot be undone, and leaves little to try.
+      if (!name.equals("sealed") || random.nextInt(6) == 0) {
         changes.putAll(json("{'" + name + "':" + pick(FIELDS.get(name)) + "}"));
         if (name.equals("mirror") || name.equals("sources")) {
           changes.put("subjects", List.of("s.>"));
