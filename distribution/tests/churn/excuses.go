@@ -38,10 +38,28 @@ type excuse struct {
 
 var failedJetStream = regexp.MustCompile(`(?s)Plugin jetstream failed: by churn.*?Plugin jetstream restarted`)
 
+var logTime = regexp.MustCompile(`(?m)^\[\d+\] (\d{4}/\d\d/\d\d \d\d:\d\d:\d\d\.\d{6}) `)
+
+// endOfTimeouts gives the offset by which the requests have timed out that were lost before another offset.
+func endOfTimeouts(log string, from int) int {
+	from = strings.LastIndexByte(log[:from], '\n') + 1
+	var first time.Time
+	for i, at := range logTime.FindAllStringSubmatchIndex(log[from:], -1) {
+		written := must(time.Parse("2006/01/02 15:04:05.000000", log[from+at[2]:from+at[3]]))
+		if i == 0 {
+			first = written
+		} else if written.Sub(first).Abs() > mqttTimeout {
+			return from + at[0]
+		}
+	}
+	return len(log)
+}
+
 // withoutExcusedLines keeps the length of the log, because the parts may overlap.
 func withoutExcusedLines(log string, excuses []excuse) string {
 	for _, part := range failedJetStream.FindAllStringIndex(log, -1) {
-		excuses = append(excuses, excuse{part[0], part[1], refusalWithoutLeader}, excuse{part[0], part[1], refusalWithoutStore})
+		excuses = append(excuses, excuse{part[0], part[1], refusalWithoutLeader}, excuse{part[0], part[1], refusalWithoutStore},
+			excuse{part[1], endOfTimeouts(log, part[1]), refusedSession(`no answer on `)})
 	}
 	blank := func(line string) string { return strings.Repeat("-", len(line)) }
 	for _, e := range excuses {

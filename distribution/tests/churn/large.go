@@ -109,7 +109,11 @@ func (s *stream) enlarge(publishes []*publish) {
 
 // noteClosed judges the end of a connection that its client has not asked for.
 func (v *verdict) noteClosed(who, account string, reason any) {
-	const delay = 2 * time.Second // until the client or the log tells of it
+	v.noteClosedWithin(2*time.Second, who, account, reason) // until the client or the log tells of it
+}
+
+// noteClosedWithin is for a connection that may end a while after its cause.
+func (v *verdict) noteClosedWithin(delay time.Duration, who, account string, reason any) {
 	if v.keepsClients.Load() && !v.hadOutage(account, period{now() - instant(delay), never}) {
 		v.fault("%s was closed: %v", who, reason)
 	}
@@ -185,7 +189,7 @@ func (r *round) devices(s *server, prefix string) task {
 				return func() error {
 					if !isOpen(*c) {
 						*c = mqtt.NewClient(mqttOptions(s, idleAccount, name).SetConnectionLostHandler(func(_ mqtt.Client, err error) {
-							r.noteClosed("the MQTT device "+name, idleAccount, err)
+							r.noteClosedWithin(mqttTimeout, "the MQTT device "+name, idleAccount, err)
 						}))
 						if err := awaitToken((*c).Connect()); err != nil {
 							return err

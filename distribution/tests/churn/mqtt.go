@@ -69,7 +69,7 @@ func mqttOptions(s *server, account, clientID string) *mqtt.ClientOptions {
 func (m *session) noteLoss(c mqtt.Client, reason error) {
 	isDeleted := instant(m.deletionEnd.Load()).age() < mqttTimeout
 	if !isDeleted && c != m.replaced.Load() {
-		m.commands.noteClosed("a client of the MQTT session", m.commands.admin.account, reason)
+		m.commands.noteClosedWithin(mqttTimeout, "a client of the MQTT session", m.commands.admin.account, reason)
 	}
 }
 

@@ -42,6 +42,7 @@ func availableOperations() []operation {
 		{"seal", 6, oneStream, kind.isPublishedTo, turn.seal},
 		{"subjects", 10, oneStream, kind.isPublishedTo, turn.narrowSubjects},
 		{"subjects-overlap", 10, oneStream, kind.isPublishedTo, turn.overlapSubjects},
+		{"source-edit", 10, oneStream, func(k kind) bool { return k.role == source }, turn.editSource},
 		{"limits", 15, oneStream, nil, turn.lowerLimits},
 		{"features", 10, oneStream, nil, turn.switchFeatures},
 		{"retention", 10, oneStream, isNoWorkQueue, turn.switchRetention},

@@ -91,6 +91,12 @@ func (t turn) narrowSubjects() error {
 	return t.updateBriefly(object{"subjects": []string{pick(t.choices, "elsewhere."+t.name, t.subject(filteredKey))}})
 }
 
+// editSource gives the source another filter that matches the same messages, so none may be lost or copied twice.
+func (t turn) editSource() error {
+	edited := with(t.config()["sources"].([]object)[0], object{"filter_subject": t.originName + pick(t.choices, ".>", ".k.>")})
+	return t.updateBriefly(object{"sources": []object{edited}})
+}
+
 // overlapSubjects alternates between two sets of subjects that both match all publishes, so none may be dropped.
 func (t turn) overlapSubjects() error {
 	subjects := []string{t.subject("*")}
