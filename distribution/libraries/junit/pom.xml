@@ -37,10 +37,11 @@
       <groupId>io.natrium</groupId>
       <artifactId>natrium-plugin-jetstream</artifactId>
     </dependency>
+    <!-- The project chooses its JUnit. Gradle would raise that to any version that is named here. -->
     <dependency>
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter-api</artifactId>
-      <scope>compile</scope>
+      <scope>provided</scope>
     </dependency>
     <!-- A client of the outside. -->
     <dependency>

@@ -15,6 +15,9 @@
   <properties>
     <!-- The tests end before the optimizing compiler would pay. -->
     <argLine>-XX:TieredStopAtLevel=1</argLine>
+    <oldest-spring-boot.version>3.5.7</oldest-spring-boot.version>
+    <!-- What users get. Gradle raises a project's Spring Boot to it, so it is the oldest that works. -->
+    <starter-spring-boot.version>${oldest-spring-boot.version}</starter-spring-boot.version>
   </properties>
 
   <dependencyManagement>
@@ -63,6 +66,19 @@
     <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-autoconfigure</artifactId>
+      <version>${starter-spring-boot.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-actuator</artifactId>
+      <version>${oldest-spring-boot.version}</version>
+      <optional>true</optional>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <groupId>org.springframework.boot</groupId>
@@ -151,4 +167,19 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <!-- Active only in this build, which needs the current Spring Boot. -->
+    <profile>
+      <id>sources</id>
+      <activation>
+        <file>
+          <exists>${basedir}/src/main/java/io/natrium/spring</exists>
+        </file>
+      </activation>
+      <properties>
+        <starter-spring-boot.version>${spring-boot.version}</starter-spring-boot.version>
+      </properties>
+    </profile>
+  </profiles>
 </project>

@@ -48,6 +48,7 @@ import java.util.concurrent.CompletableFuture;
 public final class NatsServer implements AutoCloseable {
 
   private final Conductor conductor;
+  private volatile boolean hasLifecycleListener;
 
   private NatsServer(ServerSetup setup) {
     conductor = new Conductor(setup);
@@ -71,8 +72,9 @@ public final class NatsServer implements AutoCloseable {
   }
 
   /**
-   * Starts; returns when clients can connect.
+   * Starts; returns when clients can connect. An interrupt does not end the wait, and stays set.
    *
+   * @throws IllegalStateException if the server was started or closed before
    * @throws ServerStartException if a listener or a plugin does not start, or a library is missing
    * @throws io.natrium.kernel.config.ConfigException if the configuration cannot be parsed
    * @throws io.natrium.kernel.config.ConfigRejectedException if a value in it is wrong
@@ -85,8 +87,14 @@ public final class NatsServer implements AutoCloseable {
       throw new ServerStartException(
           "natrium-kernel needs org.slf4j:slf4j-api and tools.jackson.core:jackson-core 3, which may"
               + " stand beside Jackson 2; the class path lacks "
-              + missing.getMessage(),
+              + missing.getMessage()
+              + (NatsServer.class.getModule().isNamed()
+                  ? ". On the module path, require org.slf4j and tools.jackson.core"
+                  : ""),
           mismatch);
+    }
+    if (!hasLifecycleListener) {
+      ProcessOptions.warnOfIgnored(options());
     }
     return this;
   }
@@ -149,6 +157,7 @@ public final class NatsServer implements AutoCloseable {
    */
   public NatsServer onLifecycle(LifecycleListener listener) {
     conductor.onLifecycle(Objects.requireNonNull(listener, "listener"));
+    hasLifecycleListener = true;
     return this;
   }
 
@@ -233,7 +242,7 @@ public final class NatsServer implements AutoCloseable {
   /**
    * Stops; returns when its threads, sockets and files are gone. Idempotent. What a plugin does not
    * let go of, such as a thread in an endless loop, is waited for some seconds and left behind;
-   * after a minute this returns in any case.
+   * after a minute this returns in any case. An interrupt does not end the wait, and stays set.
    */
   @Override
   public void close() {
@@ -292,6 +301,15 @@ public final class NatsServer implements AutoCloseable {
     }
 
     /**
+     * Adds one of Natrium's own plugins, such as {@code websocket}, if it is on the class path with
+     * the plugins that it depends on. Unlike {@link #classPathPlugins}, this adds no other.
+     */
+    public Builder bundledPlugin(String id) {
+      instances.addBundled(Objects.requireNonNull(id, "id"));
+      return this;
+    }
+
+    /**
      * Has the application decide who may connect. Asked together with the authenticators of
      * plugins, in their order; it is the plugin {@code authenticator}.
      *
@@ -303,9 +321,9 @@ public final class NatsServer implements AutoCloseable {
 
     /**
      * Adds the plugins whose jars are on the class path, found by {@code Plugin-Id} in their
-     * manifests. One that is added as an instance stays as it is. They are looked for when the
-     * configuration is read, which fails with a {@link ServerStartException} if the class of one
-     * cannot be used.
+     * manifests, and Natrium's own also in a merged jar. One that is added as an instance stays as
+     * it is. They are looked for when the configuration is read, which fails with a {@link
+     * ServerStartException} if the class of one cannot be used.
      */
     public Builder classPathPlugins() {
       instances.search(new ManifestScan(NatsServer.class.getClassLoader()));

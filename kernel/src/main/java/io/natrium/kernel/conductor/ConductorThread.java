@@ -6,9 +6,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -80,23 +82,14 @@ final class ConductorThread {
     }
   }
 
-  /** Runs a step, waits for it and throws its exception. Thread: any other. */
+  /**
+   * Runs a step, waits for it and throws its exception. An interrupt does not end the wait, or the
+   * step would go on unattended. Thread: any other.
+   */
   <T> T run(Callable<T> step) {
-    CompletableFuture<T> result = new CompletableFuture<>();
-    executor.execute(
-        () -> {
-          try {
-            result.complete(step.call());
-          } catch (Throwable failure) { // an Error too has to reach whoever waits
-            result.completeExceptionally(failure);
-          }
-        });
     try {
-      return result.get();
-    } catch (InterruptedException interrupted) {
-      Thread.currentThread().interrupt();
-      throw new IllegalStateException("interrupted while the server works", interrupted);
-    } catch (ExecutionException failed) {
+      return submit(step).join();
+    } catch (CompletionException failed) {
       if (failed.getCause() instanceof RuntimeException cause) {
         throw cause;
       }
@@ -107,19 +100,57 @@ final class ConductorThread {
     }
   }
 
-  /** Runs the last step and waits for it up to a limit. Thread: any other. */
+  private <T> CompletableFuture<T> submit(Callable<T> step) {
+    CompletableFuture<T> result = new CompletableFuture<>();
+    try {
+      executor.execute(
+          () -> {
+            try {
+              result.complete(step.call());
+            } catch (Throwable failure) { // an Error too has to reach whoever waits
+              result.completeExceptionally(new CompletionException(failure));
+            }
+          });
+    } catch (RejectedExecutionException ended) {
+      throw new IllegalStateException("the server is closed; build a new one", ended);
+    }
+    return result;
+  }
+
+  /** Runs the last step and waits for it likewise, up to a limit. Thread: any other. */
   void finish(Runnable step, Duration limit) {
-    Future<?> last = executor.submit(step);
+    CompletableFuture<?> last = submit(Executors.callable(step));
     end();
     try {
-      last.get(limit.toNanos(), TimeUnit.NANOSECONDS);
-    } catch (InterruptedException interrupted) {
-      Thread.currentThread().interrupt();
-      throw new IllegalStateException("interrupted while the server ends", interrupted);
+      awaitUninterruptibly(limit, nanos -> last.get(nanos, TimeUnit.NANOSECONDS));
     } catch (ExecutionException failed) {
       throw new IllegalStateException("the server did not end properly", failed.getCause());
     } catch (TimeoutException late) {
       LOG.error("The server is not closed after {}; it goes on with that by itself", limit);
+    }
+  }
+
+  private interface Wait {
+    void upTo(long nanos) throws InterruptedException, ExecutionException, TimeoutException;
+  }
+
+  private static void awaitUninterruptibly(Duration limit, Wait wait)
+      throws ExecutionException, TimeoutException {
+    long end = System.nanoTime() + limit.toNanos();
+    boolean wasInterrupted = false;
+    try {
+      while (true) {
+        try {
+          wait.upTo(end - System.nanoTime());
+          return;
+        } catch (InterruptedException interrupted) {
+          wasInterrupted = true;
+        }
+      }
+    } finally {
+      if (wasInterrupted) {
+        Thread.currentThread().interrupt();
+      }
     }
   }
 
@@ -136,9 +167,9 @@ final class ConductorThread {
   /** Waits some seconds until the thread has ended. Thread: any other. */
   void awaitEnd() {
     try {
-      worker.join(LAST_TASKS.toMillis());
-    } catch (InterruptedException interrupted) {
-      Thread.currentThread().interrupt();
+      awaitUninterruptibly(LAST_TASKS, nanos -> TimeUnit.NANOSECONDS.timedJoin(worker, nanos));
+    } catch (ExecutionException | TimeoutException impossible) {
+      throw new IllegalStateException(impossible);
     }
   }
 }

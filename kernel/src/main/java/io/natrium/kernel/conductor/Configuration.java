@@ -15,6 +15,7 @@ import io.natrium.kernel.options.ServerOptions;
 import io.natrium.kernel.options.ServerOptionsSection;
 import io.natrium.kernel.permission.SenderRules;
 import io.natrium.kernel.permission.SenderSection;
+import io.natrium.kernel.plugin.classpath.BundledPlugins;
 import io.natrium.kernel.plugin.context.ConfigSections;
 import io.natrium.kernel.plugin.lifecycle.PluginHost;
 import io.natrium.kernel.plugin.source.PluginSource;
@@ -87,7 +88,7 @@ final class Configuration implements ConfigSections {
       AccountsSection accounts,
       SenderSection senders,
       Supplier<PluginHost> plugins) {
-    this.registry = new SectionRegistry(id -> plugins.get().faultOf(id));
+    this.registry = new SectionRegistry(id -> absenceOf(id, plugins.get()));
     this.requiredSection =
         new RequiredPlugins( // before the start, requirePlugins judges them
             (id, configured) ->
@@ -296,5 +297,16 @@ final class Configuration implements ConfigSections {
       ReloadCoordinator read = coordinator;
       return read != null && read.current().reading().configures(section);
     }
+  }
+
+  private static Optional<String> absenceOf(String id, PluginHost host) {
+    boolean isKnown = host.plugins().stream().anyMatch(plugin -> plugin.id().equals(id));
+    return host.faultOf(id)
+        .or(
+            () ->
+                !isKnown && BundledPlugins.isOnClassPath(id)
+                    ? Optional.of(
+                        "is not installed, although it is on the class path; call classPathPlugins() on the builder, or name it with @UsePlugin in a test")
+                    : Optional.empty());
   }
 }

@@ -18,6 +18,7 @@ import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 
 /**
  * Servers of this JVM that form a cluster. Each can be stopped, started and cut off from the
@@ -75,12 +76,40 @@ public final class ClusterUnderTest implements AutoCloseable {
     return new ClusterUnderTest(size, configs);
   }
 
-  /** Starts all servers and waits until each is connected to every other and healthy. */
+  /**
+   * Starts all servers and waits until each is connected to every other and healthy. If that fails,
+   * the cluster is closed.
+   */
   public ClusterUnderTest start() {
-    servers.forEach(ServerUnderTest::start);
-    awaitConnected();
-    awaitHealthy();
+    if (servers.stream().anyMatch(ServerUnderTest::isRunning)) {
+      throw new IllegalStateException("a server of the cluster runs; stop it first");
+    }
+    try {
+      servers.forEach(ServerUnderTest::start);
+      if (names(servers).stream().distinct().count() < servers.size()) {
+        throw new IllegalStateException(
+            "the servers of a cluster need different names; remove server_name from their configuration");
+      }
+      awaitConnected();
+      awaitHealthy();
+    } catch (RuntimeException failure) {
+      close();
+      throw failure;
+    }
     return this;
+  }
+
+  private static List<String> names(List<ServerUnderTest> running) {
+    return running.stream().map(each -> each.server().identity().name()).toList();
+  }
+
+  /** Those that run, and are neither isolated nor frozen. */
+  private List<ServerUnderTest> reachable() {
+    return IntStream.range(0, servers.size())
+        .filter(network::reaches)
+        .mapToObj(servers::get)
+        .filter(ServerUnderTest::isRunning)
+        .toList();
   }
 
   /** One of the servers, counted from 0. */
@@ -112,7 +141,7 @@ public final class ClusterUnderTest implements AutoCloseable {
     awaitConnected();
   }
 
-  /** Waits until each server that runs knows the subscriptions of every other. */
+  /** Waits until the servers that run and are not cut off know the subscriptions of each other. */
   public void awaitConnected() {
     awaitInterest(server -> server.server().client());
     // The system account has a route of its own, which a server opens after the others.
@@ -124,8 +153,7 @@ public final class ClusterUnderTest implements AutoCloseable {
   }
 
   private void awaitInterest(Function<ServerUnderTest, InternalClient> connect) {
-    List<InternalClient> clients =
-        servers.stream().filter(ServerUnderTest::isRunning).map(connect).toList();
+    List<InternalClient> clients = reachable().stream().map(connect).toList();
     try {
       for (InternalClient subscriber : clients) {
         // A route that is about to close may still hold the interest of an earlier call.
@@ -142,30 +170,27 @@ public final class ClusterUnderTest implements AutoCloseable {
   }
 
   /**
-   * Waits until each server that runs is healthy. With JetStream, the meta group and all streams
-   * then have leaders, and the replicas have caught up. Each server has then heard the others.
+   * Waits until each server that runs and is not cut off is healthy. With JetStream, the meta group
+   * and all streams then have leaders, and the replicas have caught up. Each server has then heard
+   * the others.
    */
   public void awaitHealthy() {
-    for (ServerUnderTest server : servers) {
+    for (ServerUnderTest server : reachable()) {
       await(
-          () -> !server.isRunning() || health(server).text("status").equals("ok"),
+          () -> health(server).text("status").equals("ok"),
           () -> server.server().identity().name() + " says " + health(server).members());
     }
     // Health needs contact with the leaders only, but a request may need any server.
-    for (ServerUnderTest server : servers) {
+    for (ServerUnderTest server : reachable()) {
       await(
-          () -> !server.isRunning() || unheard(server).isEmpty(),
+          () -> unheard(server).isEmpty(),
           () -> server.server().identity().name() + " has not heard " + unheard(server));
     }
   }
 
   /** The names of the servers that run, and that are offline for one of them. */
   private List<String> unheard(ServerUnderTest server) {
-    List<String> running =
-        servers.stream()
-            .filter(ServerUnderTest::isRunning)
-            .map(each -> each.server().identity().name())
-            .toList();
+    List<String> running = names(reachable());
     return document(server, "JSZ").object("meta_cluster").objects("replicas").stream()
         .filter(peer -> peer.flag("offline"))
         .map(peer -> peer.text("name"))

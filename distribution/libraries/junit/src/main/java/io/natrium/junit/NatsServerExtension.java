@@ -1,148 +1,138 @@
 package io.natrium.junit;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.natrium.kernel.NatsServer;
-import io.natrium.spi.plugin.ServerPlugin;
 import io.natrium.spi.session.InternalClient;
-import java.io.IOException;
-import java.io.InputStream;
 import java.net.URI;
+import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtensionConfigurationException;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ExtensionContext.Namespace;
-import org.junit.jupiter.api.extension.ExtensionContext.Store;
 import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolutionException;
 import org.junit.jupiter.api.extension.ParameterResolver;
 import org.junit.platform.commons.support.AnnotationSupport;
 
 /**
- * Does what {@link NatsServerTest} says. Stateless: servers and clients are kept in JUnit's store,
- * which closes them with the class or test that they belong to.
+ * Does what {@link NatsServerTest} says, or without that annotation what its defaults say.
+ * Stateless: servers and clients are kept in JUnit's store, which closes them with the test, class
+ * or run that they belong to.
  */
+@SuppressWarnings("deprecation") // what replaces those parts of the store is not in JUnit 5.10
 public final class NatsServerExtension
     implements BeforeAllCallback, BeforeEachCallback, ParameterResolver {
 
   private static final Namespace NAMESPACE = Namespace.create(NatsServerExtension.class);
+
+  /** Before 5.13, JUnit closes only what has its own interface. Later it warns of only that. */
+  private record Closing<T extends AutoCloseable>(T resource)
+      implements ExtensionContext.Store.CloseableResource, AutoCloseable {
+    @Override
+    public void close() throws Exception {
+      resource.close();
+    }
+  }
+
+  /** What a class asks for, and its context. */
+  private record Request(ExtensionContext owner, NatsServerTest wanted) {
+    Class<?> type() {
+      return owner.getRequiredTestClass();
+    }
+  }
+
+  @NatsServerTest
+  private interface Defaults {}
 
   /** Made by JUnit. */
   public NatsServerExtension() {}
 
   @Override
   public void beforeAll(ExtensionContext context) {
-    Class<?> type = context.getRequiredTestClass();
-    Optional<NatsServerTest> own = AnnotationSupport.findAnnotation(type, NatsServerTest.class);
-    if (own.isPresent()) {
-      store(context).put(NatsServerTest.class, own.get());
-      if (own.get().lifecycle() == NatsServerTest.Lifecycle.PER_CLASS) {
-        start(context, type, own.get());
-      }
+    if (request(context).wanted().lifecycle() != NatsServerTest.Lifecycle.PER_METHOD) {
+      servers(context);
     }
   }
 
   @Override
   public void beforeEach(ExtensionContext context) {
-    server(context);
+    servers(context);
+    Request request = request(context);
+    request
+        .owner()
+        .getStore(NAMESPACE)
+        .getOrComputeIfAbsent(
+            List.of(SpringServer.class, request.type()),
+            once -> {
+              SpringServer.warnIfRunning(context, request.type());
+              return true;
+            });
   }
 
-  private static Store store(ExtensionContext context) {
-    return context.getStore(NAMESPACE);
+  /** That of the nearest class with the annotation, or else of the outermost class. */
+  private static Request request(ExtensionContext context) {
+    ExtensionContext owner = context;
+    while (annotation(owner).isEmpty() && classAround(owner).isPresent()) {
+      owner = owner.getParent().orElseThrow();
+    }
+    // Tests, and the invocations of a parameterized class, have the class of their parent.
+    while (classAround(owner).equals(owner.getTestClass())) {
+      owner = owner.getParent().orElseThrow();
+    }
+    return new Request(
+        owner, annotation(owner).orElse(Defaults.class.getAnnotation(NatsServerTest.class)));
   }
 
-  /** The server that the context sees; one per test is started by whoever asks first. */
-  private static ServerUnderTest server(ExtensionContext context) {
-    NatsServerTest wanted = store(context).get(NatsServerTest.class, NatsServerTest.class);
-    if (wanted.lifecycle() == NatsServerTest.Lifecycle.PER_CLASS) {
-      return store(context).get(ServerUnderTest.class, ServerUnderTest.class);
-    }
-    if (context.getTestMethod().isEmpty()) {
-      throw new ParameterResolutionException(
-          "with lifecycle PER_METHOD there is no server outside of a test; ask for it in a test or"
-              + " in a method for each test");
-    }
-    ServerUnderTest known = store(context).get(ServerUnderTest.class, ServerUnderTest.class);
-    return known != null ? known : start(context, context.getRequiredTestClass(), wanted);
+  private static Optional<Class<?>> classAround(ExtensionContext context) {
+    return context.getParent().flatMap(ExtensionContext::getTestClass);
   }
 
-  private static ClusterUnderTest cluster(ExtensionContext context) {
-    ClusterUnderTest cluster = store(context).get(ClusterUnderTest.class, ClusterUnderTest.class);
-    if (cluster == null) {
-      throw new ParameterResolutionException(
-          "there is one server only; ask for more by @NatsServerTest(cluster = 3)");
-    }
-    return cluster;
+  private static Optional<NatsServerTest> annotation(ExtensionContext context) {
+    return AnnotationSupport.findAnnotation(context.getRequiredTestClass(), NatsServerTest.class);
   }
 
-  private static ServerUnderTest start(
-      ExtensionContext context, Class<?> type, NatsServerTest wanted) {
-    if (wanted.cluster() > 1) {
-      return startCluster(context, type, wanted);
-    }
-    ServerUnderTest server = ServerUnderTest.with(config(type, wanted));
-    addPlugins(server, wanted);
-    if (!wanted.listener()) {
-      server.withoutListener();
-    }
-    store(context).put(ServerUnderTest.class, server); // closed even if it does not start
-    return server.start();
+  /**
+   * The servers that a context sees. Whoever asks first starts them, which may be a constructor.
+   */
+  private static ScopedServers servers(ExtensionContext context) {
+    Request request = request(context);
+    NatsServerTest wanted = request.wanted();
+    // A store also finds what its parents have, so each key names its scope.
+    return switch (wanted.lifecycle()) {
+      case SHARED -> servers(context.getRoot(), List.of(wanted, config(request)), request);
+      case PER_CLASS -> servers(request.owner(), request.owner().getUniqueId(), request);
+      case PER_METHOD -> {
+        if (context.getTestMethod().isEmpty()) {
+          throw new ParameterResolutionException(
+              "with lifecycle PER_METHOD there is no server outside of a test; ask for it in a test"
+                  + " or in a method for each test");
+        }
+        yield servers(context, context.getUniqueId(), request);
+      }
+    };
   }
 
-  private static ServerUnderTest startCluster(
-      ExtensionContext context, Class<?> type, NatsServerTest wanted) {
-    if (!wanted.listener()) {
-      throw new ExtensionConfigurationException("the servers of a cluster need their listeners");
-    }
-    ClusterUnderTest cluster = ClusterUnderTest.of(wanted.cluster(), config(type, wanted));
-    for (int i = 0; i < wanted.cluster(); i++) {
-      addPlugins(cluster.server(i), wanted);
-    }
-    store(context).put(ClusterUnderTest.class, cluster); // closed even if it does not start
-    store(context).put(ServerUnderTest.class, cluster.server(0));
-    return cluster.start().server(0);
+  private static ScopedServers servers(ExtensionContext scope, Object key, Request request) {
+    Supplier<ScopedServers> made = () -> new ScopedServers(request.wanted(), config(request));
+    Closing<?> kept =
+        scope
+            .getStore(NAMESPACE)
+            .getOrComputeIfAbsent(key, any -> new Closing<>(made.get()), Closing.class);
+    return ((ScopedServers) kept.resource()).start();
   }
 
-  private static void addPlugins(ServerUnderTest server, NatsServerTest wanted) {
-    if (wanted.jetstream()) {
-      server.withJetStream();
-    }
-    for (UsePlugin plugin : wanted.plugins()) {
-      server.plugin(plugin.id(), () -> make(plugin.type()));
-    }
-  }
-
-  private static ServerPlugin make(Class<? extends ServerPlugin> type) {
-    try {
-      return type.getConstructor().newInstance();
-    } catch (ReflectiveOperationException failure) {
-      throw new ExtensionConfigurationException(
-          type.getName() + " has no public constructor without parameters that works", failure);
-    }
-  }
-
-  private static String config(Class<?> type, NatsServerTest wanted) {
-    String resource = wanted.configResource();
-    if (resource.isEmpty()) {
+  private static String config(Request request) {
+    NatsServerTest wanted = request.wanted();
+    if (wanted.configResource().isEmpty()) {
       return wanted.config();
     }
     if (!wanted.config().isEmpty()) {
       throw new ExtensionConfigurationException(
           "give @NatsServerTest config or configResource, not both");
     }
-    for (Class<?> owner = type; owner != null; owner = owner.getSuperclass()) {
-      try (InputStream in = owner.getResourceAsStream(resource)) {
-        if (in != null) {
-          return new String(in.readAllBytes(), UTF_8);
-        }
-      } catch (IOException failure) {
-        throw new ExtensionConfigurationException(resource + " cannot be read", failure);
-      }
-    }
-    throw new ExtensionConfigurationException(
-        "there is no resource " + resource + " beside " + type.getName());
+    return ConfigResource.read(request.type(), wanted.configResource());
   }
 
   @Override
@@ -159,17 +149,18 @@ public final class NatsServerExtension
 
   @Override
   public Object resolveParameter(ParameterContext parameter, ExtensionContext context) {
-    ServerUnderTest server = server(context);
+    ScopedServers servers = servers(context);
+    ServerUnderTest server = servers.first();
     Class<?> type = parameter.getParameter().getType();
     if (type == ServerUnderTest.class) {
       return server;
     } else if (type == ClusterUnderTest.class) {
-      return cluster(context);
+      return servers.cluster();
     } else if (type == NatsServer.class) {
       return server.server();
     } else if (type == InternalClient.class) {
       InternalClient client = server.server().client();
-      store(context).put(client, client);
+      context.getStore(NAMESPACE).put(client, new Closing<>(client));
       return client;
     }
     return type == URI.class ? server.uri() : server.url();

@@ -55,10 +55,12 @@ public @interface NatsServerTest {
    */
   boolean jetstream() default false;
 
-  /** Plugins beside {@code tcp} and {@code auth-basic}. */
+  /**
+   * Plugins beside {@code tcp}, {@code auth-basic} and those of Natrium that {@link #config} needs.
+   */
   UsePlugin[] plugins() default {};
 
-  /** Whether all tests of the class share a server, or each has its own. */
+  /** Which tests share a server. */
   Lifecycle lifecycle() default Lifecycle.PER_CLASS;
 
   /** Whether the server listens; without, only clients inside the JVM reach it. */
@@ -69,6 +71,11 @@ public @interface NatsServerTest {
     /** From before the first test of the class until after the last. */
     PER_CLASS,
     /** For one test. */
-    PER_METHOD
+    PER_METHOD,
+    /**
+     * Until the end of the test run, for all classes with the same annotation. What one class
+     * leaves in the server is there for the next.
+     */
+    SHARED
   }
 }

@@ -53,6 +53,10 @@ final class RouteNetwork implements AutoCloseable {
         .toList();
   }
 
+  boolean reaches(int server) {
+    return !cut.contains(server) && !frozen.contains(server);
+  }
+
   void cut(int server) {
     cut.add(server);
     relays.stream().filter(relay -> relay.touches(server)).forEach(Relay::closeAll);

@@ -8,6 +8,7 @@ import io.natrium.kernel.config.Overlay;
 import io.natrium.shared.config.ConfigParser;
 import io.natrium.shared.config.ConfigSource;
 import io.natrium.shared.config.ConfigSyntaxException;
+import io.natrium.shared.config.section.KnownKeys;
 import io.natrium.spi.config.ConfigMap;
 import io.natrium.spi.plugin.ServerPlugin;
 import io.natrium.tcp.TcpPlugin;
@@ -20,10 +21,13 @@ import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Supplier;
+import org.slf4j.LoggerFactory;
 
 /**
  * A server that a test starts, stops and starts again at the same port and with the same directory.
@@ -112,23 +116,47 @@ public final class ServerUnderTest implements AutoCloseable {
     if (listening && port == ANY_PORT) {
       port = ReservedPorts.next();
     }
-    NatsServer.Builder builder = NatsServer.builder().configText(text()).overlay(overlay());
+    boolean hadDirectory = directory != null;
+    try {
+      server = builder().build().start();
+    } catch (RuntimeException failure) {
+      if (!hadDirectory) {
+        close(); // nobody else can, if this call opens a try block
+      }
+      throw failure;
+    }
+    return this;
+  }
+
+  private NatsServer.Builder builder() {
+    ConfigMap root = parse(text());
+    NatsServer.Builder builder = NatsServer.builder().configText(text()).overlay(overlay(root));
     plugins.forEach((id, plugin) -> builder.plugin(id, plugin.get()));
     if (directory != null && Files.isDirectory(pluginsDirectory())) {
       builder.pluginsDirectory(pluginsDirectory()).watchPlugins(true);
+    } else {
+      // Not all of the class path, which may have the plugin under test, or an authenticator.
+      neededPlugins(root).forEach(builder::bundledPlugin);
     }
-    if (!listening) {
-      builder.withoutListener();
+    return listening ? builder : builder.withoutListener();
+  }
+
+  /** The plugins whose keys or blocks the configuration has. */
+  private static List<String> neededPlugins(ConfigMap root) {
+    List<String> ids = new ArrayList<>();
+    for (ConfigMap.Entry entry : root.entries()) {
+      String key = ConfigMap.fold(entry.key());
+      KnownKeys.ownerOf(key).ifPresent(ids::add);
+      if (entry.value() instanceof ConfigMap block) {
+        for (ConfigMap.Entry inner : block.entries()) {
+          KnownKeys.ownerOf(key + '.' + ConfigMap.fold(inner.key())).ifPresent(ids::add);
+          if (key.equals("plugins")) {
+            ids.add(inner.key());
+          }
+        }
+      }
     }
-    NatsServer made = builder.build();
-    try {
-      made.start();
-    } catch (RuntimeException failure) {
-      made.close();
-      throw failure;
-    }
-    server = made;
-    return this;
+    return ids;
   }
 
   private static ConfigMap parse(String text) {
@@ -139,9 +167,15 @@ public final class ServerUnderTest implements AutoCloseable {
     }
   }
 
-  private Overlay overlay() {
+  private Overlay overlay(ConfigMap root) {
+    if (listening && root.findLast("listen", "host", "net", "port").isPresent()) {
+      LoggerFactory.getLogger(ServerUnderTest.class)
+          .warn(
+              "A server under test ignores the address in its configuration, and listens on {}:{}",
+              LOOPBACK,
+              port);
+    }
     Overlay overlay = Overlay.none().text("host", LOOPBACK, "net").integer("port", port);
-    ConfigMap root = parse(text());
     boolean configured = root.find("jetstream").isPresent();
     if (jetStream && !configured) {
       overlay = overlay.bool("jetstream", true);

@@ -3,7 +3,12 @@ package io.natrium.spring;
 import io.natrium.auth.basic.BasicAuthPlugin;
 import io.natrium.jetstream.JetStreamPlugin;
 import io.natrium.kernel.NatsServer;
+import io.natrium.kernel.ServerState;
 import io.natrium.kernel.config.Overlay;
+import io.natrium.shared.config.ConfigParser;
+import io.natrium.shared.config.ConfigSource;
+import io.natrium.shared.config.ConfigSyntaxException;
+import io.natrium.spi.config.ConfigMap;
 import io.natrium.spi.json.JsonObject;
 import io.natrium.spi.json.JsonOut;
 import io.natrium.spi.monitor.MonitorRequest;
@@ -13,9 +18,15 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.util.Assert;
 import org.springframework.util.FileSystemUtils;
 
@@ -32,8 +43,12 @@ final class EmbeddedServer implements NatsConnectionDetails, AutoCloseable {
   private volatile Monitoring monitoring;
 
   /** Starts the server. Blocks until clients can connect. */
-  EmbeddedServer(NatriumProperties.Server properties, List<NatsServerCustomizer> customizers)
+  EmbeddedServer(
+      NatriumProperties.Server properties,
+      ConfigurableEnvironment environment,
+      List<NatsServerCustomizer> customizers)
       throws IOException {
+    ServerUrlProperty url = ServerUrlProperty.of(environment);
     NatsServer.Builder builder =
         NatsServer.builder()
             .plugin("tcp", new TcpPlugin())
@@ -42,12 +57,19 @@ final class EmbeddedServer implements NatsConnectionDetails, AutoCloseable {
             .plugin("spring", context -> monitoring = context.monitoring())
             .classPathPlugins();
     if (properties.configFile() == null) {
-      builder.configText(properties.config()).overlay(flags(properties));
+      builder
+          .configText(properties.config())
+          .overlay(flags(properties, address(properties, environment, url)));
     } else {
       Assert.state(
           properties.config().isEmpty() && properties.storeDir() == null,
           "natrium.server.config-file stands alone: move config and store-dir into that file");
       builder.configFile(properties.configFile());
+      Stream.of("host", "port", "jetstream")
+          .filter(name -> isSet(name, environment))
+          .forEach(
+              name ->
+                  LOG.warn("natrium.server.{} is ignored beside natrium.server.config-file", name));
     }
     try {
       customizers.forEach(customizer -> customizer.customize(builder));
@@ -56,13 +78,58 @@ final class EmbeddedServer implements NatsConnectionDetails, AutoCloseable {
       FileSystemUtils.deleteRecursively(temporaryStore);
       throw failure;
     }
+    server.ports().nats().stream().findFirst().ifPresent(actual -> announce(actual, url));
   }
 
-  private Overlay flags(NatriumProperties.Server properties) throws IOException {
-    Overlay flags =
-        Overlay.none()
-            .text("host", properties.host(), "net")
-            .integer("port", properties.port() == 0 ? ANY_PORT : properties.port());
+  private static void announce(String actual, ServerUrlProperty url) {
+    url.told()
+        .filter(early -> !early.endsWith(actual.substring(actual.lastIndexOf(':'))))
+        .ifPresent(
+            early ->
+                LOG.warn(
+                    "{} was read as {} before the server started at {}; give its port as natrium.server.port",
+                    ServerUrlProperty.KEY,
+                    early,
+                    actual));
+    url.listensAt(actual);
+  }
+
+  private static boolean isSet(String name, ConfigurableEnvironment environment) {
+    return Binder.get(environment).bind("natrium.server." + name, String.class).isBound();
+  }
+
+  /** The host is always that of the property, so that no text opens the server by mistake. */
+  private static Overlay address(
+      NatriumProperties.Server properties,
+      ConfigurableEnvironment environment,
+      ServerUrlProperty url) {
+    Set<String> keys = keysOf(properties.config());
+    boolean keepsPort = keys.contains("port") && !isSet("port", environment);
+    Stream.of("listen", "host", "net", "port")
+        .filter(key -> keys.contains(key) && !(keepsPort && key.equals("port")))
+        .forEach(
+            key ->
+                LOG.warn(
+                    "natrium.server.host and natrium.server.port override \"{}\" in natrium.server.config",
+                    key));
+    Overlay host = Overlay.none().text("host", properties.host(), "net");
+    int port = properties.port() > 0 ? properties.port() : url.chosenPort().orElse(ANY_PORT);
+    return keepsPort ? host : host.integer("port", port);
+  }
+
+  private static Set<String> keysOf(String config) {
+    try {
+      return new ConfigParser(ConfigSource.system())
+          .parseText(config).entries().stream()
+              .map(entry -> ConfigMap.fold(entry.key()))
+              .collect(Collectors.toSet());
+    } catch (ConfigSyntaxException broken) {
+      LOG.debug("The start will say what is wrong with natrium.server.config", broken);
+      return Set.of();
+    }
+  }
+
+  private Overlay flags(NatriumProperties.Server properties, Overlay flags) throws IOException {
     if (!properties.jetstream()) {
       return flags;
     }
@@ -84,6 +151,16 @@ final class EmbeddedServer implements NatsConnectionDetails, AutoCloseable {
   @Override
   public String getUrl() {
     return server.ports().nats().get(0);
+  }
+
+  /** What keeps the server from being healthy, as the details of a health indicator. */
+  Map<String, Object> problems() {
+    ServerState state = server.state();
+    if (state != ServerState.RUNNING) {
+      return Map.of("state", state);
+    }
+    String error = document("HEALTHZ").orElseThrow().text("error");
+    return error.isEmpty() ? Map.of() : Map.of("error", error);
   }
 
   /** A monitoring document such as {@code HEALTHZ}; empty if the server has none of that name. */

@@ -10,6 +10,7 @@ import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.annotation.Value;
+import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
@@ -30,6 +31,7 @@ import org.springframework.util.Assert;
 public final class NatriumAutoConfiguration {
   private static final Log LOG = LogFactory.getLog(NatriumAutoConfiguration.class);
   private static final int FOR_EVER = -1;
+  private static final String NO_URL = "natrium.server.enabled is false: set natrium.url";
 
   @Bean
   static LastFlush natsLastFlush() {
@@ -44,14 +46,15 @@ public final class NatriumAutoConfiguration {
     return properties::url;
   }
 
-  @Bean
+  @Bean(ServerFirst.BEAN)
   @ConditionalOnMissingBean(NatsConnectionDetails.class)
+  @ConditionalOnProperty(name = "natrium.server.enabled", matchIfMissing = true)
   EmbeddedServer natriumEmbeddedServer(
       NatriumProperties properties,
       ObjectProvider<NatsServerCustomizer> customizers,
       ConfigurableEnvironment environment)
       throws IOException {
-    Assert.state(properties.server().enabled(), "natrium.server.enabled is false: set natrium.url");
+    Assert.state(properties.server().enabled(), NO_URL);
     if (!environment.containsProperty("natrium.server.enabled")) {
       List<String> unknown = UnknownSettings.in(environment);
       // They may be the application's own, so they cannot fail the start.
@@ -63,7 +66,22 @@ public final class NatriumAutoConfiguration {
                 + " natrium.server.enabled=true if an embedded one is meant");
       }
     }
-    return new EmbeddedServer(properties.server(), customizers.orderedStream().toList());
+    return new EmbeddedServer(
+        properties.server(), environment, customizers.orderedStream().toList());
+  }
+
+  @Bean
+  @ConditionalOnBean(EmbeddedServer.class)
+  static ServerFirst natriumServerFirst(ConfigurableEnvironment environment) {
+    ServerUrlProperty.of(environment);
+    return new ServerFirst();
+  }
+
+  /** Otherwise the application would try a port on which nothing listens. */
+  @Bean
+  @ConditionalOnMissingBean(EmbeddedServer.class)
+  static BeanFactoryPostProcessor natriumWithoutServer(ConfigurableEnvironment environment) {
+    return beans -> ServerUrlProperty.of(environment).withdraw();
   }
 
   /** {@link EmbeddedServer} closes it, after the connection. */
@@ -76,11 +94,13 @@ public final class NatriumAutoConfiguration {
   @Bean
   @ConditionalOnMissingBean
   Connection natsConnection(
-      NatsConnectionDetails details,
+      ObjectProvider<NatsConnectionDetails> server,
       NatriumProperties properties,
       ObjectProvider<NatsOptionsCustomizer> customizers,
       @Value("${spring.application.name:}") String application)
       throws IOException, InterruptedException {
+    NatsConnectionDetails details = server.getIfAvailable();
+    Assert.state(details != null, NO_URL);
     // A client that gives up leaves a closed bean, and only a restart replaces that.
     Options.Builder options =
         Options.builder()

@@ -1,7 +1,7 @@
 package io.natrium.spring;
 
-import io.natrium.kernel.ServerState;
 import io.nats.client.Connection;
+import java.util.Map;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
@@ -35,12 +35,8 @@ public final class NatriumHealthAutoConfiguration {
   @ConditionalOnEnabledHealthIndicator("natrium")
   HealthIndicator natriumHealthIndicator(EmbeddedServer embedded) {
     return () -> {
-      ServerState state = embedded.server().state();
-      if (state != ServerState.RUNNING) {
-        return Health.down().withDetail("state", state).build();
-      }
-      String error = embedded.document("HEALTHZ").orElseThrow().text("error");
-      return (error.isEmpty() ? Health.up() : Health.down().withDetail("error", error)).build();
+      Map<String, Object> problems = embedded.problems();
+      return (problems.isEmpty() ? Health.up() : Health.down()).withDetails(problems).build();
     };
   }
 }

@@ -11,9 +11,11 @@ import java.net.URI;
 import java.nio.file.Path;
 import java.security.CodeSource;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 
@@ -23,7 +25,8 @@ import java.util.function.Function;
  */
 public final class ClassPathSource implements PluginSource {
 
-  private final List<PluginUnit> units = new ArrayList<>();
+  private final List<InstanceUnit> units = new ArrayList<>();
+  private final Set<String> bundled = new HashSet<>();
   private ManifestScan search;
   private volatile List<Strays.Place> libraries = List.of();
 
@@ -69,6 +72,15 @@ public final class ClassPathSource implements PluginSource {
     return units.stream().anyMatch(unit -> unit.manifest().id().equals(id));
   }
 
+  boolean hasInstanceOf(String className) {
+    return units.stream().anyMatch(unit -> unit.plugin().getClass().getName().equals(className));
+  }
+
+  /** Has {@link #discover} add one of Natrium's own plugins, if it is on the class path. */
+  public void addBundled(String id) {
+    bundled.add(id);
+  }
+
   /**
    * Finds them.
    *
@@ -79,9 +91,12 @@ public final class ClassPathSource implements PluginSource {
     if (search != null) {
       search.addTo(this);
       libraries = search.foreignLibraries();
-      search.warnOfSkipped(units);
+      search.warnOfSkipped(List.copyOf(units));
     }
-    return new Found(units, List.of());
+    if (!bundled.isEmpty()) {
+      new ManifestScan(ClassPathSource.class.getClassLoader()).addBundled(this, bundled::contains);
+    }
+    return new Found(List.copyOf(units), List.of());
   }
 
   @Override

@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.Enumeration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.jar.Attributes;
 import java.util.jar.Manifest;
 import org.slf4j.LoggerFactory;
@@ -80,6 +81,23 @@ public final class ManifestScan {
     } catch (IOException failure) {
       throw new ServerStartException("the class path cannot be searched for plugins", failure);
     }
+    if (libraries.isEmpty()) {
+      addBundled(source, any -> true);
+    }
+  }
+
+  /** Adds the chosen ones of Natrium's own plugins by their classes, unless they are there. */
+  void addBundled(ClassPathSource source, Predicate<String> choice) {
+    for (BundledPlugins.Bundled each : BundledPlugins.ALL) {
+      PluginManifest manifest = each.manifest();
+      if (choice.test(manifest.id())
+          && !source.has(manifest.id())
+          && !source.hasInstanceOf(each.entry())
+          && manifest.dependencies().stream().allMatch(needed -> source.has(needed.id()))
+          && each.isIn(loader)) {
+        source.add(manifest, create(each.entry(), "the class path"));
+      }
+    }
   }
 
   private void add(ClassPathSource source, URL url) throws IOException {
@@ -116,7 +134,7 @@ public final class ManifestScan {
             text(attributes, "Plugin-Version"),
             PluginManifest.dependencies(attributes.getValue("Plugin-Dependencies")),
             text(attributes, "Natrium-Start").equals("configured"));
-    source.add(manifest, create(entry.strip(), url));
+    source.add(manifest, create(entry.strip(), url.toString()));
   }
 
   private boolean isPf4jOnly(String entry) {
@@ -134,7 +152,7 @@ public final class ManifestScan {
     return value == null ? "" : value.strip();
   }
 
-  private ServerPlugin create(String entry, URL where) {
+  private ServerPlugin create(String entry, String where) {
     try {
       return loader
           .loadClass(entry)

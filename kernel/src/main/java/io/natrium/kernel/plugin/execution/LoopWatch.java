@@ -171,13 +171,15 @@ public final class LoopWatch implements AutoCloseable {
   }
 
   private void held(InlineCalls calls, Thread thread, long began, Stall stall, boolean first) {
-    if (first) {
+    String stack = first ? Failures.stack(thread, STACK_LINES) : "";
+    // If the call has returned meanwhile, the stack is that of the loop's next task.
+    if (first && calls.isUnderWay(thread, began)) {
       LOG.warn(
           "Plugin {} holds thread {} in {}; it stands at\n{}",
           calls.pluginId(),
           thread.getName(),
           calls.what(),
-          Failures.stack(thread, STACK_LINES));
+          stack);
     }
     Optional<String> excess = stall.look(waits(thread), RunningTime.cpuTime(thread));
     // The thread may have returned since the look, and may wait for its next task now.

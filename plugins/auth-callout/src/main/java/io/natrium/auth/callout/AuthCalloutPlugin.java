@@ -77,7 +77,10 @@ public final class AuthCalloutPlugin implements ServerPlugin {
 
   /** Applications that embed the server exclude it, or manage its version. */
   private static void requireBouncyCastle() {
-    if (AuthCalloutPlugin.class.getResource("/org/bouncycastle/math/ec/rfc8032/Ed25519.class")
+    // The class's own getResource would search only its module.
+    if (AuthCalloutPlugin.class
+            .getClassLoader()
+            .getResource("org/bouncycastle/math/ec/rfc8032/Ed25519.class")
         == null) {
       throw new IllegalStateException(
           "natrium-plugin-auth-callout needs org.bouncycastle:bcprov-jdk18on, which is missing on"

@@ -19,7 +19,7 @@ public final class KnownKeys {
   private KnownKeys() {}
 
   /** The plugin that would own a key; empty for an unknown one. */
-  static Optional<String> ownerOf(String key) {
+  public static Optional<String> ownerOf(String key) {
     return Optional.ofNullable(OWNERS.get(ConfigMap.fold(key)));
   }
 
