@@ -275,12 +275,6 @@ public final class Ingest {
     return clean;
   }
 
-  /** The subject that the stream knows a message by. */
-  public byte[] subjectOf(Message message) {
-    byte[] subject = subjects == null ? NO_SUBJECT : subjects.of(message, buffers.transforms);
-    return subject.length == 0 ? message.subject().getBytes(UTF_8) : subject;
-  }
-
   /** Gives the message the subject that the stream knows it by. */
   public Message transform(Message message) {
     byte[] subject = subjects == null ? NO_SUBJECT : subjects.of(message, buffers.transforms);

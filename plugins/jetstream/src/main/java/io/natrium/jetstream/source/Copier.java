@@ -1,7 +1,6 @@
 package io.natrium.jetstream.source;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
-import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.natrium.jetstream.config.ApiError;
 import io.natrium.jetstream.config.ErrorCode;
@@ -13,7 +12,6 @@ import io.natrium.spi.session.HeaderBlock;
 import io.natrium.spi.session.Message;
 import java.util.Arrays;
 import java.util.List;
-import java.util.function.UnaryOperator;
 
 /**
  * Stores what the consumer of an origin delivers, and knows how far that is. Owner: the shard's
@@ -44,7 +42,6 @@ final class Copier {
   private final FlowAnswers answers;
   private final Delivery delivery = new Delivery();
   private final Copy copy;
-  private final UnaryOperator<Message> renaming = this::renamed;
 
   /** What the source has copied before it was edited. */
   private final List<SourceEdits.Range> copiedBefore;
@@ -227,9 +224,8 @@ final class Copier {
     byte[] subject = origin.transform(message, copying.buffers().transforms);
     Copied result =
         origin.isMirror()
-            ? copying.mirror(
-                copy.mirrored(message, subject), renaming, sequence, delivery.time(), now)
-            : copying.source(copy.sourced(message, subject, sequence), renaming, now);
+            ? copying.mirror(copy.mirrored(message, subject), sequence, delivery.time(), now)
+            : copying.source(copy.sourced(message, subject, sequence), now);
 
     refusal = result == Copied.REFUSED ? copying.refusal() : null;
     return switch (result) {
@@ -237,13 +233,6 @@ final class Copier {
       case WAIT -> Outcome.WAIT;
       case REFUSED -> Outcome.REFUSED;
     };
-  }
-
-  private Message renamed(Message named) {
-    byte[] subject = origin.transform(named, copying.buffers().transforms);
-    return subject == null
-        ? named
-        : Message.of(new String(subject, UTF_8), null, null, new byte[0]);
   }
 
   private static boolean isControl(Message message) {

@@ -20,9 +20,7 @@ import io.natrium.jetstream.messages.StreamMessages;
 import io.natrium.shared.log.Record;
 import io.natrium.shared.log.RecordLog;
 import io.natrium.spi.session.Message;
-import io.natrium.spi.subject.Subjects;
 import java.util.Optional;
-import java.util.function.UnaryOperator;
 
 /** Stores what a stream copies from others. Owner: the shard. */
 public final class Copying implements CopyingStream {
@@ -98,8 +96,7 @@ public final class Copying implements CopyingStream {
   }
 
   @Override
-  public Copied mirror(
-      Message message, UnaryOperator<Message> renaming, long sequence, long time, long now) {
+  public Copied mirror(Message message, long sequence, long time, long now) {
     if (isClosed()) {
       return turnAway();
     }
@@ -111,7 +108,7 @@ public final class Copying implements CopyingStream {
       return result(Outcome.WAIT);
     }
     Outcome outcome = publishing.check().checkCopy(copy, headers, now, answer);
-    if (outcome == Outcome.STORE && !removeEndedSchedule(renaming, now)) {
+    if (outcome == Outcome.STORE && !removeEndedSchedule(now)) {
       return result(Outcome.WAIT);
     }
     if (outcome == Outcome.STORE) {
@@ -171,7 +168,7 @@ public final class Copying implements CopyingStream {
   }
 
   @Override
-  public Copied source(Message message, UnaryOperator<Message> renaming, long now) {
+  public Copied source(Message message, long now) {
     if (isClosed()) {
       return turnAway();
     }
@@ -185,7 +182,7 @@ public final class Copying implements CopyingStream {
       return result(Outcome.WAIT);
     }
     Outcome outcome = check.checkSourced(copy, headers, now, answer);
-    if (outcome == Outcome.STORE && !removeEndedSchedule(renaming, now)) {
+    if (outcome == Outcome.STORE && !removeEndedSchedule(now)) {
       return result(Outcome.WAIT);
     }
     if (outcome == Outcome.STORE) {
@@ -200,7 +197,7 @@ public final class Copying implements CopyingStream {
    * record of its own, because replicas of earlier releases would keep the schedule. False if the
    * schedule may be in flight.
    */
-  private boolean removeEndedSchedule(UnaryOperator<Message> renaming, long now) {
+  private boolean removeEndedSchedule(long now) {
     StreamConfig config = config();
     if (!headers.has(PublishHeader.SCHEDULE_NEXT)
         || !headers.text(PublishHeader.SCHEDULE_NEXT).equals(ScheduleCheck.PURGE)
@@ -208,14 +205,9 @@ public final class Copying implements CopyingStream {
         || config.denyPurge()) {
       return true;
     }
-    String scheduler = headers.text(PublishHeader.SCHEDULER);
-    if (!Subjects.isValidLiteral(scheduler)) {
-      return true;
-    }
-    byte[] name = ingest.subjectOf(renaming.apply(Message.of(scheduler, null, null, new byte[0])));
     StreamMessages messages = stream.messages();
     SubjectIndex subjects = messages.subjects();
-    int subject = subjects.find(name, 0, name.length);
+    int subject = CopiedScheduler.find(headers, config, subjects);
     if (subject == SubjectIndex.NONE) {
       return true;
     }

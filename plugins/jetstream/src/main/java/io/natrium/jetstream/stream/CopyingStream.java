@@ -7,7 +7,6 @@ import io.natrium.jetstream.ingest.ShardBuffers;
 import io.natrium.jetstream.ingest.Stall;
 import io.natrium.spi.session.Message;
 import java.util.Optional;
-import java.util.function.UnaryOperator;
 
 /** A stream as what copies other streams into it uses it. Owner: the shard's thread. */
 public interface CopyingStream {
@@ -52,17 +51,10 @@ public interface CopyingStream {
    * skipped.
    *
    * @param message borrowed for the call
-   * @param renaming gives a message of the origin its subject in this stream, as it has this one
    * @param sequence its sequence there, not below {@link #next}
    * @param time when it was stored there, in ns since 1970
    */
-  Copied mirror(
-      Message message, UnaryOperator<Message> renaming, long sequence, long time, long now);
-
-  /** Stores a message likewise whose subject stays. */
-  default Copied mirror(Message message, long sequence, long time, long now) {
-    return mirror(message, UnaryOperator.identity(), sequence, time, now);
-  }
+  Copied mirror(Message message, long sequence, long time, long now);
 
   /** Notes which stream it is that this one mirrors, so that {@link #position} has it. */
   void identify(String mirror, String identity);
@@ -83,9 +75,8 @@ public interface CopyingStream {
    * Stores a message of a source behind all others.
    *
    * @param message with the header that says where it is from; borrowed for the call
-   * @param renaming as for a mirror
    */
-  Copied source(Message message, UnaryOperator<Message> renaming, long now);
+  Copied source(Message message, long now);
 
   /** Whether a publish or a copy that has to wait does so for a read. */
   boolean isLoading();

@@ -106,6 +106,9 @@ final class Schedules {
    */
   private long unfollowed;
 
+  /** The configuration under which they were copied, as far as that is known. */
+  private StreamConfig copiedUnder;
+
   /** Null unless those are being read. */
   private BacklogScan scan;
 
@@ -195,7 +198,7 @@ final class Schedules {
 
   /** Takes what a message that has just been stored says of the schedule that it comes from. */
   void follow(PublishHeaders of) {
-    int subject = scheduler(of);
+    int subject = CopiedScheduler.find(of, config, messages.subjects());
     if (subject == SubjectIndex.NONE) {
       return;
     }
@@ -209,11 +212,6 @@ final class Schedules {
     } else {
       follow(messages.scheduleOn(subject), next, Long.MIN_VALUE);
     }
-  }
-
-  private int scheduler(PublishHeaders of) {
-    byte[] scheduler = of.text(PublishHeader.SCHEDULER).getBytes(UTF_8);
-    return messages.subjects().find(scheduler, 0, scheduler.length);
   }
 
   /** Ends a schedule, or moves it to its next date if that is not before the earliest one. */
@@ -233,10 +231,13 @@ final class Schedules {
     }
   }
 
-  /** Reads on in what an earlier release has copied; false once it is known what has ended. */
-  private boolean isCatchingUp(long now) {
+  /**
+   * Reads on in what an earlier release has copied; gives the time at which to go on. Each replica
+   * does so at once, since the transforms of a mirror are gone with its promotion.
+   */
+  long catchUp(long now) {
     if (unfollowed == 0) {
-      return false;
+      return Stream.NEVER;
     }
     if (scan == null) {
       long first = due.keySet().stream().min(Long::compare).orElse(unfollowed + 1);
@@ -248,12 +249,15 @@ final class Schedules {
       scan = null;
       unfollowed = 0;
     }
-    return scan != null;
+    return scan == null ? Stream.NEVER : scan.due();
   }
 
   private void followLate(Record copy) {
     boolean isOfSchedule = headers.read(copy.message()).has(PublishHeader.SCHEDULE_NEXT);
-    int subject = isOfSchedule ? scheduler(headers) : SubjectIndex.NONE;
+    int subject =
+        isOfSchedule
+            ? CopiedScheduler.find(headers, copiedUnder, messages.subjects())
+            : SubjectIndex.NONE;
     long sequence = subject == SubjectIndex.NONE ? 0 : messages.scheduleOn(subject);
     if (isRunning(sequence) && sequence < copy.sequence()) {
       follow(sequence, headers.text(PublishHeader.SCHEDULE_NEXT), due.get(sequence));
@@ -283,11 +287,8 @@ final class Schedules {
 
   /** Adds records of what is due; gives the time at which to look again. */
   long fire(long now) {
-    if (!config.allowMsgSchedules()) {
+    if (!config.allowMsgSchedules() || unfollowed > 0) {
       return Stream.NEVER;
-    }
-    if (isCatchingUp(now)) {
-      return scan.due();
     }
     long date = clock.date();
     if (reviewed != clock.offset()) {
@@ -521,6 +522,10 @@ final class Schedules {
       }
       repeated.put(sequence, time);
       due.replace(sequence, time);
+    }
+    if (unfollowed > 0) {
+      copiedUnder = config.toBuilder().allowMsgSchedules(false).build();
+      expiry.want(0);
     }
   }
 }

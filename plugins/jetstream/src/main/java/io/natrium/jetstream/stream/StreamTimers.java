@@ -48,6 +48,7 @@ final class StreamTimers {
         Math.min(
             due, stream.ids().maintain(now, Timestamp.span(stream.config().duplicateWindow())));
     due = Math.min(due, stream.messages().catalog().maintain(now));
+    due = Math.min(due, schedules.catchUp(now));
     if (!stream.decides()) {
       schedules.tidy();
       return Math.min(due, expiry.forgetIds(now));

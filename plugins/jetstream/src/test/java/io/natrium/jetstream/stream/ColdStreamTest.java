@@ -63,10 +63,10 @@ class ColdStreamTest {
     StreamFixture it = coldCounters();
     Copying copying = it.stream.copying();
     Message copy = copy("s.a", 1, "{\"val\":\"10\"}");
-    assertEquals(CopyingStream.Copied.WAIT, copying.source(copy, same -> same, it.now));
+    assertEquals(CopyingStream.Copied.WAIT, copying.source(copy, it.now));
     assertTrue(copying.isLoading());
     it.log.endLoad();
-    assertEquals(CopyingStream.Copied.STORED, copying.source(copy, same -> same, it.now));
+    assertEquals(CopyingStream.Copied.STORED, copying.source(copy, it.now));
     assertEquals("4,\"val\":\"16\"", sum(it));
   }
 
@@ -74,7 +74,7 @@ class ColdStreamTest {
   void shouldRewindASourceToItsLastCopy() {
     StreamFixture it = new StreamFixture(config -> config);
     for (int sequence = 1; sequence <= 4; sequence++) {
-      it.stream.copying().source(copy("s.a", 10L * sequence, ""), same -> same, it.now);
+      it.stream.copying().source(copy("s.a", 10L * sequence, ""), it.now);
     }
     it.stream.changes().deleteMessage(4, false, 0, it.now);
     it.log.store();

@@ -6,11 +6,16 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.natrium.jetstream.config.Discard;
+import io.natrium.jetstream.config.JsonFields;
 import io.natrium.jetstream.config.Retention;
 import io.natrium.jetstream.config.StreamConfig;
+import io.natrium.jetstream.config.StreamConfigJson;
+import io.natrium.jetstream.config.StreamSource;
 import io.natrium.jetstream.config.SubjectTransform;
 import io.natrium.jetstream.messages.ReadResult;
 import io.natrium.shared.log.Record;
+import io.natrium.spi.json.JsonObject;
+import io.natrium.spi.session.Message;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
@@ -295,7 +300,11 @@ class SchedulesTest {
    * A mirror of three schedules: one has fired, one is cancelled, and one waits for ten seconds.
    */
   private StreamFixture mirror(boolean deniesPurge) {
-    StreamFixture mirror = new StreamFixture(config -> config.denyPurge(deniesPurge));
+    String json = "{'name':'O','subject_transforms':[{'src':'s.*','dest':'s.m.{{wildcard(1)}}'}]}";
+    StreamSource origin =
+        StreamConfigJson.source(new JsonFields(JsonObject.read(json.replace('\'', '"'))));
+    StreamFixture mirror =
+        new StreamFixture(config -> config.mirror(Optional.of(origin)).denyPurge(deniesPurge));
     it.store("s.1", "Nats-Schedule", "@at 2023-11-14T22:13:21Z", "Nats-Schedule-Target", "s.t");
     it.store("s.2", "Nats-Schedule", "@at 2023-11-14T22:13:29Z", "Nats-Schedule-Target", "s.t");
     it.store("s.3", "Nats-Schedule", "@at 2023-11-14T22:13:30Z", "Nats-Schedule-Target", "s.t");
@@ -312,19 +321,24 @@ class SchedulesTest {
     Record record = new Record();
     for (long at = to.stream.copying().next(); at <= last; at++) {
       it.stream.messages().readBlocking(at, record);
-      to.stream.copying().mirror(record.message(), at, record.time(), to.now);
+      Message message = record.message();
+      String subject = message.subject().replace("s.", "s.m.");
+      to.stream
+          .copying()
+          .mirror(
+              Message.of(subject, null, message.headers(), new byte[0]), at, record.time(), to.now);
       to.log.store();
     }
   }
 
   private static void assertOnlyTheWaitingOneFires(StreamFixture mirror) {
-    update(mirror, config -> config.allowMsgSchedules(true));
+    update(mirror, config -> config.mirror(Optional.empty()).allowMsgSchedules(true));
     mirror.pass(9 * SECOND);
     assertEquals(5, mirror.stream.lastGiven());
     mirror.restart();
     mirror.pass(2 * SECOND);
     assertEquals(6, mirror.stream.lastGiven());
-    assertEquals("s.t Nats-Scheduler: s.3 Nats-Schedule-Next: purge", headers(mirror, 6));
+    assertEquals("s.t Nats-Scheduler: s.m.3 Nats-Schedule-Next: purge", headers(mirror, 6));
   }
 
   @ParameterizedTest
@@ -378,5 +392,25 @@ class SchedulesTest {
     of.pass(2 * SECOND);
     assertEquals("2", of.messages());
     assertTrue(headers(of, 2).contains("Nats-Marker-Reason: MaxAge"));
+  }
+
+  @Test
+  void shouldEndOnlyTheScheduleOfTheSourceThatSaysSo() {
+    StreamFixture merged = new StreamFixture(config -> config);
+    String schedule = "Nats-Schedule: @every 1h\r\nNats-Schedule-Target: a.t";
+    source(merged, "east", "1", schedule);
+    source(merged, "west", "1", schedule);
+    source(merged, "west", "t", "Nats-Scheduler: a.1\r\nNats-Schedule-Next: purge");
+    assertEquals("1 3", merged.messages());
+  }
+
+  private static void source(StreamFixture to, String origin, String token, String headers) {
+    String block =
+        "NATS/1.0\r\n%s\r\nNats-Stream-Source: %s 1 a.> %2$s.> a.%s\r\n\r\n"
+            .formatted(headers, origin, token);
+    to.stream
+        .copying()
+        .source(Message.of(origin + '.' + token, null, block.getBytes(UTF_8), new byte[0]), to.now);
+    to.log.store();
   }
 }

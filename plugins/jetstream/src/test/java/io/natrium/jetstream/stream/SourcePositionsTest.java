@@ -35,11 +35,11 @@ class SourcePositionsTest {
     StreamFixture it = new StreamFixture(config -> config);
     CopyingStream copying = it.stream.copying();
     byte[] block = "NATS/1.0\r\nNats-Stream-Source: O 5 > > x ID\r\n\r\n".getBytes(UTF_8);
-    copying.source(Message.of("x", null, block, new byte[0]), same -> same, it.now);
+    copying.source(Message.of("x", null, block, new byte[0]), it.now);
     assertEquals(0, copying.position("O > >").sequence(), "it is not stored yet");
     it.log.reject();
     assertEquals(1, copying.next());
-    copying.source(Message.of("x", null, block, new byte[0]), same -> same, it.now);
+    copying.source(Message.of("x", null, block, new byte[0]), it.now);
     it.log.store();
     assertEquals(new SourcePosition(5, "ID"), copying.position("O > >"));
     it.close();

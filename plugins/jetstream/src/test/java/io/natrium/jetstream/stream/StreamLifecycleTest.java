@@ -58,7 +58,7 @@ class StreamLifecycleTest {
     assertEquals(CopyingStream.Copied.WAIT, doomed.copying().mirror(copy, 5, it.now, it.now));
     doomed.copying().skipTo(9);
     it.log.store();
-    assertEquals(CopyingStream.Copied.REFUSED, doomed.copying().source(copy, same -> same, it.now));
+    assertEquals(CopyingStream.Copied.REFUSED, doomed.copying().source(copy, it.now));
     assertEquals(0, doomed.lastGiven());
   }
 }

@@ -246,7 +246,7 @@ final class UpdateSimulation implements ConfiguredStreams {
             "mirror " + copied,
             it -> it.stream.copying().mirror(message, copied, record.time(), it.now));
       } else if (!config.sources().isEmpty()) {
-        both("source " + copied, it -> it.stream.copying().source(message, same -> same, it.now));
+        both("source " + copied, it -> it.stream.copying().source(message, it.now));
       }
     }
   }
