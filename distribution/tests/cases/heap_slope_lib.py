@@ -12,10 +12,12 @@ from peer import check, note
 from rig import http_text
 
 LIMIT = 2048
+ROUNDS = 4  # with many threads, some round may still be the first to reach one of them
 SIZES = SMALL, MEDIUM, LARGE = 100, 60_000, (1 << 20) - 1000  # the last leaves room in max_payload for headers
 UPKEEP = 5  # seconds between two passes of the server over its idle caches
 MATCHES, SPARES = "match_results", "spare_arrays"  # shares of the budget that the upkeep empties
 POOL = "transport_pool"  # like a cache, it belongs to no instance
+LOOP_POOL = 4 << 20  # direct memory that Netty's pool keeps for each loop, and fills only after many uses
 # What zlib holds outside the heap for each of these objects.
 NATIVE = {"java.util.zip.Deflater": 256 << 10, "java.util.zip.Inflater": 40 << 10}
 # A complete collection may otherwise leave dead objects in place, and the histogram shows them as arrays.
@@ -121,11 +123,11 @@ class Slope:
     def measure(self, scenario, last, is_brief):
         """Adds instances, judges them, and returns the new census."""
         count = self.count
-        for is_second in (False, True):
+        for number in range(1, ROUNDS + 1):
             before = last
             scenario.grow(count, is_brief)
             self.level()
-            if is_second or not is_brief:
+            if number > 1 or not is_brief:
                 self.rest()
             last = self.settled(self.census, lambda now, before=before: now.uncounted_since(before) <= LIMIT * count)
             uncounted, counted = last.uncounted_since(before) // count, (last.counted - last.cached - before.counted + before.cached) // count
@@ -133,8 +135,8 @@ class Slope:
             has_shrunk = last.live - last.shares[SPARES] < before.live - before.shares[SPARES] - LIMIT * count
             if uncounted <= LIMIT and not has_shrunk:
                 break
-            if has_shrunk or not is_second:
-                note(f"{scenario.name}: round {1 + is_second} is in doubt, because the heap has {'shrunk' if has_shrunk else 'grown'}", uncounted)
+            if has_shrunk or number < ROUNDS:
+                note(f"{scenario.name}: round {number} is in doubt, because the heap has {'shrunk' if has_shrunk else 'grown'}", uncounted)
         if not check(f"{scenario.name}: bytes for each instance", uncounted <= LIMIT, f"{uncounted} uncounted, {counted} counted without caches"):
             last.show_growth(before, count)
         return last
@@ -144,6 +146,11 @@ class Slope:
         count = self.count * len(scenarios)
         self.rest()
         after = direct(self.site.http)
+        # With two loops the pool is full after a round, so those runs find what an instance holds. Further loops may fill their part.
+        filling = LOOP_POOL * max(0, self.site.processors - 2)
+        if after - before > LIMIT * count and after <= filling:
+            note(f"{self.site.name}: direct memory is within the pools of the loops", after // self.site.processors)
+            return
         if after - before > LIMIT * count:
             # Netty's pool grows in large steps while it adapts to the traffic. What the instances hold grows with each round.
             note("direct memory has grown, so there is another round", (after - before) // count)

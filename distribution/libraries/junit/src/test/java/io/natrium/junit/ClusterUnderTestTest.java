@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.natrium.spi.session.InternalClient;
+import io.natrium.spi.session.Message;
 import io.nats.client.Connection;
 import io.nats.client.Nats;
 import io.nats.client.Options;
@@ -63,5 +64,27 @@ class ClusterUnderTestTest {
     assertFalse(cluster.server(1).isRunning());
     cluster.server(1).start();
     cluster.awaitConnected();
+  }
+
+  @Test
+  void waitsForTheMajorityWhileAServerIsCutOff() {
+    try (ClusterUnderTest three = ClusterUnderTest.of(3, "jetstream: true").start()) {
+      three.isolate(2);
+      three.awaitConnected();
+      three.awaitHealthy();
+      Message create =
+          Message.of("$JS.API.STREAM.CREATE.S", null, null, "{\"name\":\"S\"}".getBytes(UTF_8));
+      Message answer =
+          three
+              .server(0)
+              .server()
+              .client()
+              .request(create, Duration.ofSeconds(30))
+              .toCompletableFuture()
+              .join();
+      assertTrue(
+          new String(answer.payload(), UTF_8).contains("did_create"),
+          () -> new String(answer.payload(), UTF_8));
+    }
   }
 }

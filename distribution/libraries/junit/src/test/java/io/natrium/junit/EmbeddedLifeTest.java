@@ -189,4 +189,29 @@ class EmbeddedLifeTest {
       return all.filter(path -> path.getFileName().toString().startsWith(own)).toList();
     }
   }
+
+  @Test
+  void startsAndClosesOnAnInterruptedThread() {
+    Thread.currentThread().interrupt();
+    ServerUnderTest server = ServerUnderTest.with("").withJetStream().start();
+    Path directory = server.directory();
+    NatsServer closed = server.server();
+    server.close();
+    assertTrue(Thread.interrupted());
+    assertFalse(Files.exists(directory));
+    assertTrue(
+        assertThrows(IllegalStateException.class, closed::start)
+            .getMessage()
+            .contains("is closed"));
+  }
+
+  @Test
+  void closesAClusterThatCannotForm() {
+    ClusterUnderTest cluster = ClusterUnderTest.of(2, "server_name: same");
+    assertTrue(
+        assertThrows(IllegalStateException.class, cluster::start)
+            .getMessage()
+            .contains("server_name"));
+    assertFalse(cluster.server(0).isRunning());
+  }
 }

@@ -16,7 +16,7 @@ import org.springframework.core.env.PropertySource;
  * The property {@code natrium.server.url}. Beans get the URL of the running server. Conditions ask
  * before it can start, and get the URL that it is going to have. Thread: any.
  */
-final class ServerUrlProperty extends PropertySource<ConfigurableEnvironment> {
+final class ServerUrlProperty extends PropertySource<Object> {
 
   static final String KEY = "natrium.server.url";
 
@@ -25,17 +25,18 @@ final class ServerUrlProperty extends PropertySource<ConfigurableEnvironment> {
       implements ApplicationContextInitializer<ConfigurableApplicationContext> {
     @Override
     public void initialize(ConfigurableApplicationContext context) {
-      // A child context inherits the sources of its parent, whose server it uses too.
       of(context.getEnvironment());
     }
   }
 
+  private final ConfigurableEnvironment environment;
   private String url;
   private boolean isWithdrawn;
   private OptionalInt chosenPort = OptionalInt.empty();
 
   private ServerUrlProperty(ConfigurableEnvironment environment) {
-    super(KEY, environment);
+    super(KEY); // with the environment as its source, the binder would search in a circle
+    this.environment = environment;
   }
 
   /** That of an environment, to which it is added if it is missing. */
@@ -55,7 +56,7 @@ final class ServerUrlProperty extends PropertySource<ConfigurableEnvironment> {
 
   private synchronized String url() {
     if (url == null && !isWithdrawn) {
-      Binder settings = Binder.get(getSource());
+      Binder settings = Binder.get(environment);
       String host = settings.bind("natrium.server.host", String.class).orElse("127.0.0.1");
       int port = settings.bind("natrium.server.port", Integer.class).orElse(0);
       if (port <= 0) {

@@ -8,6 +8,8 @@ import io.natrium.spi.monitor.HealthCheck;
 import io.natrium.spi.plugin.ServerPlugin;
 import io.natrium.testcontainers.NatriumContainer;
 import io.nats.client.Connection;
+import io.nats.client.Nats;
+import io.nats.client.Options;
 import io.nats.client.Subscription;
 import io.nats.client.api.KeyValueConfiguration;
 import java.io.IOException;
@@ -22,7 +24,9 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.boot.health.contributor.Status;
@@ -252,6 +256,83 @@ class NatriumAutoConfigurationTest {
                     .hasSingleBean(Connection.class)
                     .doesNotHaveBean("natsHealthIndicator")
                     .doesNotHaveBean("natsClientMetrics"));
+  }
+
+  /** An application that has used NATS before, with a wrapper that connects by itself. */
+  static class Shop {
+    @Bean(destroyMethod = "close")
+    AutoCloseable wrapper(@Value("${shop.nats}") String url) throws Exception {
+      Connection nats =
+          Nats.connect(
+              Options.builder().server(url).connectionTimeout(Duration.ofSeconds(30)).build());
+      return () -> {
+        nats.flush(Duration.ofSeconds(30)); // fails if the server has closed first
+        nats.close();
+      };
+    }
+
+    @Bean
+    @ConditionalOnProperty("shop.nats")
+    Connection own(@Value("${shop.nats}") String url) throws Exception {
+      return Nats.connect(
+          Options.builder().server(url).connectionTimeout(Duration.ofSeconds(30)).build());
+    }
+  }
+
+  @Test
+  void shouldListenBeforeTheBeansOfTheApplication() {
+    application
+        .withInitializer(new ServerUrlProperty.Initializer())
+        .withUserConfiguration(Shop.class)
+        .withPropertyValues("shop.nats=${natrium.server.url}", "natrium.server.jetstream=false")
+        .run(
+            first -> {
+              NatsServer server = first.getBean(NatsServer.class);
+              assertThat(server.connections()).isEqualTo(2);
+              application
+                  .withUserConfiguration(Shop.class)
+                  .withPropertyValues(
+                      "shop.nats=" + server.ports().nats().get(0), "natrium.server.enabled=false")
+                  .run(
+                      second -> {
+                        assertThat(second).doesNotHaveBean(NatsServer.class);
+                        assertThat(server.connections()).isEqualTo(4);
+                      });
+            });
+  }
+
+  @Test
+  @ExtendWith(OutputCaptureExtension.class)
+  void shouldIgnoreNoSettingInSilence(CapturedOutput log) {
+    application
+        .withPropertyValues(
+            "natrium.server.config=port: -1, host: 0.0.0.0, log_file: target/unused.log")
+        .run(
+            context ->
+                assertThat(context.getBean(NatsServer.class).options().listener().host())
+                    .isEqualTo("127.0.0.1"));
+    assertThat(log)
+        .contains("override \"host\"", "ignores log_file")
+        .doesNotContain("override \"port\"");
+  }
+
+  @Test
+  void shouldReportItsHealthToSpringBoot3() {
+    new ApplicationContextRunner()
+        .withConfiguration(
+            AutoConfigurations.of(
+                NatriumAutoConfiguration.class, NatriumBoot3HealthAutoConfiguration.class))
+        .withPropertyValues(
+            "natrium.connection-timeout=30s", "management.health.nats.enabled=false")
+        .run(
+            context ->
+                assertThat(
+                        context
+                            .getBean(org.springframework.boot.actuate.health.HealthIndicator.class)
+                            .health()
+                            .getStatus()
+                            .getCode())
+                    .isEqualTo("UP"));
   }
 
   private void assertRefused(String reason, String... properties) {

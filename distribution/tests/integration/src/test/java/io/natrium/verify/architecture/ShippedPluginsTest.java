@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
+import io.natrium.kernel.plugin.classpath.BundledPlugins;
 import io.natrium.verify.docs.Repository;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -23,6 +24,34 @@ class ShippedPluginsTest {
   private static final String BUILTIN =
       "src/main/resources/META-INF/services/io.natrium.spi.plugin.BuiltinPlugin";
   private static final Pattern PLUGIN_CLASS = Pattern.compile("<Plugin-Class>([\\w.]+)<");
+
+  @ArchTest
+  void shouldKnowEachPluginWithoutItsManifest(JavaClasses unused) throws IOException {
+    Set<String> manifests = new TreeSet<>();
+    for (Path pom : Repository.files("**/plugins/*/pom.xml", "plugins")) {
+      String text = Files.readString(pom);
+      manifests.add(
+          List.of(
+                  entry(text, "Plugin-Id"),
+                  entry(text, "Plugin-Class"),
+                  entry(text, "Plugin-Dependencies"),
+                  entry(text, "Natrium-Start"))
+              .toString());
+    }
+    Set<String> known = new TreeSet<>();
+    for (BundledPlugins.Bundled each : BundledPlugins.ALL) {
+      String needs =
+          String.join(",", each.manifest().dependencies().stream().map(one -> one.id()).toList());
+      String start = each.manifest().startWhenConfigured() ? "configured" : "";
+      known.add(List.of(each.manifest().id(), each.entry(), needs, start).toString());
+    }
+    assertEquals(manifests, known);
+  }
+
+  private static String entry(String pom, String name) {
+    Matcher found = Pattern.compile("<" + name + ">([^<]*)<").matcher(pom);
+    return found.find() ? found.group(1) : "";
+  }
 
   @ArchTest
   void shouldImportEveryPlugin(JavaClasses imported) throws IOException {
