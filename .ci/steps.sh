@@ -4,7 +4,8 @@
 source .ci/tools.sh
 
 tests=$PWD/distribution/tests
-bin=$PWD/distribution/full/target/natrium-$(sed -n 's,^  <version>\(.*\)</version>,\1,p' pom.xml)/bin
+version=$(sed -n 's,^  <version>\(.*\)</version>,\1,p' pom.xml)
+bin=$PWD/distribution/full/target/natrium-$version/bin
 server=$bin/nats-server
 mapfile -t releases < <(cut -d' ' -f1 "$tests/compatibility/releases.txt")
 [ -z "${CHROMIUM:-}" ] || export NATRIUM_CHROMIUM=$CHROMIUM
@@ -13,8 +14,8 @@ mapfile -t releases < <(cut -d' ' -f1 "$tests/compatibility/releases.txt")
 commit_steps=(tools lint verify rest testers cases churn differential migration)
 
 release_steps() {
-  printf '%s\n' build readme:{21,25,zsh,pwsh} cases:{1,2,3} clients:{smoke-cli,nats-java,nats-py,nats-js} upgrades:{last,older} dashboard \
-    packages:{single-file,start-ratio,service,statefulset,testcontainers,quarkus,micronaut,archetype,site} speed:{core,jetstream,startup}
+  printf '%s\n' build readme:{21,25,zsh,pwsh,workflow} cases:{1,2,3} clients:{smoke-cli,nats-java,nats-py,nats-js} upgrades:{last,older} dashboard \
+    packages:{single-file,start-ratio,service,statefulset,testcontainers,quarkus,micronaut,archetype,spring-boot-3,site} speed:{core,jetstream,startup}
 }
 
 # A copy without build output and git history, as a user has it after unpacking the sources.
@@ -76,6 +77,7 @@ run_step() { # step
       [ "$part" != 21 ] || export JAVA_TOOL_OPTIONS=-XX:ActiveProcessorCount=16 # no test may assume two cores
       mvn -B -ntp verify
       ;;
+    readme:workflow) need actionlint pwsh nats && actionlint && use_jdk 17 && enter_copy "my sources" && pwsh -NoProfile .ci/readme.ps1 ;;
     readme:*) need "$part" nats npm chromium && use_jdk 17 && enter_copy "my sources" && .ci/readme.sh "$part" ;;
     cases:*) run_cases standard release --share "$part" 3 ;;
     clients:*) need nats ip curl unzip && CONF_JOBS=${CONF_JOBS:-3} "$tests/conformance/conformance-gate.sh" "$server" "$part" ;;
@@ -83,6 +85,11 @@ run_step() { # step
     upgrades:older) need nats openssl && "$tests/compatibility/run.sh" "$server" short "${releases[@]:0:${#releases[@]}-1}" ;;
     dashboard) need nats npm chromium && plugins/monitoring/src/test/browser/run.sh "$server" ;;
     packages:archetype) need nats && enter_copy && distribution/authoring/archetype/try-readmes.sh ;;
+    packages:spring-boot-3)
+      enter_copy
+      mvn -B -q install -Dmaven.test.skip -am -pl distribution/libraries/junit,distribution/libraries/spring-boot
+      mvn -B -ntp test -f distribution/server/packages/trials/spring-boot-3 "-Dnatrium.version=$version"
+      ;;
     packages:site) need mkdocs && distribution/build/site/make-site.sh ;;
     packages:*) need nats jq rpmbuild zip unzip && try_to_provide helm && .ci/packages.sh "$part" ;;
     speed:startup) # the budget is a ratio to "java -version", and holds for the class cache of JDK 25

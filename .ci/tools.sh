@@ -4,7 +4,7 @@
 tools=${XDG_CACHE_HOME:-$HOME/.cache}/natrium-ci
 nack_version=v0.23.0 keycloak_version=26.7.3
 PATH=$PATH:$tools/bin:$tools/go/bin:$tools/node/bin:$tools/prometheus/usr/bin:$tools/nginx/usr/sbin
-PATH=$PATH:$tools/seaweedfs/bin:$tools/kubernetes/bin:$tools/schemathesis/bin:$tools/mkdocs/bin:$tools/powershell/bin
+PATH=$PATH:$tools/seaweedfs/bin:$tools/kubernetes/bin:$tools/schemathesis/bin:$tools/mkdocs/bin:$tools/powershell/bin:$tools/actionlint/bin
 
 # Prints the home of a JDK, given its feature release. JAVA_HOME_17 and JAVA_HOME_25 take precedence.
 jdk_home() {
@@ -70,6 +70,7 @@ provide() { # tool...
       go) from_conda_forge go go-nocgo ;;
       npm) from_conda_forge node 'nodejs>=20' ;;
       pwsh) from_conda_forge powershell powershell ;;
+      actionlint) from_conda_forge actionlint actionlint ;;
       weed) from_conda_forge seaweedfs seaweedfs ;;
       schemathesis) from_pypi schemathesis 'schemathesis==4.*' ;;
       mkdocs) from_pypi mkdocs -r distribution/build/site/requirements.txt ;;

@@ -48,7 +48,7 @@ final class SpringServer {
       return (Boolean)
           Class.forName(
                   "org.springframework.beans.factory.BeanFactory", false, spring.getClassLoader())
-              .getMethod("containsLocalBean", String.class)
+              .getMethod("containsBean", String.class)
               .invoke(application, BEAN);
     } catch (ReflectiveOperationException failure) {
       LOG.debug("Spring does not tell whether it runs a NATS server", failure);

@@ -58,7 +58,7 @@ class ServerUnderTestTest {
     try (ServerUnderTest server = ServerUnderTest.with("pid_file: \"${SERVER_DIR}/pid\"")) {
       server.start();
       directory = server.directory();
-      assertEquals(directory + "/pid", server.server().options().files().pidFile());
+      assertEquals(directory.resolve("pid"), Path.of(server.server().options().files().pidFile()));
       Files.createDirectories(directory.resolve("a/b"));
       Files.writeString(directory.resolve("a/b/file"), "kept");
       server.restart();
