@@ -46,15 +46,15 @@ class ShopTest {
   @Autowired private HealthIndicator natriumHealthIndicator;
 
   @RepeatedTest(2)
-  void connectsTheApplication(ServerUnderTest own) {
+  void connectsTheApplication(ServerUnderTest own, CapturedOutput log) {
+    assertThat(log.toString().contains("two unrelated NATS servers")).isEqualTo(SEEN.isEmpty());
     SEEN.add(own);
     assertThat(embedded.connections()).isEqualTo(1);
     assertThat(natriumHealthIndicator.health().getStatus()).isEqualTo(Status.UP);
   }
 
   @AfterAll
-  static void hasStoppedTheServerOfEachTest(CapturedOutput log) {
+  static void hasStoppedTheServerOfEachTest() {
     assertThat(SEEN).hasSize(2).doesNotHaveDuplicates().noneMatch(ServerUnderTest::isRunning);
-    assertThat(log).contains("two unrelated NATS servers");
   }
 }
