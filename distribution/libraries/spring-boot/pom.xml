@@ -15,7 +15,7 @@
   <properties>
     <!-- The tests end before the optimizing compiler would pay. -->
     <argLine>-XX:TieredStopAtLevel=1</argLine>
-    <oldest-spring-boot.version>3.5.7</oldest-spring-boot.version>
+    <oldest-spring-boot.version>3.5.0</oldest-spring-boot.version>
     <!-- What users get. Gradle raises a project's Spring Boot to it, so it is the oldest that works. -->
     <starter-spring-boot.version>${oldest-spring-boot.version}</starter-spring-boot.version>
   </properties>

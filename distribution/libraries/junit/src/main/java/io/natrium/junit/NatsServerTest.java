@@ -24,7 +24,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * {@link io.natrium.spi.session.InternalClient} that is closed after the test, and with {@link
  * ServerUrl} for its URL as a String or URI.
  *
- * <p>The server listens at a free port of the loopback address, whatever the configuration says.
+ * <p>NATS clients connect at a free port of the loopback address, whatever the configuration says.
  * Nested classes share the server of the class around them unless they are annotated themselves.
  */
 @Documented
