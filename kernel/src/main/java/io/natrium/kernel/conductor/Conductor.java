@@ -467,7 +467,7 @@ public final class Conductor {
           protocol.open(false);
           plugins.drainAll(DrainReason.LAME_DUCK, Duration.ZERO);
           current.leaving();
-          connections.all().forEach(session -> session.announcements().tellInfo());
+          connections.all().forEach(session -> session.announcements().tellLeaving());
           new LameDuck(thread.executor(), this::closeInBackground)
               .begin(current.options().timing(), connections.withLeafNodes());
         });

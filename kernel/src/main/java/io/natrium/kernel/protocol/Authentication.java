@@ -2,6 +2,7 @@ package io.natrium.kernel.protocol;
 
 import io.natrium.kernel.auth.AuthCoordinator;
 import io.natrium.kernel.session.Session;
+import io.natrium.kernel.session.TlsDemand;
 import io.natrium.spi.Registration;
 import io.natrium.spi.auth.AuthDecision;
 import io.natrium.spi.auth.AuthRequest;
@@ -51,7 +52,7 @@ final class Authentication {
   void begin(Optional<TlsOptions> tls) {
     byCertificate = tls.isPresent() && tls.get().verifyAndMap();
     PeerInfo peer = session.channel().peer();
-    required = coordinator.required(peer);
+    required = coordinator.required(peer) || TlsDemand.REFUSES.isOn(peer);
     awaited = required;
     anonymous = required && coordinator.admitsAnonymous(peer);
     if (coordinator.challenges()) {
@@ -126,8 +127,10 @@ final class Authentication {
             byCertificate,
             client,
             patience);
-    coordinator.decide(
-        request, session.channel().loop(), decision -> decided(decision, request, first, then));
+    Consumer<AuthDecision> verdict = decision -> decided(decision, request, first, then);
+    TlsDemand.refusal(request, session.label())
+        .ifPresentOrElse(
+            verdict, () -> coordinator.decide(request, session.channel().loop(), verdict));
     if (deciding) {
       // As in the reference a verdict may take as long as the CONNECT before.
       timer = session.schedule(patience.plus(SLACK), this::expire);

@@ -153,11 +153,16 @@ public final class AccountBinding {
       if (session.maxPayload() != payload) {
         session.announcements().tellInfo();
       }
-      subscriptions.review(account, session::sendError);
-      if (session.subscriptionsLeft() < 0) {
-        session.sendLastError("maximum subscriptions exceeded");
-        endLogin(CloseReason.MAX_SUBSCRIPTIONS_EXCEEDED);
-      }
+      reviewSubscriptions();
+    }
+  }
+
+  /** Ends the subscriptions that the grant does not allow. */
+  void reviewSubscriptions() {
+    subscriptions.review(account, session::sendError);
+    if (session.subscriptionsLeft() < 0) {
+      session.sendLastError("maximum subscriptions exceeded");
+      endLogin(CloseReason.MAX_SUBSCRIPTIONS_EXCEEDED);
     }
   }
 

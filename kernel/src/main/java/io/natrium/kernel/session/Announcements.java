@@ -12,6 +12,7 @@ public final class Announcements {
 
   private final Session session;
   private volatile boolean leaving;
+  private volatile String culprit = "";
   private Runnable infoChanged = () -> {}; // loop
 
   Announcements(Session session) {
@@ -58,6 +59,16 @@ public final class Announcements {
                 session.close(reason);
               }
             });
+  }
+
+  void closeForFailureOf(String plugin) {
+    culprit = plugin;
+    session.close(CloseReason.PLUGIN_FAILURE);
+  }
+
+  /** The plugin whose failure has closed the connection. */
+  String culprit() {
+    return culprit;
   }
 
   public void closeAfter(Duration delay, CloseReason reason) {

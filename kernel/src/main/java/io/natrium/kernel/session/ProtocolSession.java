@@ -16,7 +16,6 @@ import io.natrium.spi.auth.AuthOutcome;
 import io.natrium.spi.auth.AuthRequest;
 import io.natrium.spi.auth.ClientDescription;
 import io.natrium.spi.auth.Credentials;
-import io.natrium.spi.session.ClientSession;
 import io.natrium.spi.session.CloseReason;
 import io.natrium.spi.session.Message;
 import io.natrium.spi.session.MessageSink;
@@ -42,7 +41,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** A network client whose protocol a plugin speaks. Owned by the loop of its channel. */
-final class ProtocolSession implements ClientSession, PeerInput, PublishPipeline.Peer {
+final class ProtocolSession implements PluginSession, PeerInput, PublishPipeline.Peer {
 
   private static final Logger LOG = LoggerFactory.getLogger(ProtocolSession.class);
 
@@ -67,6 +66,7 @@ final class ProtocolSession implements ClientSession, PeerInput, PublishPipeline
   private Message routed;
   private String refusal = "";
   private long sids;
+  private boolean hasEnded;
 
   ProtocolSession(SessionEnvironment environment, SessionSpec spec) {
     this.environment = environment;
@@ -141,12 +141,10 @@ final class ProtocolSession implements ClientSession, PeerInput, PublishPipeline
               }
             });
     session.pause();
-    environment
-        .auth()
-        .decide(
-            request,
-            session.channel().loop(),
-            decision -> outcome.complete(settle(decision, request)));
+    Consumer<AuthDecision> then = decision -> outcome.complete(settle(decision, request));
+    TlsDemand.refusal(request, session.label())
+        .ifPresentOrElse(
+            then, () -> environment.auth().decide(request, session.channel().loop(), then));
     return outcome;
   }
 
@@ -162,6 +160,7 @@ final class ProtocolSession implements ClientSession, PeerInput, PublishPipeline
             : Admission.NO_ACCOUNT;
     if (admission == Admission.ADMITTED) {
       session.announceConnected();
+      session.binding().reviewSubscriptions(); // those of a former login
       tellGrant();
       return AuthOutcome.ADMITTED;
     }
@@ -344,7 +343,33 @@ final class ProtocolSession implements ClientSession, PeerInput, PublishPipeline
   }
 
   @Override
+  public void onLeaving(Runnable warning) {
+    Announcements news = session.announcements();
+    news.onInfoChanged(
+        () -> {
+          if (news.isLeaving()) {
+            warning.run();
+          }
+        });
+  }
+
+  @Override
+  public boolean closeForFailureOf(String plugin) {
+    boolean wasOpen = !session.isClosing();
+    session.announcements().closeForFailureOf(plugin);
+    return wasOpen;
+  }
+
+  @Override
+  public void endIfForgotten(CloseCause cause) {
+    if (!hasEnded) {
+      ended(cause);
+    }
+  }
+
+  @Override
   public void ended(CloseCause cause) {
+    hasEnded = true;
     timer.close();
     session.ended(cause);
     listener.onEnded(session.closeReason());

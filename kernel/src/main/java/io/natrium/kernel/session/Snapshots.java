@@ -36,7 +36,8 @@ public final class Snapshots {
                 .limit(MOST_SUBSCRIPTIONS)
                 .map(Snapshots::ended)
                 .toList();
-    return of(session, Optional.of(new End(Instant.now(), reason, subscriptions)));
+    String plugin = reason == CloseReason.PLUGIN_FAILURE ? session.announcements().culprit() : "";
+    return of(session, Optional.of(new End(Instant.now(), reason, subscriptions, plugin)));
   }
 
   private static ConnectionSnapshot of(Session session, Optional<End> end) {

@@ -21,7 +21,8 @@ public interface ClientSession {
   /**
    * Decides who the peer is. Reads of the peer are paused until the stage completes, on the loop. A
    * refused peer is closed by the kernel, after what the protocol sends it in answer to the
-   * outcome.
+   * outcome. A further login ends the subscriptions that its user may not have, and all of them if
+   * it leads into another account.
    *
    * @param client what the peer says of itself, which monitoring shows; its number is replaced by
    *     that of the connection
@@ -57,6 +58,7 @@ public interface ClientSession {
    * {@link #wire}.
    *
    * @param queue queue group, null for none
+   * @throws IllegalArgumentException if the subject is not valid, as with a blank in it
    * @throws SecurityException if the peer's permissions or limits do not allow it
    */
   Subscription subscribe(byte[] subject, byte[] queue, MessageSink sink);

@@ -39,7 +39,9 @@ public enum CloseReason {
   DUPLICATE_CLIENT_ID("Duplicate Client ID"),
   PROXY_NOT_TRUSTED("Proxy Not Trusted"),
   PROXY_REQUIRED("Proxy Required"),
-  AUTHENTICATION_UNAVAILABLE("Authentication Unavailable");
+  AUTHENTICATION_UNAVAILABLE("Authentication Unavailable"),
+  /** The protocol's handler has thrown. Since SPI 1.4. */
+  PLUGIN_FAILURE("Plugin Failure");
 
   private final String text;
 

@@ -51,7 +51,18 @@ public record ConnectionSnapshot(
   public record Encrypted(String version, String cipherSuite, boolean first) {}
 
   /** When and why the connection closed, and its subscriptions until then. */
-  public record End(Instant at, CloseReason reason, List<Subscribed> subscriptions) {}
+  public record End(Instant at, CloseReason reason, List<Subscribed> subscriptions, String plugin) {
+
+    /** An end that no plugin is to blame for. */
+    public End(Instant at, CloseReason reason, List<Subscribed> subscriptions) {
+      this(at, reason, subscriptions, "");
+    }
+
+    /** The reason as monitoring shows it, with the plugin that has failed. Since SPI 1.4. */
+    public String text() {
+      return plugin.isEmpty() ? reason.text() : reason.text() + ": " + plugin;
+    }
+  }
 
   /** A subscription that has ended; the queue group is null for none. */
   public record Subscribed(String subject, @Nullable String queue, String sid, long delivered) {}

@@ -15,9 +15,13 @@ import java.util.Optional;
  *     opens
  * @param proxied whether load balancers may say by the PROXY protocol whom they forward; a
  *     transport without it refuses such a listener
+ * @param tlsOptional whether peers may log in without TLS although the listener has it. Otherwise
+ *     the server refuses such a login, or warns of it if the plugin's {@code Plugin-Requires}
+ *     allows an SPI before 1.4. Since SPI 1.4
  */
 @Stable
-public record ListenSpec(String host, int port, Optional<TlsOptions> tls, boolean proxied) {
+public record ListenSpec(
+    String host, int port, Optional<TlsOptions> tls, boolean proxied, boolean tlsOptional) {
 
   public ListenSpec {
     Objects.requireNonNull(host, "host");
@@ -25,6 +29,20 @@ public record ListenSpec(String host, int port, Optional<TlsOptions> tls, boolea
     if (port < 0 || port > 65_535) {
       throw new IllegalArgumentException("port " + port + " is not in 0..65535");
     }
+  }
+
+  /** A listener whose peers need TLS if it has that. */
+  public ListenSpec(String host, int port, Optional<TlsOptions> tls, boolean proxied) {
+    this(host, port, tls, proxied, false);
+  }
+
+  /**
+   * The same listener for a protocol in which peers choose whether to use TLS.
+   *
+   * @since 1.4
+   */
+  public ListenSpec withOptionalTls() {
+    return new ListenSpec(host, port, tls, proxied, true);
   }
 
   /** A listener whose peers come by themselves. */

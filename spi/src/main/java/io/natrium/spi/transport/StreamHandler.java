@@ -77,9 +77,9 @@ public interface StreamHandler {
   }
 
   /**
-   * The way by which the peer came is about to go, and with it this channel: a handler whose
-   * protocol has words for it tells the peer to look for another server. The server itself tells
-   * the peers of a transport that is unloaded; this is for what listens without being one.
+   * The channel is about to close, because the server is in lame duck mode, or because the protocol
+   * or the transport is reloaded or unloaded. A handler whose protocol has words for it tells the
+   * peer to look for another server. The server closes the channel later.
    */
   default void onLeaving() {}
 

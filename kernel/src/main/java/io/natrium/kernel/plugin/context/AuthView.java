@@ -161,6 +161,7 @@ record AuthView(AuthRegistry registry, StartScope scope, boolean checksUsers, Ob
             new AuthDecision.Deny("plugin " + owner() + " is out of service", Refusal.UNAVAILABLE));
       }
       long entered = enter();
+      ClassLoader former = loader.enter();
       try {
         CompletionStage<AuthDecision> stage = question.apply(asked);
         count(stage, patience);
@@ -173,6 +174,7 @@ record AuthView(AuthRegistry registry, StartScope scope, boolean checksUsers, Ob
         scope.meter().failed();
         throw e;
       } finally {
+        loader.leave(former);
         leave(entered);
       }
     }

@@ -3,6 +3,7 @@ package io.natrium.kernel.plugin.context;
 import io.natrium.kernel.interest.MeteredSink;
 import io.natrium.kernel.plugin.context.RegistrationLedger.Kind;
 import io.natrium.kernel.plugin.execution.ControlThread;
+import io.natrium.kernel.session.TlsDemand;
 import io.natrium.spi.Registration;
 import io.natrium.spi.account.AccountSpec;
 import io.natrium.spi.account.Accounts;
@@ -14,11 +15,9 @@ import io.natrium.spi.monitor.Monitoring;
 import io.natrium.spi.plugin.PluginContext;
 import io.natrium.spi.plugin.PluginExecutors;
 import io.natrium.spi.plugin.ServerIdentity;
-import io.natrium.spi.protocol.ProtocolProvider;
 import io.natrium.spi.protocol.Protocols;
 import io.natrium.spi.session.MessageSink;
 import io.natrium.spi.session.Sessions;
-import io.natrium.spi.transport.TransportProvider;
 import io.natrium.spi.transport.Transports;
 import java.util.List;
 import java.util.Optional;
@@ -57,16 +56,17 @@ public record HostedContext(
       ControlThread control,
       ServiceRegistry services,
       StartScope scope,
-      Consumer<String> schemeCheck) {
+      Consumer<String> schemeCheck,
+      TlsDemand demand) {
     RegistrationLedger ledger = scope.ledger();
     SessionsView sessions = new SessionsView(kernel.sessionsFor(plugin), scope);
     return new HostedContext(
         kernel.identity(),
         scope.threads(),
-        new TransportsView(kernel.transports(), ledger, schemeCheck),
-        new ProtocolsView(kernel.protocols(), ledger),
+        new TransportsView(kernel.transports(), scope, schemeCheck, demand),
+        new ProtocolsView(kernel.protocols(), scope),
         sessions,
-        new LinksView(kernel.links(), ledger, scope.pause()),
+        new LinksView(kernel.links(), ledger, scope.pause(), scope.loader()),
         new AccountsView(kernel.accounts(), sessions, ledger),
         new AuthView(
             kernel.auth(), scope, declaration.provided().contains(UserCheck.class), new Object()),
@@ -90,12 +90,16 @@ public record HostedContext(
       throw new IllegalArgumentException(
           "service " + service.getName() + " is not declared; call provides() in declare()");
     }
+    T offered =
+        ContextLoader.isOfSpi(service)
+            ? scope.loader().proxy(service, implementation)
+            : implementation;
     return scope
         .ledger()
         .enter(
             Kind.SERVICE,
             service.getName(),
-            () -> services.publish("plugin " + scope.pluginId(), service, implementation));
+            () -> services.publish("plugin " + scope.pluginId(), service, offered));
   }
 
   @Override
@@ -108,33 +112,18 @@ public record HostedContext(
       throw new IllegalArgumentException(
           "service " + service.getName() + " is not declared; call uses() in declare()");
     }
+    Consumer<List<T>> told = all -> listener.accept(all.stream().map(this::shown).toList());
     return scope
         .ledger()
         .enter(
             Kind.SERVICE_LISTENER,
             service.getName(),
-            () -> services.listen(control, service, listener, scope.fault()::complete));
+            () -> services.listen(control, service, told, scope.fault()::complete));
   }
 
-  private record TransportsView(
-      Transports target, RegistrationLedger ledger, Consumer<String> schemeCheck)
-      implements Transports {
-
-    @Override
-    public Registration register(TransportProvider transport) {
-      return ledger.enter(Kind.TRANSPORT, transport.scheme(), () -> target.register(transport));
-    }
-
-    @Override
-    public Registration announce(String kind, String url) {
-      return ledger.enter(Kind.LISTENER, url, () -> target.announce(kind, url));
-    }
-
-    @Override
-    public Optional<TransportProvider> byScheme(String scheme) {
-      schemeCheck.accept(scheme);
-      return target.byScheme(scheme);
-    }
+  /** A third party may cast the service of another one. */
+  private <T> T shown(T service) {
+    return scope.loader().isThirdParty() ? ContextLoader.original(service) : service;
   }
 
   private record AccountsView(Accounts target, SessionsView sessions, RegistrationLedger ledger)
@@ -158,22 +147,27 @@ public record HostedContext(
     @Override
     public CompletionStage<Void> apply(AccountSpec spec) {
       ledger.check();
-      return target.apply(spec);
+      return loader().stage(target.apply(spec));
     }
 
     @Override
     public Registration source(Consumer<String> source) {
-      return ledger.enter(Kind.SERVICE, "accounts", () -> target.source(source));
+      Consumer<String> guarded = loader().proxy(Consumer.class, source);
+      return ledger.enter(Kind.SERVICE, "accounts", () -> target.source(guarded));
+    }
+
+    private ContextLoader loader() {
+      return sessions.scope().loader();
     }
 
     @Override
     public CompletionStage<Void> review(String name) {
-      return target.review(name);
+      return loader().stage(target.review(name));
     }
 
     @Override
     public CompletionStage<Void> retire(String name) {
-      return target.retire(name);
+      return loader().stage(target.retire(name));
     }
 
     @Override
@@ -226,28 +220,11 @@ public record HostedContext(
         String queue,
         Executor executor,
         Consumer<Boolean> listener) {
+      Consumer<Boolean> guarded = loader().proxy(Consumer.class, listener);
       return ledger.enter(
           Kind.SUBSCRIPTION,
           subject,
-          () -> target.watch(account, subject, queue, executor, listener));
-    }
-  }
-
-  private record ProtocolsView(Protocols target, RegistrationLedger ledger) implements Protocols {
-
-    @Override
-    public Registration register(ProtocolProvider protocol) {
-      return ledger.enter(Kind.PROTOCOL, protocol.name(), () -> target.register(protocol));
-    }
-
-    @Override
-    public Optional<ProtocolProvider> byName(String name) {
-      return target.byName(name);
-    }
-
-    @Override
-    public Optional<ProtocolProvider> byWebsocketPath(String path) {
-      return target.byWebsocketPath(path);
+          () -> target.watch(account, subject, queue, executor, guarded));
     }
   }
 }

@@ -302,11 +302,13 @@ record InterceptorsView(InterceptorSlots registry, StartScope scope) implements 
         return;
       }
       long entered = enter();
+      ClassLoader former = loader.enter();
       try {
         asked.onPublish(message).whenComplete((given, failure) -> settle(verdict, given, failure));
       } catch (Throwable failure) { // code of a plugin: anything may come, and nothing may pass
         settle(verdict, null, failure);
       } finally {
+        loader.leave(former);
         leave(entered);
       }
     }

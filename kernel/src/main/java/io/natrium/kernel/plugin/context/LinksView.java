@@ -18,7 +18,9 @@ import java.util.function.Predicate;
  * Links as one plugin sees them: each is an entry of the ledger, and its channel is closed when the
  * plugin stops. Thread: as the contract says.
  */
-record LinksView(ServerLinks links, RegistrationLedger ledger, PluginPause pause) implements Links {
+record LinksView(
+    ServerLinks links, RegistrationLedger ledger, PluginPause pause, ContextLoader loader)
+    implements Links {
 
   @Override
   public LinkPort open(LinkSpec spec, StreamChannel channel) {
@@ -43,7 +45,8 @@ record LinksView(ServerLinks links, RegistrationLedger ledger, PluginPause pause
 
   @Override
   public Registration observe(LinkRole to, Predicate<String> accounts, InterestListener listener) {
-    return ledger.enter(Kind.SUBSCRIPTION, "interest", () -> links.observe(to, accounts, listener));
+    InterestListener guarded = loader.proxy(InterestListener.class, listener);
+    return ledger.enter(Kind.SUBSCRIPTION, "interest", () -> links.observe(to, accounts, guarded));
   }
 
   @Override

@@ -101,6 +101,7 @@ record MonitoringView(Monitoring registry, StartScope scope) implements Monitori
         throw stopped();
       }
       long entered = enter();
+      ClassLoader former = loader.enter();
       try {
         asked.answer(request, out);
       } catch (BadMonitorRequest | JsonException refused) {
@@ -109,6 +110,7 @@ record MonitoringView(Monitoring registry, StartScope scope) implements Monitori
         scope.meter().failed();
         throw e;
       } finally {
+        loader.leave(former);
         leave(entered);
       }
     }

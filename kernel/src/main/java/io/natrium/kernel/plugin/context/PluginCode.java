@@ -20,11 +20,13 @@ class PluginCode<T> {
 
   final StartScope scope;
   final InlineCalls calls;
+  final ContextLoader loader;
   private volatile T target;
 
   PluginCode(StartScope scope, InlineCalls calls, T target) {
     this.scope = scope;
     this.calls = calls;
+    this.loader = scope.loader();
     this.target = target;
   }
 
@@ -82,12 +84,14 @@ class PluginCode<T> {
       return otherwise;
     }
     long entered = enter();
+    ClassLoader former = loader.enter();
     try {
       return Objects.requireNonNull(question.put(asked, first, second), "no answer");
     } catch (Throwable failure) { // code of a plugin: anything may come, and nothing may pass
       failed(failure);
       return otherwise;
     } finally {
+      loader.leave(former);
       leave(entered);
     }
   }

@@ -37,7 +37,9 @@ record SessionsView(Sessions sessions, StartScope scope) implements Sessions {
   @Override
   public ClientSession open(SessionSpec spec) {
     scope.ledger().check();
-    return sessions.open(spec);
+    return scope.loader().isThirdParty()
+        ? GuardedSession.open(sessions, spec, scope)
+        : sessions.open(spec);
   }
 
   @Override
@@ -106,7 +108,7 @@ record SessionsView(Sessions sessions, StartScope scope) implements Sessions {
 
     @Override
     public CompletionStage<Void> whenOver() {
-      return scope.pause().whenOver();
+      return scope.loader().stage(scope.pause().whenOver());
     }
   }
 
@@ -244,7 +246,7 @@ record SessionsView(Sessions sessions, StartScope scope) implements Sessions {
 
     @Override
     public CompletionStage<Message> request(Message request, Duration timeout) {
-      return target.request(request, timeout);
+      return scope.loader().stage(target.request(request, timeout));
     }
 
     @Override
@@ -320,10 +322,13 @@ record SessionsView(Sessions sessions, StartScope scope) implements Sessions {
         return;
       }
       calls.step();
+      ClassLoader former = loader.enter();
       try {
         sink.onMessage(message);
       } catch (RuntimeException | Error e) { // code of a plugin: the router goes on
         failed(e);
+      } finally {
+        loader.leave(former);
       }
     }
 

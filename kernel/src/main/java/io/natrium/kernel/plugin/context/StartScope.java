@@ -11,6 +11,7 @@ import java.util.concurrent.CompletableFuture;
  * What lives from one start of a plugin to the following stop.
  *
  * @param pluginId id of the plugin
+ * @param loader the context class loader of its callbacks
  * @param ledger its registrations
  * @param threads its threads
  * @param meter where calls into it are counted; lives as long as the plugin is listed
@@ -21,6 +22,7 @@ import java.util.concurrent.CompletableFuture;
  */
 public record StartScope(
     String pluginId,
+    ContextLoader loader,
     RegistrationLedger ledger,
     PluginThreads threads,
     PluginMeter meter,
@@ -31,6 +33,7 @@ public record StartScope(
 
   public static StartScope of(
       String pluginId,
+      ContextLoader loader,
       PluginThreads threads,
       PluginMeter meter,
       LoopWatch loops,
@@ -39,6 +42,7 @@ public record StartScope(
         new InlineCalls(pluginId, "one of its subscriptions", meter, loops, threads::owns);
     return new StartScope(
         pluginId,
+        loader,
         new RegistrationLedger(pluginId),
         threads,
         meter,

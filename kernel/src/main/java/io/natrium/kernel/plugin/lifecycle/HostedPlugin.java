@@ -3,6 +3,7 @@ package io.natrium.kernel.plugin.lifecycle;
 import io.natrium.kernel.plugin.PluginHandle;
 import io.natrium.kernel.plugin.PluginState;
 import io.natrium.kernel.plugin.context.ConfigSections;
+import io.natrium.kernel.plugin.context.ContextLoader;
 import io.natrium.kernel.plugin.context.Departures;
 import io.natrium.kernel.plugin.context.HostedContext;
 import io.natrium.kernel.plugin.context.HostedDeclaration;
@@ -21,6 +22,7 @@ import io.natrium.kernel.plugin.execution.PluginThreads;
 import io.natrium.kernel.plugin.pause.PluginPause;
 import io.natrium.kernel.plugin.source.PluginRefused;
 import io.natrium.kernel.plugin.source.PluginUnit;
+import io.natrium.kernel.session.TlsDemand;
 import io.natrium.spi.compat.Spi01;
 import io.natrium.spi.config.ConfigSection;
 import io.natrium.spi.plugin.DrainReason;
@@ -362,7 +364,14 @@ final class HostedPlugin {
         new PluginThreads(id, loader, meter, environment.spawner(), kernel.memory());
     PluginPause pause = environment.pauses().of(id, kernel.sessions(), kernel.memory());
     pause.beforeStart();
-    scope = StartScope.of(id, threads, meter, environment.loops(), pause);
+    scope =
+        StartScope.of(
+            id,
+            ContextLoader.of(entry.getClass(), loader),
+            threads,
+            meter,
+            environment.loops(),
+            pause);
     scope.fault().thenRun(() -> environment.faulted().accept(id));
     departures = kernel.departures();
     HostedContext context =
@@ -373,7 +382,8 @@ final class HostedPlugin {
             control,
             environment.services(),
             scope,
-            schemeCheck.andThen(scheme -> usesTransport = true));
+            schemeCheck.andThen(scheme -> usesTransport = true),
+            unit.runsOnSpi("1.3.0") ? TlsDemand.WARNS : TlsDemand.REFUSES);
     long began = System.nanoTime();
     try {
       await(
@@ -577,7 +587,9 @@ final class HostedPlugin {
           LOG.warn("Plugin {} left a thread that it started by itself: {}", id, left);
         }
       }
-      environment.loaders().watch(id, loader);
+      if (!unit.keepsClasses()) {
+        environment.loaders().watch(id, loader);
+      }
     }
     loader = null;
     if (state != PluginState.FAILED) {

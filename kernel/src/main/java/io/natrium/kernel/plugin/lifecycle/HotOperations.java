@@ -36,6 +36,9 @@ final class HotOperations {
 
   private static final String LOST_AUTHENTICATOR =
       "it has no authenticator any more; if that is intended, remove the plugin and install it again";
+  private static final String NATIVE_LIBRARY_IN_USE = "already loaded in another classloader";
+  private static final String NEEDS_RESTART =
+      "; a JVM loads a native library only once, so this update needs a restart of the server";
   private static final String BUILTIN =
       "it is built into the server, and runs until the server stops";
 
@@ -278,7 +281,8 @@ final class HotOperations {
   private PluginResult rollBack(
       HostedPlugin broken, String reason, PluginUnit former, Source options, List<String> stopped) {
     String id = broken.id();
-    String why = "build " + version(broken.unit()) + " failed: " + reason;
+    String advice = reason.contains(NATIVE_LIBRARY_IN_USE) ? NEEDS_RESTART : "";
+    String why = "build " + version(broken.unit()) + " failed: " + reason + advice;
     LOG.error("Plugin {}: {}; build {} comes back", id, why, version(former));
     Set<HostedPlugin> affected = table.affectedBy(broken);
     takeDown(broken, affected, DrainReason.RELOAD, Duration.ZERO);

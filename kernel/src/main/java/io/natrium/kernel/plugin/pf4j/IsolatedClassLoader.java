@@ -1,5 +1,6 @@
 package io.natrium.kernel.plugin.pf4j;
 
+import io.natrium.kernel.plugin.source.ClassFile;
 import io.natrium.kernel.plugin.source.OwnCode;
 import io.natrium.kernel.plugin.source.PluginManifest;
 import io.natrium.spi.plugin.ServerPlugin;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.jar.JarEntry;
+import java.util.jar.JarFile;
 import java.util.stream.Stream;
 import org.pf4j.Plugin;
 import org.pf4j.PluginClassLoader;
@@ -46,6 +48,14 @@ final class IsolatedClassLoader extends PluginClassLoader implements OwnCode {
   /** Whether the classes are those of the class path, which see each other there. */
   private final boolean prepared;
 
+  private final List<Optional<ClassLoader>> lenders;
+
+  /** Defined when it is first needed, and only once. Thread: the plugin's control thread. */
+  private volatile Class<?> jdbcRelease;
+
+  /** They do not register by themselves when the loader is used again. */
+  private volatile List<?> releasedDrivers = List.of();
+
   /**
    * Makes a loader.
    *
@@ -61,6 +71,7 @@ final class IsolatedClassLoader extends PluginClassLoader implements OwnCode {
     super(null, null, PARENT);
     this.descriptor = descriptor;
     this.peers = peers;
+    this.lenders = lenders(peers);
     this.prepared =
         prepared
             && descriptor.manifest().dependencies().stream()
@@ -76,10 +87,45 @@ final class IsolatedClassLoader extends PluginClassLoader implements OwnCode {
     }
   }
 
+  private List<Optional<ClassLoader>> lenders(Function<String, Optional<ClassLoader>> loaders) {
+    return descriptor.manifest().dependencies().stream()
+        .map(dependency -> loaders.apply(dependency.id()))
+        .toList();
+  }
+
+  /** Whether the plugins that it depends on still have the classes that it was linked to. */
+  boolean buildsOn(Function<String, Optional<ClassLoader>> loaders) {
+    return lenders.equals(lenders(loaders));
+  }
+
+  /** Whether one of the classes in use can load a native library. The JVM does not tell more. */
+  boolean mayHaveNativeLibrary() {
+    List<JarFile> files = List.copyOf(jars);
+    try {
+      for (String name : classNames().filter(each -> findLoadedClass(each) != null).toList()) {
+        if (ClassFile.read(files, name.replace('.', '/')).loadsNativeLibrary()) {
+          return true;
+        }
+      }
+    } catch (IOException e) {
+      LOG.debug("The classes of {} cannot be read: {}", descriptor.manifest().id(), e.toString());
+    }
+    return false;
+  }
+
+  private Stream<String> classNames() {
+    return jars.stream()
+        .flatMap(HeldJar::stream)
+        .map(JarEntry::getName)
+        .filter(file -> file.endsWith(".class"))
+        .map(file -> file.substring(0, file.lastIndexOf('.')).replace('/', '.'));
+  }
+
   /** Makes the entry object. Runs code of the plugin, so on its control thread only. */
   ServerPlugin create(Path file) throws Exception {
     if (!prepared) {
       JdbcDrivers.register(descriptor.manifest().id(), jars, this);
+      JdbcDrivers.restore(releasedDrivers);
     }
     String name = "Plugin-Class " + descriptor.entryClass();
     try {
@@ -105,11 +151,7 @@ final class IsolatedClassLoader extends PluginClassLoader implements OwnCode {
 
   /** Loads and verifies the classes that another build has loaded, and initializes none. */
   void preloadLike(IsolatedClassLoader former) {
-    jars.stream()
-        .flatMap(HeldJar::stream)
-        .map(JarEntry::getName)
-        .filter(file -> file.endsWith(".class"))
-        .map(file -> file.substring(0, file.lastIndexOf('.')).replace('/', '.'))
+    classNames()
         .filter(
             name ->
                 former.prepared
@@ -135,8 +177,14 @@ final class IsolatedClassLoader extends PluginClassLoader implements OwnCode {
   }
 
   void deregisterJdbcDrivers() {
-    JdbcDrivers.deregister(
-        descriptor.manifest().id(), bytes -> defineClass(null, bytes, 0, bytes.length));
+    releasedDrivers = JdbcDrivers.deregister(descriptor.manifest().id(), this::jdbcRelease);
+  }
+
+  private Class<?> jdbcRelease(byte[] bytes) {
+    if (jdbcRelease == null) {
+      jdbcRelease = defineClass(null, bytes, 0, bytes.length);
+    }
+    return jdbcRelease;
   }
 
   @Override

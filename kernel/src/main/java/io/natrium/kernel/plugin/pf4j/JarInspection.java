@@ -266,11 +266,7 @@ final class JarInspection {
     }
     boolean fits;
     try {
-      // PF4J takes a bare version as a minimum, here but not in dependencies.
-      fits =
-          versions.allowsAny(
-              range.strip().matches("\\d+\\.\\d+\\.\\d+") ? ">=" + range.strip() : range,
-              ReleasedVersions.SPI);
+      fits = versions.allowsSpi(range, ReleasedVersions.SPI);
     } catch (IllegalArgumentException e) {
       throw new PluginRefused("Plugin-Requires '" + range + "' is no range of versions");
     }

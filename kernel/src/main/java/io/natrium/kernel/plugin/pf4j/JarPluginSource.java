@@ -291,6 +291,9 @@ public final class JarPluginSource implements PluginSource {
     private final List<HeldJar> held = new ArrayList<>();
     private IsolatedClassLoader loader;
 
+    /** A JVM binds a native library to one loader, so a rollback needs the loader that has it. */
+    private IsolatedClassLoader kept;
+
     JarUnit(
         Path jar, Path copy, JarDescriptor descriptor, PluginClasses classes, boolean prepared) {
       this.jar = jar;
@@ -387,6 +390,12 @@ public final class JarPluginSource implements PluginSource {
       }
     }
 
+    @Override
+    public boolean runsOnSpi(String version) {
+      String range = descriptor.attributes().getValue("Plugin-Requires");
+      return range == null || versions.allowsSpi(range, ReleasedVersions.spiUpTo(version));
+    }
+
     /** The loaders of other plugins are known only at the start, so a dependent one has to wait. */
     @Override
     public void preloadLike(ClassLoader running) throws PluginRefused {
@@ -400,9 +409,14 @@ public final class JarPluginSource implements PluginSource {
 
     @Override
     public ClassLoader open(Function<String, Optional<ClassLoader>> peers) throws PluginRefused {
+      if (kept != null && kept.buildsOn(peers)) {
+        loader = kept;
+        kept = null;
+      }
       if (loader != null) {
         return loader;
       }
+      dropKept();
       boolean mayBeOverwritten = copy.equals(jar) && Files.exists(jar);
       if ((held.isEmpty() || mayBeOverwritten) && !HeldJar.stamp(copy).equals(build)) {
         throw new PluginRefused("its jar was replaced, and the server has no copy of it");
@@ -434,20 +448,35 @@ public final class JarPluginSource implements PluginSource {
 
     @Override
     public void close() {
-      if (loader == null) {
-        return;
+      if (loader != null) {
+        kept = loader;
+        loader = null;
+        if (isOfNatrium() || !kept.mayHaveNativeLibrary()) {
+          dropKept();
+        }
       }
+    }
+
+    @Override
+    public boolean keepsClasses() {
+      return kept != null;
+    }
+
+    private void dropKept() {
       try {
-        loader.close();
+        if (kept != null) {
+          kept.close();
+        }
       } catch (IOException e) {
         LOG.debug("cannot close {}: {}", copy, e.toString());
       }
-      loader = null;
+      kept = null;
     }
 
     @Override
     public void discard() {
       close();
+      dropKept();
       for (HeldJar one : held) {
         try {
           one.release();

@@ -42,15 +42,27 @@ final class JdbcDrivers {
     }
   }
 
-  /** Deregisters the drivers of the class loader that {@code define} defines a class in. */
-  static void deregister(String plugin, Function<byte[], Class<?>> define) {
+  /** Registers what {@link #deregister} has returned. A runtime may lack {@code java.sql}. */
+  static void restore(List<?> drivers) throws ReflectiveOperationException {
+    for (Object driver : drivers) {
+      Class.forName("java.sql.DriverManager")
+          .getMethod("registerDriver", Class.forName(DRIVER))
+          .invoke(null, driver);
+    }
+  }
+
+  /** Deregisters and returns the drivers of the loader that {@code define} defines a class in. */
+  static List<?> deregister(String plugin, Function<byte[], Class<?>> define) {
     try (InputStream in =
         Objects.requireNonNull(JdbcRelease.class.getResourceAsStream("JdbcRelease.class"))) {
       Callable<?> release =
           (Callable<?>) define.apply(in.readAllBytes()).getConstructor().newInstance();
-      LOG.debug("Plugin {}: deregistered {} JDBC drivers", plugin, release.call());
+      List<?> drivers = (List<?>) release.call();
+      LOG.debug("Plugin {}: deregistered {} JDBC drivers", plugin, drivers.size());
+      return drivers;
     } catch (Exception e) {
       LOG.warn("Plugin {} cannot deregister its JDBC drivers", plugin, e);
+      return List.of();
     }
   }
 }

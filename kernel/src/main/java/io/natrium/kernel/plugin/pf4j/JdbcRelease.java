@@ -1,6 +1,8 @@
 package io.natrium.kernel.plugin.pf4j;
 
 import java.lang.reflect.Method;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 
@@ -10,26 +12,26 @@ import java.util.stream.Stream;
  * defines a copy. It uses reflection because a runtime may lack {@code java.sql}. Thread: the
  * plugin's control thread.
  */
-public final class JdbcRelease implements Callable<Integer> {
+public final class JdbcRelease implements Callable<List<Object>> {
 
-  /** Returns how many it has deregistered. */
+  /** Returns those that it has deregistered. */
   @Override
-  public Integer call() throws ReflectiveOperationException {
+  public List<Object> call() throws ReflectiveOperationException {
     Class<?> registry = Class.forName("java.sql.DriverManager");
 
     // Not getDrivers: called through reflection, JDK 25 returns a list from its private overload.
     Method drivers = registry.getMethod("drivers");
     // Listing initializes this loader's namesakes of other loaders' drivers, which then register.
     drivers.invoke(null);
-    int count = 0;
+    List<Object> released = new ArrayList<>();
     for (Object driver : ((Stream<?>) drivers.invoke(null)).toList()) {
       if (driver.getClass().getClassLoader() == JdbcRelease.class.getClassLoader()) {
         registry
             .getMethod("deregisterDriver", Class.forName("java.sql.Driver"))
             .invoke(null, driver);
-        count++;
+        released.add(driver);
       }
     }
-    return count;
+    return released;
   }
 }

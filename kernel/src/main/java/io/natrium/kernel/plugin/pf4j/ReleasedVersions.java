@@ -37,6 +37,10 @@ final class ReleasedVersions {
 
   private ReleasedVersions() {}
 
+  static List<String> spiUpTo(String version) {
+    return SPI.subList(SPI.indexOf(version), SPI.size());
+  }
+
   /** The versions that an installed plugin satisfies as a dependency. */
   static List<String> ofPlugin(String id, String installed) {
     return UNNUMBERED_PLUGINS.contains(id)

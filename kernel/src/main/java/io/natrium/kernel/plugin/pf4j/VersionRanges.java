@@ -53,6 +53,12 @@ final class VersionRanges {
     return false;
   }
 
+  /** The same for {@code Plugin-Requires}, where PF4J takes a bare version as a minimum. */
+  boolean allowsSpi(String range, List<String> candidates) {
+    return allowsAny(
+        PLAIN.matcher(range.strip()).matches() ? ">=" + range.strip() : range, candidates);
+  }
+
   /** The answer for plain comparisons; null where the range or a version is of another form. */
   private static Boolean allowsPlain(String range, String version) {
     long[] present = parse(version);

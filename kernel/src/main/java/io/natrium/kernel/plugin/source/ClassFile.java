@@ -53,6 +53,13 @@ public record ClassFile(
     return (flags & ACC_ANNOTATION) != 0;
   }
 
+  /** Whether it seems to call {@code load} or {@code loadLibrary} of the JDK. */
+  public boolean loadsNativeLibrary() {
+    return (called.contains("java/lang/System") || called.contains("java/lang/Runtime"))
+        && (texts.contains("load") || texts.contains("loadLibrary"))
+        && texts.contains("(Ljava/lang/String;)V");
+  }
+
   /** Whether one of the jars has a class. */
   public static boolean isIn(List<JarFile> jars, String name) {
     return jars.stream().anyMatch(jar -> jar.getEntry(name + ".class") != null);

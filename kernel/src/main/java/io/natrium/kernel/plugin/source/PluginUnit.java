@@ -49,6 +49,11 @@ public interface PluginUnit {
   /** Whether a version of another plugin is one that the dependency allows. */
   boolean accepts(PluginManifest.Dependency dependency, String version);
 
+  /** Whether its manifest allows a version of the SPI, as one without a range does. */
+  default boolean runsOnSpi(String version) {
+    return true;
+  }
+
   /**
    * Makes the class loader. Loads no class of the plugin.
    *
@@ -86,6 +91,11 @@ public interface PluginUnit {
 
   /** Lets go of the classes; {@link #open} may come again. Idempotent. */
   void close();
+
+  /** Whether {@link #close} has kept the classes, because a native library is bound to them. */
+  default boolean keepsClasses() {
+    return false;
+  }
 
   /** Removes what the source keeps of it, after {@link #close}. Idempotent. */
   void discard();

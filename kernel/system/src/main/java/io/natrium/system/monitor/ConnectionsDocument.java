@@ -234,7 +234,7 @@ public record ConnectionsDocument(
     out.name("last_activity").value(ServerHeader.time(one.lastActivity()));
     if (one.end().isPresent()) {
       out.name("stop").value(ServerHeader.time(one.end().get().at()));
-      out.name("reason").value(one.end().get().reason().text());
+      out.name("reason").value(one.end().get().text());
     }
     out.name("rtt").value(GoDuration.format(Duration.ofNanos(one.roundTrip())));
     out.name("uptime").value(GoDuration.formatSeconds(one.uptime(now)));

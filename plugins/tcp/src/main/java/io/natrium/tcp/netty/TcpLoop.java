@@ -107,16 +107,34 @@ public final class TcpLoop implements IoLoop {
 
   @Override
   public void execute(Runnable task) {
-    events.execute(task);
+    events.execute(withOwnLoader(task));
   }
 
   @Override
   public Registration schedule(Runnable task, long delay, TimeUnit unit) {
+    Runnable own = withOwnLoader(task);
     if (unit.toNanos(delay) >= Timeouts.MIN_NANOS) {
-      return timeouts.start(() -> run(task), unit.toNanos(delay));
+      return timeouts.start(() -> run(own), unit.toNanos(delay));
     }
-    ScheduledFuture<?> timer = events.schedule(() -> run(task), delay, unit);
+    ScheduledFuture<?> timer = events.schedule(() -> run(own), delay, unit);
     return () -> timer.cancel(false);
+  }
+
+  /** The libraries of a third party's plugin find their providers by the context class loader. */
+  private static Runnable withOwnLoader(Runnable task) {
+    ClassLoader loader = task.getClass().getClassLoader();
+    if (loader == null || task.getClass().getName().startsWith("io.natrium.")) {
+      return task;
+    }
+    return () -> {
+      ClassLoader former = Thread.currentThread().getContextClassLoader();
+      Thread.currentThread().setContextClassLoader(loader);
+      try {
+        task.run();
+      } finally {
+        Thread.currentThread().setContextClassLoader(former);
+      }
+    };
   }
 
   private static void run(Runnable task) {

@@ -1,0 +1,155 @@
+package io.natrium.kernel.plugin.context;
+
+import io.natrium.kernel.session.PluginSession;
+import io.natrium.spi.auth.AuthOutcome;
+import io.natrium.spi.auth.ClientDescription;
+import io.natrium.spi.auth.Credentials;
+import io.natrium.spi.session.ClientSession;
+import io.natrium.spi.session.CloseReason;
+import io.natrium.spi.session.Message;
+import io.natrium.spi.session.MessageSink;
+import io.natrium.spi.session.PeerInput;
+import io.natrium.spi.session.PeerRights;
+import io.natrium.spi.session.PublishResult;
+import io.natrium.spi.session.SessionListener;
+import io.natrium.spi.session.SessionSpec;
+import io.natrium.spi.session.Sessions;
+import io.natrium.spi.session.Subscription;
+import io.natrium.spi.session.WireSink;
+import io.natrium.spi.transport.CloseCause;
+import io.natrium.spi.transport.Outbound;
+import io.natrium.spi.transport.PeerInfo;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+
+/**
+ * The session of a third party's protocol, whose callbacks get the plugin's context class loader.
+ * Owner: the peer's loop; sinks run on the threads of publishers.
+ */
+record GuardedSession(PluginSession target, StartScope scope, PeerInfo peer)
+    implements ClientSession {
+
+  static ClientSession open(Sessions sessions, SessionSpec spec, StartScope scope) {
+    SessionListener listener =
+        spec.listener() == SessionListener.NONE
+            ? spec.listener()
+            : scope.loader().proxy(SessionListener.class, spec.listener());
+    PluginSession session =
+        (PluginSession)
+            sessions.open(
+                new SessionSpec(spec.protocol(), spec.channel(), spec.byCertificate(), listener));
+    GuardedPeer.attach(spec.channel(), session);
+    return new GuardedSession(session, scope, spec.channel().peer());
+  }
+
+  @Override
+  public CompletionStage<AuthOutcome> authenticate(
+      Credentials credentials, ClientDescription client) {
+    return scope.loader().stage(target.authenticate(credentials, client));
+  }
+
+  @Override
+  public void onJudged(Consumer<PublishResult> listener) {
+    target.onJudged(scope.loader().proxy(Consumer.class, listener));
+  }
+
+  @Override
+  public Subscription subscribe(byte[] subject, byte[] queue, MessageSink sink) {
+    return target.subscribe(subject, queue, new Sink(this, sink));
+  }
+
+  @Override
+  public PeerRights rights() {
+    return target.rights();
+  }
+
+  @Override
+  public PublishResult publish(Message message) {
+    return target.publish(message);
+  }
+
+  @Override
+  public void unsubscribe(Subscription subscription, long max) {
+    target.unsubscribe(subscription, max);
+  }
+
+  @Override
+  public PeerInput input() {
+    return target.input();
+  }
+
+  @Override
+  public WireSink wire() {
+    return target.wire();
+  }
+
+  @Override
+  public Outbound outbound() {
+    return target.outbound();
+  }
+
+  @Override
+  public void flushTouched() {
+    target.flushTouched();
+  }
+
+  @Override
+  public void close(CloseReason reason) {
+    target.close(reason);
+  }
+
+  @Override
+  public void ended(CloseCause cause) {
+    target.ended(cause);
+  }
+
+  /** What a sink throws closes the subscriber, and not the publisher on whose thread it runs. */
+  private record Sink(GuardedSession session, MessageSink target) implements MessageSink {
+
+    @Override
+    public void onMessage(Message message) {
+      ClassLoader former = session.scope.loader().enter();
+      try {
+        target.onMessage(message);
+      } catch (RuntimeException | Error e) {
+        failed(e);
+      } finally {
+        session.scope.loader().leave(former);
+      }
+    }
+
+    @Override
+    public boolean onBatchEnd() {
+      ClassLoader former = session.scope.loader().enter();
+      try {
+        return target.onBatchEnd();
+      } catch (RuntimeException | Error e) {
+        failed(e);
+        return true;
+      } finally {
+        session.scope.loader().leave(former);
+      }
+    }
+
+    private void failed(Throwable failure) {
+      if (session.target.closeForFailureOf(session.scope.pluginId())) {
+        GuardedPeer.report(session.scope, session.peer, failure);
+      }
+    }
+
+    @Override
+    public boolean awaitRoom(Runnable resume) {
+      return session.scope.loader().call(() -> target.awaitRoom(resume));
+    }
+
+    @Override
+    public String stream() {
+      return target.stream();
+    }
+
+    @Override
+    public boolean isObserver() {
+      return target.isObserver();
+    }
+  }
+}
