@@ -18,8 +18,7 @@ final class Drain {
   private static final Logger LOG = LoggerFactory.getLogger(Drain.class);
 
   private final HostedPlugin plugin;
-  private final HostEnvironment environment;
-
+  private final OpenPlugin classes;
   private final Duration grace;
   private final Duration delay;
   private final ControlThread.Pending<CompletionStage<Void>> call;
@@ -27,21 +26,21 @@ final class Drain {
 
   Drain(
       HostedPlugin plugin,
-      HostEnvironment environment,
+      OpenPlugin classes,
       Duration grace,
       Duration delay,
       ControlThread.Pending<CompletionStage<Void>> call) {
     this.plugin = plugin;
-    this.environment = environment;
+    this.classes = classes;
     this.grace = grace;
     this.delay = delay;
     this.call = call;
   }
 
   void await() {
-    Duration limit = grace.plus(delay).plus(environment.deadlines().drainSlack());
+    Duration limit = grace.plus(delay).plus(classes.environment.deadlines().drainSlack());
     try {
-      CompletionStage<Void> stage = plugin.await(call, limit);
+      CompletionStage<Void> stage = classes.await(call, limit);
       if (stage != null && !over(stage) && !grace.isZero()) {
         LOG.info("Plugin {} did not finish draining in {} ms", plugin.id(), grace.toMillis());
       }
@@ -67,7 +66,7 @@ final class Drain {
           done.complete(null);
         });
     long left = grace.toNanos() - (System.nanoTime() - began);
-    environment.turn().await(done, Duration.ofNanos(Math.max(0, left)), null);
+    classes.environment.turn().await(done, Duration.ofNanos(Math.max(0, left)), null);
     return !done.complete(null);
   }
 }

@@ -326,7 +326,7 @@ final class HotOperations {
     plugin.fail(why);
     phases.drain(one -> one != plugin && affected.contains(one), DrainReason.UNLOAD, Duration.ZERO);
     if (plugin.isRunning()) { // many plugins close their ports only there
-      plugin.beginDrain(DrainReason.UNLOAD, Duration.ZERO).await();
+      plugin.beginDrain(DrainReason.UNLOAD, Duration.ZERO, Duration.ZERO).await();
     }
     List<String> stopped = new ArrayList<>(phases.stop(affected::contains));
     stopped.remove(id);

@@ -92,9 +92,7 @@ final class PluginPhases {
             .filter(this::lendsClasses)
             .map(HostedPlugin::id)
             .collect(Collectors.toSet());
-    if (plugin.open(id -> lenders.contains(id) ? table.loaderOf(id) : Optional.empty())) {
-      plugin.declare();
-    }
+    plugin.open(id -> lenders.contains(id) ? table.loaderOf(id) : Optional.empty());
   }
 
   /** What another operation works on may be closed by it the next moment. */
