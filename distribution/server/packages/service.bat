@@ -12,6 +12,8 @@ exit /b 2
 :install
 if not defined NATRIUM_JAVA set "NATRIUM_JAVA=%JAVA_HOME%"
 if not exist "%NATRIUM_JAVA%\bin\server\jvm.dll" goto no_java
+call "%HOME_DIR%\lib\start\leftovers.bat"
+if errorlevel 1 exit /b 1
 if not exist "%HOME_DIR%\data" mkdir "%HOME_DIR%\data"
 rem The service runs as LocalService, which has this SID in every language.
 icacls "%HOME_DIR%\data" /grant "*S-1-5-19:(OI)(CI)M" >nul

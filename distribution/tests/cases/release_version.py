@@ -19,6 +19,10 @@ with peer.Server(f'listen: "127.0.0.1:@PORT@"\nhttp: "127.0.0.1:{http}"\n') as s
     peer.check("/varz agrees", (varz["natrium"], varz.get("git_commit")) == (version, commit))
     peer.check("the log agrees", f"Natrium:  {version}" in server.log() and f"[{commit or 'not set'}]" in server.log())
 
+listed = {"-".join(line.split()) + ".jar" for line in (home / "lib/start/jars.txt").read_text().splitlines()}
+unlisted = {jar.name for folder in ("lib", "plugins", "optional", "optional-plugins") for jar in (home / folder).glob("*.jar")} - listed
+peer.check("the start script knows each jar of the release", not unlisted, unlisted)
+
 tree = Path(__file__).resolve().parents[3]
 if (tree / ".git").exists():
     peer.check("the commit is one of this tree", subprocess.run(["git", "-C", tree, "cat-file", "-e", f"{commit}^{{commit}}"]).returncode == 0, commit)

@@ -69,6 +69,13 @@
   </fileSets>
   <files>
     <file>
+      <!-- By these names and versions, the start scripts tell the jars of another release. -->
+      <source>../full/src/main/assembly/jars.txt</source>
+      <outputDirectory>lib/start</outputDirectory>
+      <filtered>true</filtered>
+      <fileMode>0644</fileMode>
+    </file>
+    <file>
       <source>../full/src/main/dist/bin/nats-server</source>
       <outputDirectory>bin</outputDirectory>
       <destName>natrium</destName>

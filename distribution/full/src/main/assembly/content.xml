@@ -86,6 +86,13 @@
   </fileSets>
   <files>
     <file>
+      <!-- By these names and versions, the start scripts tell the jars of another release. -->
+      <source>src/main/assembly/jars.txt</source>
+      <outputDirectory>lib/start</outputDirectory>
+      <filtered>true</filtered>
+      <fileMode>0644</fileMode>
+    </file>
+    <file>
       <!-- Named after the id of its plugin, so that "plugin remove" finds it. -->
       <source>../../plugins/store-chronicle/src/assembly/store-chronicle.jvmargs</source>
       <outputDirectory>plugins</outputDirectory>

@@ -2,6 +2,12 @@
 rem Starts the Natrium server on a JDK 17 or newer: NATRIUM_JAVA, else runtime, JAVA_HOME or java of the PATH.
 setlocal EnableExtensions
 set "HOME_DIR=%~dp0.."
+rem A server that runs from before a copy over it must still get its signals.
+for %%S in (-sl --sl -signal --signal) do if "%~1"=="%%S" goto find_java
+call "%HOME_DIR%\lib\start\leftovers.bat"
+if errorlevel 1 exit /b 1
+
+:find_java
 set "JAVA="
 if defined NATRIUM_JAVA call :consider "%NATRIUM_JAVA%"
 if not defined JAVA call :consider "%HOME_DIR%\runtime"
