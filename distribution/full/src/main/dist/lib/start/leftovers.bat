@@ -48,6 +48,7 @@ for %%P in (%PLACES%) do if exist "%%P\%OWN%" set "FOUND=1"
 if defined FOUND set REPLACED=!REPLACED! "%FOLDER%\!NAME!"
 if not defined OURS exit /b 0
 if not defined FOUND set UNREPLACED=!UNREPLACED! "%FOLDER%\!NAME!"
+if not defined FOUND if "%NAME:~0,15%"=="natrium-plugin-" exit /b 0
 if "%FOLDER%"=="lib" set "MIXED=1"
 if "%FOLDER%%FOUND%"=="plugins1" set "MIXED=1"
 exit /b 0

@@ -18,8 +18,8 @@ has_own() {
 }
 
 # Adds the jar $2 of the folder $1 to replaced or unreplaced, unless it is the user's. Sets mixed if the
-# server must not start with it. A plugin of another release may run from plugins, where it has a class loader
-# of its own, and users may have put other versions of third parties' libraries into lib.
+# server must not start with it. A plugin of another release may run unless this release's is there too,
+# and users may have put other versions of third parties' libraries into lib.
 sort_jar() {
   case $2 in *-sources.jar | *-javadoc.jar | *-tests.jar) return ;; esac
   stem=${2%%-[0-9]*}
@@ -34,7 +34,7 @@ sort_jar() {
     case $1/$2 in lib/natrium-* | plugins/natrium-*) mixed=1 ;; esac
   else
     case $2 in natrium-*) unreplaced="$unreplaced$line$1/$2" ;; esac
-    case $1/$2 in lib/natrium-*) mixed=1 ;; esac
+    case $1/$2 in lib/natrium-plugin-*) ;; lib/natrium-*) mixed=1 ;; esac
   fi
 }
 

@@ -43,13 +43,22 @@ record TransportsView(
   public Optional<TransportProvider> byScheme(String scheme) {
     schemeCheck.accept(scheme);
     Optional<TransportProvider> found = target.byScheme(scheme);
-    return scope.loader().isThirdParty() ? found.map(this::guard) : found;
+    // NettyHost of each release asks through the context of a third party, and casts the answer.
+    return scope.loader().isThirdParty() && !KernelServices.isOwn(Callers.STACK.getCallerClass())
+        ? found.map(this::guard)
+        : found;
   }
 
   /** A plugin that builds on the classes of another third party may cast that one's transport. */
   private TransportProvider guard(TransportProvider transport) {
     TransportProvider original = ContextLoader.original(transport);
     return scope.loader().knowsTypeOf(original) ? original : new Guarded(transport, scope, demand);
+  }
+
+  /** Not initialized in a server without third parties. */
+  private static final class Callers {
+    static final StackWalker STACK =
+        StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE);
   }
 
   private record Guarded(TransportProvider target, StartScope scope, TlsDemand demand)

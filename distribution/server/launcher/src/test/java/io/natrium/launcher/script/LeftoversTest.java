@@ -70,8 +70,7 @@ class LeftoversTest extends ScriptFixture {
   @ValueSource(
       strings = {
         "lib/natrium-spi-0.6.0.jar",
-        "lib/natrium-plugin-mqtt-0.6.0.jar",
-        "lib/natrium-plugin-jetstream-natrium-raft-0.6.0.jar",
+        "lib/natrium-plugin-jetstream-0.6.0.jar",
         "plugins/natrium-plugin-tcp-0.6.0.jar"
       })
   void refusesOneJarThatWasOverlooked(String jar) throws Exception {
@@ -88,6 +87,7 @@ class LeftoversTest extends ScriptFixture {
         "lib/natrium-plugin-mine-1.0.jar",
         "lib/natrium-kernel-2.0.0-sources.jar",
         "lib/my [own] jar-1.jar",
+        "lib/natrium-plugin-mqtt-0.6.0.jar",
         "plugins/natrium-plugin-http-0.6.0.jar"
       })
   void startsWithAJarThatTheUserHasAdded(String jar) throws Exception {
