@@ -21,6 +21,7 @@
     <module>door-auth</module>
     <module>file-auth</module>
     <module>extra-port</module>
+    <module>redis-pubsub</module>
     <module>own-build</module>
     <module>embedded</module>
     <module>spring-orders</module>
