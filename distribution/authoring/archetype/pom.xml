@@ -55,12 +55,15 @@
                 <kind name="service" example="hello-plugin" package="hello" id="\bhello\b"/>
                 <kind name="authenticator" example="door-auth" package="door" id="door-auth"/>
                 <kind name="transport" example="extra-port" package="extraport" id="extra-port"/>
+                <kind name="protocol" example="redis-pubsub" package="redis" id="redis-pubsub"/>
                 <kind name="interceptor" example="stamp-interceptor" package="stamp" id="stamp(?=[&quot;&lt;]| \{)"/>
                 <concat destfile="${kinds}/../pom.xml" encoding="UTF-8">
                   <string value="#if($kind == 'authenticator')"/>
                   <file file="${kinds}/authenticator/pom.xml"/>
                   <string value="#elseif($kind == 'transport')"/>
                   <file file="${kinds}/transport/pom.xml"/>
+                  <string value="#elseif($kind == 'protocol')"/>
+                  <file file="${kinds}/protocol/pom.xml"/>
                   <string value="#elseif($kind == 'interceptor')"/>
                   <file file="${kinds}/interceptor/pom.xml"/>
                   <string value="#{else}"/>

@@ -1,10 +1,11 @@
 #!/bin/bash
 # try-readmes.sh [KIND...]: runs the five commands in the README of each kind of the archetype, on free ports.
 # The first installs Natrium's artifacts into the local Maven repository; INSTALLED=1 skips it. Needs nats and python3.
+# Without redis-cli, the last command of the kind protocol is not tried.
 set -euo pipefail
 NATRIUM_SOURCE=$(cd "$(dirname "$0")/../../.." && pwd)
 export NATRIUM_SOURCE
-declare -A examples=([service]=hello-plugin [authenticator]=door-auth [transport]=extra-port [interceptor]=stamp-interceptor)
+declare -A examples=([service]=hello-plugin [authenticator]=door-auth [transport]=extra-port [protocol]=redis-pubsub [interceptor]=stamp-interceptor)
 [ $# -gt 0 ] || set -- "${!examples[@]}"
 
 work=$(mktemp -d)
@@ -57,6 +58,12 @@ for kind in "$@"; do
     sleep 0.5
   done
   grep -q 'Tests run: [1-9].*Failures: 0, Errors: 0, Skipped: 0' target/failsafe-reports/*ContractIT.txt || fail "no contract test ran"
+
+  if [[ ${commands[4]} == redis-cli* ]] && ! command -v redis-cli >/dev/null; then
+    stop
+    echo "ok     $kind: four commands; the fifth is not tried, because redis-cli is missing"
+    continue
+  fi
 
   expected=$(grep -o 'It prints .*' README.md | cut -d '`' -f 2)
   NATS_URL=127.0.0.1:$port timeout 60 bash -ec "${commands[4]/:4333/:$extra}; wait" >"$work/output" 2>&1 || fail "$(cat "$work/output")"

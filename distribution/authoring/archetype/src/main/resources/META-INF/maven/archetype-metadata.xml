@@ -3,7 +3,7 @@
   <requiredProperties>
     <requiredProperty key="kind">
       <defaultValue>service</defaultValue>
-      <validationRegex>service|authenticator|transport|interceptor</validationRegex>
+      <validationRegex>service|authenticator|transport|protocol|interceptor</validationRegex>
     </requiredProperty>
   </requiredProperties>
   <!-- A file set cannot depend on a property, so archetype-post-generate.groovy keeps one kind. -->
@@ -32,6 +32,12 @@
     </fileSet>
     <fileSet filtered="true" packaged="true" encoding="UTF-8">
       <directory>natrium-kinds/transport/src/test/java</directory>
+    </fileSet>
+    <fileSet filtered="true" packaged="true" encoding="UTF-8">
+      <directory>natrium-kinds/protocol/src/main/java</directory>
+    </fileSet>
+    <fileSet filtered="true" packaged="true" encoding="UTF-8">
+      <directory>natrium-kinds/protocol/src/test/java</directory>
     </fileSet>
     <fileSet filtered="true" packaged="true" encoding="UTF-8">
       <directory>natrium-kinds/interceptor/src/main/java</directory>
