@@ -60,21 +60,19 @@ final class Connection implements StreamHandler, SessionListener {
     session = sessions.open(new SessionSpec(RedisPlugin.ID, channel, byCertificate, this));
     commands =
         new Commands(session, new Publisher(session, channel.loop(), storeTimeout), this::close);
-    // The listener only has the certificates: the protocol says when the handshake begins.
-    tls.ifPresent(
-        options ->
-            channel
-                .startTls(options, false, Resp.NOTHING)
-                .whenComplete(
-                    (info, failure) -> {
-                      if (failure != null) { // the transport has closed the channel
-                        LOG.log(
-                            Level.WARNING,
-                            "TLS handshake with {0} failed: {1}",
-                            channel.peer().host(),
-                            failure);
-                      }
-                    }));
+    tls.ifPresent(this::startTls);
+  }
+
+  /** The listener only has the certificates: the protocol says when the handshake begins. */
+  private void startTls(TlsOptions options) {
+    String host = channel.peer().host();
+    channel
+        .startTls(options, false, new byte[0])
+        .exceptionally(
+            failure -> { // the transport has closed the channel
+              LOG.log(Level.WARNING, "TLS handshake with {0} failed: {1}", host, failure);
+              return null;
+            });
   }
 
   @Override
@@ -142,7 +140,7 @@ final class Connection implements StreamHandler, SessionListener {
   /** The server does not see what is thrown within a stage. */
   private @Nullable Void fail(Throwable failure) {
     LOG.log(Level.ERROR, "A command of " + channel.peer().host() + " failed", failure);
-    channel.close(true);
+    close(Resp.error("ERR internal error"), CloseReason.PLUGIN_FAILURE);
     return null;
   }
 
