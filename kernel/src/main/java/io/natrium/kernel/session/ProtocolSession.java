@@ -134,11 +134,9 @@ final class ProtocolSession implements PluginSession, PeerInput, PublishPipeline
         session.schedule(
             request.patience().plus(VERDICT_SLACK),
             () -> {
-              if (session.account() == null) {
-                environment.auth().reportTimeout(session.label());
-                outcome.complete(AuthOutcome.TIMED_OUT);
-                expire();
-              }
+              environment.auth().reportTimeout(session.label());
+              outcome.complete(AuthOutcome.TIMED_OUT);
+              session.close(CloseReason.AUTHENTICATION_TIMEOUT);
             });
     session.pause();
     Consumer<AuthDecision> then = decision -> outcome.complete(settle(decision, request));
@@ -340,6 +338,20 @@ final class ProtocolSession implements PluginSession, PeerInput, PublishPipeline
   @Override
   public void close(CloseReason reason) {
     session.close(reason);
+  }
+
+  @Override
+  public <T> CompletionStage<T> shakesHands(CompletionStage<T> handshake) {
+    if (session.account() != null) {
+      return handshake;
+    }
+    timer.close();
+    return handshake.whenComplete(
+        (done, failure) -> {
+          if (failure == null) {
+            startClock();
+          }
+        });
   }
 
   @Override

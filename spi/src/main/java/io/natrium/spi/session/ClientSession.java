@@ -55,7 +55,8 @@ public interface ClientSession {
 
   /**
    * Subscribes. The sink is called on the publisher's loop and must not block; it writes through
-   * {@link #wire}.
+   * {@link #wire}. A call may come before this method has returned, and one that is under way may
+   * outlast {@link #unsubscribe}.
    *
    * @param queue queue group, null for none
    * @throws IllegalArgumentException if the subject is not valid, as with a blank in it

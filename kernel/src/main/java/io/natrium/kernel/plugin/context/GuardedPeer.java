@@ -244,7 +244,8 @@ final class GuardedPeer implements StreamHandler, ReadTarget {
 
     @Override
     public CompletionStage<TlsInfo> startTls(TlsOptions tls, boolean asClient, byte[] received) {
-      return loader.stage(target.startTls(tls, asClient, received));
+      CompletionStage<TlsInfo> handshake = target.startTls(tls, asClient, received);
+      return loader.stage(session == null ? handshake : session.shakesHands(handshake));
     }
 
     @Override

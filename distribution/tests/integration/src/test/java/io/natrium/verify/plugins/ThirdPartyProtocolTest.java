@@ -7,6 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.natrium.auth.basic.BasicAuthPlugin;
 import io.natrium.kernel.NatsServer;
 import io.natrium.kernel.plugin.lifecycle.SourceJar;
+import io.natrium.spi.auth.AuthDecision;
+import io.natrium.spi.auth.AuthRequest;
+import io.natrium.spi.auth.Authenticator;
 import io.natrium.spi.session.InternalClient;
 import io.natrium.tcp.TcpPlugin;
 import io.natrium.testkit.Await;
@@ -17,6 +20,8 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -104,6 +109,22 @@ class ThirdPartyProtocolTest {
   @TempDir Path folder;
   private NatsServer server;
   private LogLines log;
+  private int loginSeconds = 30;
+
+  /** Never gives a verdict on one user. */
+  private static final class Undecided implements Authenticator {
+    @Override
+    public boolean required() {
+      return true;
+    }
+
+    @Override
+    public CompletionStage<AuthDecision> decide(AuthRequest request) {
+      return request.credentials().user().equals("undecided")
+          ? new CompletableFuture<>()
+          : CompletableFuture.completedStage(new AuthDecision.Abstain());
+    }
+  }
 
   @BeforeEach
   void prepare() throws IOException {
@@ -127,19 +148,20 @@ class ThirdPartyProtocolTest {
         """
         listen: "127.0.0.1:-1"
         plugins { lines { tls { cert_file: '%s', key_file: '%s', timeout: 30 } } }
-        authorization { timeout: 30 }
+        authorization { timeout: %d }
         accounts {
           A { users: [{ user: boss, password: x },
                       { user: guest, password: x, permissions: { subscribe: "public.>" } }] }
           B { users: [{ user: other, password: x }] }
         }
         """
-            .formatted(folder.resolve("cert.pem"), folder.resolve("key.pem"));
+            .formatted(folder.resolve("cert.pem"), folder.resolve("key.pem"), loginSeconds);
     server =
         NatsServer.builder()
             .configText(config)
             .plugin("tcp", new TcpPlugin())
             .plugin("auth-basic", new BasicAuthPlugin())
+            .authenticator(new Undecided())
             .pluginsDirectory(jars)
             .build();
     server.start();
@@ -213,6 +235,20 @@ class ThirdPartyProtocolTest {
       publish("secret", 1);
       publish("public.news", 2);
       assertEquals(next, say(peer, "soon"));
+    }
+  }
+
+  @Test
+  void shouldTimeOutASecondLoginButNoHandshake() throws Exception {
+    loginSeconds = 3;
+    start(null);
+    try (RawClient slow = connect("secure");
+        RawClient peer = boss()) {
+      assertEquals("GO", say(slow, "tls"));
+      assertEquals("TIMED_OUT", say(peer, "in undecided"));
+      assertNull(peer.line());
+      slow.encrypt(); // it has been connected for longer than the timeout
+      assertEquals("ADMITTED", say(slow, "in boss"));
     }
   }
 
