@@ -8,7 +8,7 @@ import java.util.concurrent.CompletionStage;
 public interface PluginSession extends ClientSession {
 
   /**
-   * Begins the time for a login anew after a TLS handshake, which has its own timeout.
+   * Restarts the time for a login after a TLS handshake, which has its own timeout.
    *
    * @return the handshake, once the clock runs again
    */

@@ -109,7 +109,7 @@ final class Peer {
     } else if (untold.size() < MAX_UNTOLD) {
       untold.add(frame);
     } else {
-      routes().get(0).close("Stale Connection"); // the next connection tells all anew
+      routes().get(0).close("Stale Connection"); // the next connection tells everything again
     }
   }
 
