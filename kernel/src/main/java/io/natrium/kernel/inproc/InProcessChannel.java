@@ -2,7 +2,6 @@ package io.natrium.kernel.inproc;
 
 import io.natrium.spi.config.TlsOptions;
 import io.natrium.spi.transport.CloseCause;
-import io.natrium.spi.transport.IoLoop;
 import io.natrium.spi.transport.Outbound;
 import io.natrium.spi.transport.PeerInfo;
 import io.natrium.spi.transport.StreamChannel;
@@ -18,6 +17,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 
 /**
  * A connection inside the JVM. The loop owns the server's end. Both directions are bounded, so that
@@ -30,6 +30,7 @@ final class InProcessChannel implements StreamChannel, InProcessConnection {
 
   private final PeerInfo peer;
   private final InProcessLoop loop;
+  private final Consumer<InProcessChannel> onEnded;
   private final AtomicBoolean flushPending = new AtomicBoolean();
   private final AtomicBoolean closing = new AtomicBoolean();
   private final ByteBuffer[] views = new ByteBuffer[Outbound.MAX_BUFFERS + 1];
@@ -40,7 +41,8 @@ final class InProcessChannel implements StreamChannel, InProcessConnection {
   private boolean paused;
   private boolean ended;
 
-  InProcessChannel(PeerInfo peer, InProcessLoop loop) {
+  InProcessChannel(PeerInfo peer, InProcessLoop loop, Consumer<InProcessChannel> onEnded) {
+    this.onEnded = onEnded;
     this.peer = peer;
     this.loop = loop;
   }
@@ -56,7 +58,7 @@ final class InProcessChannel implements StreamChannel, InProcessConnection {
   }
 
   @Override
-  public IoLoop loop() {
+  public InProcessLoop loop() {
     return loop;
   }
 
@@ -141,12 +143,18 @@ final class InProcessChannel implements StreamChannel, InProcessConnection {
             }
             ended = true;
             unread.clear();
-            pipe.end();
+            endInput();
             if (handler != null) {
               handler.onClosed(cause);
             }
           });
     }
+  }
+
+  /** Lets the client read to the end. Thread: any. */
+  void endInput() {
+    pipe.end();
+    onEnded.accept(this);
   }
 
   @Override

@@ -6,6 +6,8 @@ import io.natrium.spi.transport.StreamHandler;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 
 /** Connects clients of the same JVM without a socket, on a loop of its own. Thread: any. */
 public final class InProcessTransport implements AutoCloseable {
@@ -17,6 +19,7 @@ public final class InProcessTransport implements AutoCloseable {
 
   private final ProtocolProvider protocol;
   private final List<InProcessLoop> held = new ArrayList<>();
+  private final Set<InProcessChannel> channels = ConcurrentHashMap.newKeySet();
   private InProcessLoop loop;
   private boolean closed;
 
@@ -31,11 +34,12 @@ public final class InProcessTransport implements AutoCloseable {
    */
   public InProcessConnection connect() {
     while (true) {
-      InProcessLoop serving = loop();
-      InProcessChannel channel = new InProcessChannel(PEER, serving);
+      InProcessChannel channel = newChannel();
+      InProcessLoop serving = channel.loop();
       if (serving.begins(() -> open(channel)) || !replace(serving)) {
         return channel;
       }
+      channels.remove(channel);
     }
   }
 
@@ -48,14 +52,16 @@ public final class InProcessTransport implements AutoCloseable {
     }
   }
 
-  private synchronized InProcessLoop loop() {
+  private synchronized InProcessChannel newChannel() {
     if (closed) {
       throw new IllegalStateException("the server is closed");
     }
     if (loop == null) {
       loop = new InProcessLoop();
     }
-    return loop;
+    InProcessChannel channel = new InProcessChannel(PEER, loop, channels::remove);
+    channels.add(channel);
+    return channel;
   }
 
   /** Has the next connection use another loop; false if there may be no more. */
@@ -70,10 +76,12 @@ public final class InProcessTransport implements AutoCloseable {
   @Override
   public synchronized void close() {
     closed = true;
+    channels.forEach(channel -> channel.close(true)); // such as one that had no session yet
     held.forEach(InProcessLoop::end);
     if (loop != null) {
       loop.end();
       loop.awaitEnd();
     }
+    channels.forEach(InProcessChannel::endInput); // a loop that has ended takes no close
   }
 }

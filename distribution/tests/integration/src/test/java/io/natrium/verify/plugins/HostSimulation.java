@@ -3,6 +3,7 @@ package io.natrium.verify.plugins;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.natrium.kernel.NatsServer;
@@ -121,7 +122,9 @@ public final class HostSimulation {
     assertTrue(operations.stream().allMatch(each -> each.join() != null));
     assertTrue(answers.stream().allMatch(count -> count.get() <= 1), "answered twice: " + answers);
     for (InProcessConnection stranger : strangers) {
-      assertFalse(new String(stranger.input().readAllBytes(), UTF_8).contains("PONG"), "got in");
+      byte[] all =
+          assertTimeoutPreemptively(Duration.ofSeconds(30), stranger.input()::readAllBytes);
+      assertFalse(new String(all, UTF_8).contains("PONG"), "a stranger got in");
     }
     for (String id : IDS) {
       Await.until("the threads of " + id + " have ended", () -> Loaders.threads(id).isEmpty());
