@@ -11,6 +11,8 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -27,6 +29,11 @@ record LeavingSessions(Connections connections) implements Departures {
 
   private static final Duration LONGEST_EDGE = Duration.ofMillis(500);
 
+  /** More than a transport takes to send what is pending at a close. */
+  private static final Duration LAST_FLUSH = Duration.ofMillis(1500);
+
+  private static final long POLL_NANOS = 200_000;
+
   @Override
   public Runnable leave(Set<String> schemes, Set<String> protocols, Duration grace) {
     List<Session> leaving = new ArrayList<>();
@@ -39,7 +46,10 @@ record LeavingSessions(Connections connections) implements Departures {
     List<String> names = new ArrayList<>(schemes);
     names.addAll(protocols);
     close(leaving, names, grace);
-    return () -> endForgotten(schemes);
+    return () -> {
+      endForgotten(schemes);
+      endRemaining(protocols);
+    };
   }
 
   @Override
@@ -78,6 +88,24 @@ record LeavingSessions(Connections connections) implements Departures {
               Duration.ofNanos(edge + spread / leaving.size() * i), CloseReason.SERVER_SHUTDOWN);
     }
     return Duration.ofNanos(edge + spread / leaving.size() * (leaving.size() - 1));
+  }
+
+  /** The handlers of a stopped plugin must not run any more, since its classes are closed next. */
+  private void endRemaining(Set<String> protocols) {
+    List<Session> remaining = new ArrayList<>(connections.all());
+    remaining.removeIf(session -> !protocols.contains(session.protocol()));
+    remaining.forEach(session -> session.close(CloseReason.SERVER_SHUTDOWN));
+    long end = System.nanoTime() + LAST_FLUSH.toNanos();
+    for (Session session : remaining) {
+      await(() -> connections.byId(session.id()).isEmpty(), end);
+      await(session.onLoop(() -> null)::isDone, end); // its handler has returned from onClosed
+    }
+  }
+
+  private static void await(BooleanSupplier condition, long endNanos) {
+    while (!condition.getAsBoolean() && System.nanoTime() - endNanos < 0) {
+      LockSupport.parkNanos(POLL_NANOS);
+    }
   }
 
   /** Ends the sessions of transports that stopped without closing their channels. */

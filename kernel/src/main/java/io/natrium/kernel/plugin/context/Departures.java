@@ -18,7 +18,8 @@ public interface Departures {
    * them any more.
    *
    * @param grace how long connections may stay; zero if they are cut off at once
-   * @return to be run once the plugin and its threads have stopped: ends what a transport forgot
+   * @return to be run once the plugin and its threads have stopped: ends the connections that are
+   *     left, and may block for a moment
    */
   Runnable leave(Set<String> schemes, Set<String> protocols, Duration grace);
 

@@ -18,16 +18,33 @@ import io.natrium.spi.session.Subscription;
 import io.natrium.spi.session.WireSink;
 import io.natrium.spi.transport.CloseCause;
 import io.natrium.spi.transport.Outbound;
-import io.natrium.spi.transport.PeerInfo;
+import io.natrium.spi.transport.StreamChannel;
+import io.natrium.spi.wire.Quoted;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The session of a third party's protocol, whose callbacks get the plugin's context class loader.
  * Owner: the peer's loop; sinks run on the threads of publishers.
  */
-record GuardedSession(PluginSession target, StartScope scope, PeerInfo peer)
-    implements ClientSession {
+final class GuardedSession implements ClientSession {
+
+  private static final Logger LOG = LoggerFactory.getLogger(GuardedSession.class);
+
+  private final PluginSession target;
+  private final StartScope scope;
+  private final StreamChannel channel;
+
+  /** Whether a published message may still wait for the end of its run. */
+  private boolean hasOpenRun;
+
+  private GuardedSession(PluginSession target, StartScope scope, StreamChannel channel) {
+    this.target = target;
+    this.scope = scope;
+    this.channel = channel;
+  }
 
   static ClientSession open(Sessions sessions, SessionSpec spec, StartScope scope) {
     SessionListener listener =
@@ -39,7 +56,7 @@ record GuardedSession(PluginSession target, StartScope scope, PeerInfo peer)
             sessions.open(
                 new SessionSpec(spec.protocol(), spec.channel(), spec.byCertificate(), listener));
     GuardedPeer.attach(spec.channel(), session);
-    return new GuardedSession(session, scope, spec.channel().peer());
+    return new GuardedSession(session, scope, spec.channel());
   }
 
   @Override
@@ -55,7 +72,19 @@ record GuardedSession(PluginSession target, StartScope scope, PeerInfo peer)
 
   @Override
   public Subscription subscribe(byte[] subject, byte[] queue, MessageSink sink) {
-    return target.subscribe(subject, queue, new Sink(this, sink));
+    try {
+      return target.subscribe(subject, queue, new Sink(this, sink));
+    } catch (SecurityException denied) {
+      LOG.error(
+          "{}:{} - Subscription Violation - Plugin {}, User {}, Subject {}: {}",
+          channel.peer().host(),
+          channel.peer().port(),
+          scope.pluginId(),
+          Quoted.of(rights().user()),
+          Quoted.of(subject),
+          denied.getMessage());
+      throw denied;
+    }
   }
 
   @Override
@@ -65,11 +94,22 @@ record GuardedSession(PluginSession target, StartScope scope, PeerInfo peer)
 
   @Override
   public PublishResult publish(Message message) {
-    return target.publish(message);
+    hasOpenRun = false; // a sink that runs meanwhile may unsubscribe
+    PublishResult result = target.publish(message);
+    hasOpenRun = true;
+    return result;
+  }
+
+  /** The peer gets its own messages that it has published before it unsubscribes or leaves. */
+  private void endRun() {
+    if (channel.loop().inLoop() && hasOpenRun) {
+      flushTouched();
+    }
   }
 
   @Override
   public void unsubscribe(Subscription subscription, long max) {
+    endRun();
     target.unsubscribe(subscription, max);
   }
 
@@ -90,11 +130,13 @@ record GuardedSession(PluginSession target, StartScope scope, PeerInfo peer)
 
   @Override
   public void flushTouched() {
+    hasOpenRun = false;
     target.flushTouched();
   }
 
   @Override
   public void close(CloseReason reason) {
+    endRun();
     target.close(reason);
   }
 
@@ -133,7 +175,7 @@ record GuardedSession(PluginSession target, StartScope scope, PeerInfo peer)
 
     private void failed(Throwable failure) {
       if (session.target.closeForFailureOf(session.scope.pluginId())) {
-        GuardedPeer.report(session.scope, session.peer, failure);
+        GuardedPeer.report(session.scope, session.channel.peer(), failure);
       }
     }
 

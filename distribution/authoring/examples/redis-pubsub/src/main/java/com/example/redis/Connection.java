@@ -15,6 +15,7 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.net.ProtocolException;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -70,7 +71,8 @@ final class Connection implements StreamHandler, SessionListener {
         .startTls(options, false, new byte[0])
         .exceptionally(
             failure -> { // the transport has closed the channel
-              LOG.log(Level.WARNING, "TLS handshake with {0} failed: {1}", host, failure);
+              Throwable cause = Objects.requireNonNullElse(failure.getCause(), failure);
+              LOG.log(Level.WARNING, "TLS handshake with {0} failed: {1}", host, cause);
               return null;
             });
   }

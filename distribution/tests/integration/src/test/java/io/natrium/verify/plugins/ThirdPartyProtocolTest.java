@@ -88,6 +88,12 @@ class ThirdPartyProtocolTest {
                   session.subscribe(words[1].getBytes(UTF_8), null, message -> send("" + 8 / message.payloadLength()));
                   send("OK");
                 }
+                case "echo" -> {
+                  Subscription own = session.subscribe("echo".getBytes(UTF_8), null, message -> send("ECHO"));
+                  session.publish(Message.of("echo", null, null, new byte[1]));
+                  if (words[1].equals("close")) { session.close(CloseReason.CLIENT_CLOSED); }
+                  else { session.unsubscribe(own, 0); }
+                }
                 case "soon" -> channel.loop().execute(() -> send("SOON"));
                 case "later" -> channel.loop().schedule(() -> send("LATER"), 1, TimeUnit.MILLISECONDS);
                 default -> throw new IllegalStateException("a bug");
@@ -267,6 +273,25 @@ class ThirdPartyProtocolTest {
   }
 
   @ParameterizedTest
+  @ValueSource(strings = {"unsubscribe", "close"})
+  void shouldDeliverAnOwnMessageBefore(String step) throws IOException {
+    start(null);
+    try (RawClient peer = boss()) {
+      assertEquals("ECHO", say(peer, "echo " + step));
+    }
+  }
+
+  @Test
+  void shouldLogADeniedSubscription() throws IOException {
+    start(null);
+    try (RawClient peer = connect("plain")) {
+      assertEquals("ADMITTED", say(peer, "in guest"));
+      peer.send("sub secret");
+      log.await("Subscription Violation - Plugin lines, User \"guest\", Subject \"secret\"");
+    }
+  }
+
+  @ParameterizedTest
   @ValueSource(strings = {"handler", "sink"})
   void shouldBlameThePluginForAnException(String thrower) throws IOException {
     start(null);
@@ -305,7 +330,8 @@ class ThirdPartyProtocolTest {
         assertEquals("LEAVING", peer.line());
         server.close();
       } else {
-        server.reloadPlugin("lines", Duration.ofMillis(100)).join();
+        server.reloadPlugin("lines", Duration.ofMinutes(10)).join();
+        assertEquals(0, server.connections(), "the former build has no classes to serve a peer");
         assertEquals("LEAVING", peer.line());
       }
       assertNull(peer.line());
