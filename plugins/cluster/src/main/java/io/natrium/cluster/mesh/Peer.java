@@ -21,7 +21,7 @@ final class Peer {
   private final Map<String, RouteConnection> byAccount = new HashMap<>();
   private final Set<RouteConnection> confirmed = new HashSet<>();
 
-  /** The confirmed connection that carries INFO, so that they stay in order; null if none is. */
+  /** The connection that carries INFO, so that they stay in order; null while they wait. */
   private RouteConnection speaker;
 
   private final List<byte[]> untold = new ArrayList<>();
@@ -93,10 +93,14 @@ final class Peer {
     }
     confirmed.add(route);
     if (speaker == null) {
-      speaker = route;
-      untold.forEach(route::tell);
-      untold.clear();
+      speakThrough(route);
     }
+  }
+
+  private void speakThrough(RouteConnection route) {
+    speaker = route;
+    untold.forEach(route::tell);
+    untold.clear();
   }
 
   /**
@@ -106,10 +110,11 @@ final class Peer {
   void tell(byte[] frame) {
     if (speaker != null) {
       speaker.tell(frame);
-    } else if (untold.size() < MAX_UNTOLD) {
-      untold.add(frame);
-    } else {
-      routes().get(0).close("Stale Connection"); // the next connection tells everything again
+      return;
+    }
+    untold.add(frame);
+    if (untold.size() == MAX_UNTOLD) { // a server that is slow to confirm must not lose its route
+      speakThrough(routes().get(0));
     }
   }
 

@@ -102,6 +102,18 @@ class DiscardedRouteTest {
   }
 
   @Test
+  void shouldKeepTheRouteOfAServerThatConfirmsLate() throws IOException {
+    try (Route slow = new Route()) {
+      slow.introduce("NOTHER");
+      for (int i = 0; i < 2000; i++) {
+        gossip.join().tell(new JsonObject(Map.of("gateway", "far" + i)));
+      }
+      slow.expect("\"far0\"");
+      slow.expect("\"far1999\"");
+    }
+  }
+
+  @Test
   void shouldTellWhatHasChangedDuringTheHandshake() throws IOException {
     try (Route route = new Route()) {
       gossip.join().say("gateway_url", "here:7222");

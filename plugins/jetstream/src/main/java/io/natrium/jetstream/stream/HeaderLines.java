@@ -32,7 +32,7 @@ final class HeaderLines {
 
   private static final int ROOM = 512;
 
-  private byte[] lines = new byte[ROOM];
+  private byte[] lines = {}; // most streams never need any
   private int end;
 
   private static byte[][] bytes(String... texts) {
@@ -91,7 +91,7 @@ final class HeaderLines {
 
   private void room(int length) {
     if (lines.length - end < length) {
-      lines = Arrays.copyOf(lines, Math.max(end + length, lines.length * 2));
+      lines = Arrays.copyOf(lines, Math.max(end + length, Math.max(ROOM, lines.length * 2)));
     }
   }
 
