@@ -14,7 +14,7 @@ import java.util.Set;
 /** Another server with its connections. Guarded by the lock of the {@link RouteTable}. */
 final class Peer {
 
-  private static final int MAX_UNTOLD = 1024;
+  private static final int MAX_UNTOLD = 256;
 
   private final RouteInfo info;
   private RouteConnection[] pool;
@@ -24,7 +24,7 @@ final class Peer {
   /** The connection that carries INFO, so that they stay in order; null while they wait. */
   private RouteConnection speaker;
 
-  private final List<byte[]> untold = new ArrayList<>();
+  private List<byte[]> untold = new ArrayList<>();
 
   Peer(RouteInfo info, int poolSize) {
     this.info = info;
@@ -100,7 +100,7 @@ final class Peer {
   private void speakThrough(RouteConnection route) {
     speaker = route;
     untold.forEach(route::tell);
-    untold.clear();
+    untold = new ArrayList<>(); // a cleared list would keep its array
   }
 
   /**
