@@ -76,6 +76,9 @@ final class LocalStreams implements AccountStreams {
   /** Bytes of heap that an empty stream takes. */
   private static final int EMPTY_STREAM = 12 << 10;
 
+  /** Bytes of an idle Raft group, with the stream's entry in the cluster's metadata. */
+  private static final long RAFT_GROUP = 24 << 10;
+
   private final String account;
   private final LoadingRequests loading;
   private final Access access;
@@ -157,7 +160,8 @@ final class LocalStreams implements AccountStreams {
   private static long weight(StreamConfig config) {
     JsonOut json = new JsonOut();
     StreamConfigJson.write(config, json);
-    return EMPTY_STREAM + HeapBudget.weight(json.bytes());
+    long group = config.numReplicas() > 1 ? RAFT_GROUP : 0;
+    return EMPTY_STREAM + group + HeapBudget.weight(json.bytes());
   }
 
   /** A stream is gone. On the thread of its shard. */
