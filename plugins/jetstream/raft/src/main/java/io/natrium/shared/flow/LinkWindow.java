@@ -1,0 +1,208 @@
+package io.natrium.shared.flow;
+
+import java.util.ArrayDeque;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * How many bytes a sender may have in flight: what its link carries in about two round trips.
+ *
+ * <p>The sender puts probes between its data, and the receiver answers each when it has all before
+ * it. An answer gives the delivery rate and the round-trip time (RTT). The window is that rate
+ * times the target RTT, which is the base RTT of the empty link plus a bounded queueing delay.
+ * Senders that share a link see the same queue, so together they keep to that delay. The formula is
+ * that of FAST TCP, and the base RTT is measured again as in BBR.
+ *
+ * <p>Times are in ns. Owner: the sender's thread.
+ */
+public final class LinkWindow {
+
+  /** The smallest useful window. Each answer adds as much, which evens out the senders' shares. */
+  public static final long STEP = 4 << 10;
+
+  private static final int PROBES_PER_WINDOW = 4;
+  private static final int MAX_PROBES = 64;
+
+  /** The queueing delay of a short link is this part of the longest one. It absorbs pauses. */
+  private static final int SHORTEST_QUEUE = 8;
+
+  /** A window that has not been used for so long, and two target RTTs more, starts again. */
+  private static final long IDLE = TimeUnit.SECONDS.toNanos(1);
+
+  /** The base RTT is measured again after so long, and {@link #BASE_TRIPS} round trips more. */
+  private static final long BASE_AGE = TimeUnit.SECONDS.toNanos(10);
+
+  private static final int BASE_TRIPS = 16;
+
+  private enum Phase {
+    /** The next answer gives the base RTT. */
+    STARTING,
+    FILLING,
+    /** The window is half of what the link holds, so that the queue empties. */
+    DRAINING,
+    /** Likewise for one more round trip, in which other senders drain too. */
+    DRAINED
+  }
+
+  /**
+   * A probe without an answer.
+   *
+   * @param sent all bytes before it
+   * @param inFlight the part of them that was not confirmed then
+   * @param since when the link began to deliver that part
+   */
+  private record Probe(long id, long at, long sent, long inFlight, long since) {}
+
+  private final long min;
+  private final long initial;
+  private final long max;
+  private final long longestQueue;
+  private final ArrayDeque<Probe> probes = new ArrayDeque<>(0);
+
+  private Phase phase = Phase.STARTING;
+  private long phaseAt;
+  private long size;
+  private long sizedAt;
+  private long baseRtt;
+  private long baseAt;
+  private long drainedRtt;
+  private long sent;
+  private long probed;
+  private long confirmed;
+  private long deliveringSince;
+
+  /**
+   * Begins with the initial window. The maximum overrides the other two sizes.
+   *
+   * @param longestQueue the queueing delay that the sender may cause on a long link
+   */
+  public LinkWindow(long min, long initial, long max, long longestQueue) {
+    this.min = Math.min(min, max);
+    this.initial = Math.min(initial, max);
+    this.max = max;
+    this.longestQueue = longestQueue;
+    size = this.initial;
+  }
+
+  /** The bytes that the link is known to carry within the target RTT. */
+  public long size() {
+    return size;
+  }
+
+  /** The bytes that were sent and not confirmed. */
+  public long inFlight() {
+    return sent - confirmed;
+  }
+
+  /** Whether one more message may be sent, however large it is. */
+  public boolean isOpen() {
+    return inFlight() < limit();
+  }
+
+  private long limit() {
+    return phase == Phase.DRAINING || phase == Phase.DRAINED
+        ? Math.max(min, (long) (size / 2.0 * baseRtt / targetRtt()))
+        : size;
+  }
+
+  private long targetRtt() {
+    return baseRtt + Math.max(longestQueue / SHORTEST_QUEUE, Math.min(longestQueue, baseRtt));
+  }
+
+  /** Counts a message. */
+  public void sent(long bytes, long now) {
+    if (probes.isEmpty() && isStale(sizedAt, now)) {
+      resize(inFlight() + initial, now); // the link may have changed
+      enter(isStale(baseAt, now) ? Phase.STARTING : phase, now);
+    }
+    if (inFlight() == 0) {
+      deliveringSince = now;
+    }
+    sent += bytes;
+  }
+
+  private boolean isStale(long time, long now) {
+    return now - time > IDLE + 2 * targetRtt();
+  }
+
+  /**
+   * Whether a probe is due. Ask after each message and each answer. A probe into an empty link
+   * shows the base RTT without the time that a large message takes.
+   */
+  public boolean wantsProbe() {
+    return sent == probed
+        ? phase != Phase.FILLING && probes.isEmpty()
+        : (sent - probed) * PROBES_PER_WINDOW >= limit() && probes.size() < MAX_PROBES;
+  }
+
+  /**
+   * Notes a probe, due or not.
+   *
+   * @param id higher than that of the last one
+   */
+  public void probed(long id, long now) {
+    if (probes.isEmpty() || sent > probed && probes.size() < MAX_PROBES) {
+      probes.add(new Probe(id, now, sent, inFlight(), deliveringSince));
+      probed = sent;
+    }
+  }
+
+  /** Takes the answer to a probe, or to anything behind it. Earlier probes count as lost. */
+  public void answered(long id, long now) {
+    while (!probes.isEmpty() && probes.getFirst().id() <= id) {
+      Probe probe = probes.removeFirst();
+      confirmed = probe.sent();
+      deliveringSince = now;
+      if (probe.id() == id) {
+        long rtt = Math.max(1, now - probe.at());
+        followDelay(probe, rtt, now);
+        followRate(probe, rtt, now);
+      }
+    }
+  }
+
+  private void followDelay(Probe probe, long rtt, long now) {
+    boolean isOfPhase = probe.at() >= phaseAt;
+    if (rtt <= baseRtt || phase == Phase.STARTING || probe.inFlight() == 0) {
+      baseRtt = rtt;
+      baseAt = now;
+    }
+    drainedRtt = isOfPhase ? Math.min(drainedRtt, rtt) : drainedRtt;
+    if (phase == Phase.STARTING) {
+      enter(Phase.FILLING, now);
+    } else if (phase == Phase.FILLING) {
+      // An RTT far above the target means that the link has become either thinner or longer.
+      if (isOfPhase && rtt > 2 * targetRtt() || now - baseAt > BASE_AGE + BASE_TRIPS * baseRtt) {
+        drainedRtt = Long.MAX_VALUE;
+        enter(Phase.DRAINING, now);
+      }
+    } else if (isOfPhase && phase == Phase.DRAINING) {
+      enter(Phase.DRAINED, now);
+    } else if (isOfPhase) {
+      baseRtt = drainedRtt;
+      baseAt = now;
+      enter(Phase.FILLING, now);
+    }
+  }
+
+  private void followRate(Probe probe, long rtt, long now) {
+    double target = (double) probe.inFlight() * targetRtt();
+    long carried = (long) (target / Math.max(rtt, now - probe.since())) + STEP;
+    if (rtt > targetRtt()) {
+      resize((long) (target / rtt) + STEP, now);
+    } else if (carried >= size || phase != Phase.FILLING) {
+      resize(Math.max(size, carried), now);
+    } else if (isStale(sizedAt, now)) {
+      resize(Math.max(initial, carried), now);
+    }
+  }
+
+  private void resize(long bytes, long now) {
+    size = Math.max(min, Math.min(max, bytes));
+    sizedAt = now;
+  }
+
+  private void enter(Phase next, long now) {
+    phaseAt = next == phase ? phaseAt : now;
+    phase = next;
+  }
+}
