@@ -132,7 +132,7 @@ public final class DirectGets implements Receiver, WaitingGets.Answerer {
 
   private Rest begin(Message request, Waiter waiter) {
     if (!mayAnswer()) {
-      return status(request, NO_RESPONDERS);
+      return awaitLease(waiter) ? again(request) : status(request, NO_RESPONDERS);
     }
     long sequence = plainSequence(request);
     if (sequence == 0) {
@@ -163,8 +163,23 @@ public final class DirectGets implements Receiver, WaitingGets.Answerer {
     Lookup found = lookup.apply(waiter);
     return found != Lookup.PENDING
         ? then.apply(found)
-        : same ->
-            mayAnswer() ? after(lookup, request, waiter, then) : status(request, NO_RESPONDERS);
+        : ifLatest(request, same -> after(lookup, request, waiter, then));
+  }
+
+  /** Goes on after a wait, unless another replica may have a later state by then. */
+  private Rest ifLatest(Message request, Rest work) {
+    return waiter -> {
+      if (mayAnswer()) {
+        return work.resume(waiter);
+      }
+      return awaitLease(waiter) ? ifLatest(request, work) : status(request, NO_RESPONDERS);
+    };
+  }
+
+  private boolean awaitLease(Waiter waiter) {
+    return stream.lifecycle().servesClients()
+        && stream.replica() != null
+        && stream.replica().awaitLease(waiter);
   }
 
   /** Starts over with a request after a wait. */
@@ -319,7 +334,7 @@ public final class DirectGets implements Receiver, WaitingGets.Answerer {
   private Rest admitted(boolean needsTurn, Message request, Waiter waiter, Rest work) {
     return !needsTurn || messages.readers().admit(waiter)
         ? work.resume(waiter)
-        : same -> mayAnswer() ? work.resume(waiter) : status(request, NO_RESPONDERS);
+        : ifLatest(request, work);
   }
 
   /** The subject of the wanted message at the end of that of the request, null if it has none. */
@@ -444,7 +459,7 @@ public final class DirectGets implements Receiver, WaitingGets.Answerer {
     @Override
     public Rest resume(Waiter waiter) {
       if (!mayAnswer()) {
-        return abort(reply);
+        return awaitLease(waiter) ? this : abort(reply);
       }
       long stepLimit = messages.searchSteps() + ReadQueue.SLICE_STEPS;
       long byteLimit = bytes + BYTES_AT_ONCE;
@@ -543,7 +558,7 @@ public final class DirectGets implements Receiver, WaitingGets.Answerer {
     @Override
     public Rest resume(Waiter waiter) {
       if (!mayAnswer()) {
-        return abort(reply);
+        return awaitLease(waiter) ? this : abort(reply);
       }
       while (passed < lasts.length) {
         long sequence = lasts[passed];

@@ -43,7 +43,6 @@ final class HostedReplicas implements Replicas {
   private final Listener listener;
   private final boolean isLeaving;
   private volatile boolean isRestored;
-  private final long started;
 
   HostedReplicas(ReplicaHost streams, LocalPeer peer, Listener listener) {
     this(streams, peer, listener, false);
@@ -57,10 +56,11 @@ final class HostedReplicas implements Replicas {
   private HostedReplicas(
       ReplicaHost streams, LocalPeer peer, Listener listener, boolean isLeaving) {
     this.streams = streams;
-    started = streams.environment().now();
+    Environment environment = streams.environment();
+    long started = environment.now();
     this.isLeaving = isLeaving;
     this.listener = listener;
-    exchange = new PeerExchange(peer);
+    exchange = new PeerExchange(peer, () -> environment.now() - started, environment.random());
   }
 
   /**
@@ -72,13 +72,11 @@ final class HostedReplicas implements Replicas {
 
   /** Makes the replicas of a shard that is being opened. */
   ShardReplicas of(Shard shard, RecordLog journal, GroupHost.Limits limits) {
-    Environment environment = streams.environment();
     GroupHost host =
         new GroupHost(
             exchange,
             shard,
-            () -> environment.now() - started,
-            environment.random(),
+            streams.environment().random(),
             limits,
             shard.memory());
     host.uncleanElections(streams.uncleanElections());

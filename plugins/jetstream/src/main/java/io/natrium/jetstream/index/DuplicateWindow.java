@@ -77,6 +77,16 @@ public final class DuplicateWindow {
     return lastApplied;
   }
 
+  /** The sequence of the message of an id that it knows. */
+  public long sequence(long ordinal) {
+    return table.sequence(ordinal);
+  }
+
+  /** The hash of an id that it knows. */
+  public long hash(long ordinal) {
+    return table.hash(ordinal);
+  }
+
   /** When the message of an id that it knows was stored. */
   public long time(long ordinal) {
     return table.time(ordinal);

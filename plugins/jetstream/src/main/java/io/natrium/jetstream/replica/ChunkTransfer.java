@@ -143,6 +143,16 @@ final class ChunkTransfer {
       return null;
     }
 
+    boolean hasSentNone() {
+      return sent.isEmpty();
+    }
+
+    /** Appends what is left of the wish to another one. */
+    void write(Packed to) {
+      to.put(highest);
+      named.forEach(to::put);
+    }
+
     /** Adds a chunk to a piece, unless that has it. */
     Outcome add(ArchivedChunk chunk, Records piece, Runnable whenLoaded) {
       if (sent.contains(chunk)) {

@@ -39,6 +39,12 @@ final class IdTransfer {
       Packed from = behindRanges(wish);
       return from.hasMore() ? new Wish(from.get(), from.getSigned()) : null;
     }
+
+    /** Appends to ranges that end with an open one. That range absorbs it for an older reader. */
+    void write(Packed ranges) {
+      ranges.put(last);
+      ranges.putSigned(hash);
+    }
   }
 
   private static Packed behindRanges(byte[] wish) {
@@ -65,14 +71,17 @@ final class IdTransfer {
     window = ids.window();
   }
 
-  /** Appends to ranges that end with an open one. That range absorbs it for an older reader. */
   void wish(Packed ranges) {
-    ranges.put(ids.canContinue() ? window.lastApplied() : 0);
-    ranges.putSigned(window.lastHash());
+    new Wish(ids.canContinue() ? window.lastApplied() : 0, window.lastHash()).write(ranges);
   }
 
-  /** Adds about {@code maxBytes} of the ids that a follower lacks; true if no more are left. */
-  boolean serve(Wish wish, Records piece, int maxBytes) {
+  /** Whether a follower with such a wish lacks no id. */
+  boolean hasAll(Wish wish) {
+    return window.behind(wish.last(), wish.hash()) == window.appliedEnd();
+  }
+
+  /** Adds about {@code maxBytes} of the ids that a follower lacks; returns what it has then. */
+  Wish serve(Wish wish, Records piece, int maxBytes) {
     long from = window.behind(wish.last(), wish.hash());
     int maxCount = Math.max(MIN_IN_PIECE, maxBytes / DuplicateWindow.WRITTEN_BYTES);
     long end = Math.min(window.appliedEnd(), from + maxCount);
@@ -80,7 +89,7 @@ final class IdTransfer {
     to.putFlag(from == window.start());
     window.write(to, from, end);
     piece.add(to.asPayload(new Record().set(RecordType.GROUP_DATA, 0, IDS, 0)));
-    return end == window.appliedEnd();
+    return end == from ? wish : new Wish(window.sequence(end - 1), window.hash(end - 1));
   }
 
   /** The ids for the state record of a follower whose wish says nothing of ids. */

@@ -1,5 +1,6 @@
 package io.natrium.jetstream.replica;
 
+import io.natrium.jetstream.index.Waiter;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.natrium.jetstream.config.Compression;
@@ -180,6 +181,16 @@ final class StreamReplica implements ReplicatedState, Replica {
   @Override
   public boolean isLatest() {
     return role == Role.FOUNDER || group.hasLease();
+  }
+
+  @Override
+  public boolean awaitLease(Waiter reader) {
+    boolean waits = group.awaitsLease();
+    if (waits) {
+      reader.suspend();
+      group.afterLeaseWait(reader.whenLoaded());
+    }
+    return waits;
   }
 
   @Override
@@ -564,8 +575,8 @@ final class StreamReplica implements ReplicatedState, Replica {
   }
 
   @Override
-  public PieceSource serve(byte[] wish) {
-    return snapshot.serve(wish, pieceBytes);
+  public PieceSource serve(byte[] wish, int full) {
+    return snapshot.serve(wish, full);
   }
 
   @Override

@@ -100,18 +100,18 @@ final class StreamSnapshot {
 
   /** The intact ones of the messages that another replica has lost. */
   PieceSource supply(byte[] losses, int full) {
-    return afterRemovals(new WantedMessages(messages, losses, full, null));
+    PieceSource wanted = new WantedMessages(messages, losses, full, null);
+    return (piece, whenLoaded) ->
+        awaitsRemovals(whenLoaded) ? PieceSource.Outcome.LOADING : wanted.fill(piece, whenLoaded);
   }
 
   /** A piece must have no message that an applied record removes. */
-  private PieceSource afterRemovals(PieceSource source) {
-    return (piece, whenLoaded) -> {
-      if (!messages.isRemoving()) {
-        return source.fill(piece, whenLoaded);
-      }
+  private boolean awaitsRemovals(Runnable whenLoaded) {
+    boolean waits = messages.isRemoving();
+    if (waits) {
       messages.queries().defer(Waiter.retrying(whenLoaded));
-      return PieceSource.Outcome.LOADING;
-    };
+    }
+    return waits;
   }
 
   /**
@@ -175,32 +175,60 @@ final class StreamSnapshot {
 
   /** The piece for a wish, with about {@code full} bytes of messages and of ids at most. */
   PieceSource serve(byte[] wish, int full) {
-    WantedMessages wanted = new WantedMessages(messages, wish, full, chunks.wanted(wish));
-    return afterRemovals(
-        (piece, whenLoaded) -> {
-          PieceSource.Outcome outcome = wanted.read(whenLoaded);
-          if (outcome == PieceSource.Outcome.FILLED && wanted.isComplete()) {
-            outcome = wanted.prepareManifest();
-          }
-          if (outcome == PieceSource.Outcome.FILLED) {
-            fill(piece, wanted, IdTransfer.Wish.read(wish), full);
-          }
-          return outcome;
-        });
+    return new NextPiece(wish, full);
   }
 
-  private void fill(Records piece, WantedMessages wanted, IdTransfer.Wish wantedIds, int full) {
-    piece.add(StreamState.ofSnapshot(stream).write(record, 0, 0, 0));
-    boolean hasAllIds = wantedIds == null || ids.serve(wantedIds, piece, full);
-    wanted.addTo(piece);
-    if (wanted.isComplete() && hasAllIds) {
-      chunks.list(piece);
-      piece.add(wanted.manifest().write().asPayload(record.set(RecordType.GROUP_DATA, 0, 0, 0)));
-      piece.add(
-          stream
-              .applied()
-              .state(record, wantedIds == null ? ids.newest() : new byte[0], new byte[0]));
-      consumers.write(piece::add);
+  /** One piece, and the wish that the receiver will have behind it. */
+  private final class NextPiece implements PieceSource {
+    private final byte[] wish;
+    private final int full;
+    private final ChunkTransfer.Wanted wantedChunks;
+    private final WantedMessages wanted;
+    private byte[] rest;
+
+    NextPiece(byte[] wish, int full) {
+      this.wish = wish;
+      this.full = full;
+      wantedChunks = chunks.wanted(wish);
+      wanted = new WantedMessages(messages, wish, full, wantedChunks);
+    }
+
+    @Override
+    public Outcome fill(Records piece, Runnable whenLoaded) {
+      Outcome outcome = awaitsRemovals(whenLoaded) ? Outcome.LOADING : wanted.read(whenLoaded);
+      if (outcome == Outcome.FILLED && wanted.isComplete()) {
+        outcome = wanted.prepareManifest();
+      }
+      if (outcome == Outcome.FILLED) {
+        add(piece, IdTransfer.Wish.read(wish));
+      }
+      return outcome;
+    }
+
+    private void add(Records piece, IdTransfer.Wish wantedIds) {
+      piece.add(StreamState.ofSnapshot(stream).write(record, 0, 0, 0));
+      IdTransfer.Wish moreIds = wantedIds == null ? null : ids.serve(wantedIds, piece, full);
+      wanted.addTo(piece);
+      if (wanted.isComplete() && (moreIds == null || ids.hasAll(moreIds))) {
+        chunks.list(piece);
+        piece.add(wanted.manifest().write().asPayload(record.set(RecordType.GROUP_DATA, 0, 0, 0)));
+        piece.add(
+            stream
+                .applied()
+                .state(record, wantedIds == null ? ids.newest() : new byte[0], new byte[0]));
+        consumers.write(piece::add);
+      } else if (moreIds != null && wantedChunks.hasSentNone()) {
+        // Only the receiver knows which sequences a chunk takes from its wish.
+        Packed next = wanted.unread().write();
+        moreIds.write(next);
+        wantedChunks.write(next);
+        rest = next.toArray();
+      }
+    }
+
+    @Override
+    public byte[] rest() {
+      return rest;
     }
   }
 

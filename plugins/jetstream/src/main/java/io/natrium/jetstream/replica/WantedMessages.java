@@ -127,6 +127,11 @@ final class WantedMessages implements PieceSource {
     return hasAllChunks && range == wanted.count();
   }
 
+  /** The wanted sequences behind those that were read. */
+  Ranges unread() {
+    return wanted.without(new Ranges().add(0, from - 1));
+  }
+
   void addTo(Records piece) {
     piece.addAll(read);
   }

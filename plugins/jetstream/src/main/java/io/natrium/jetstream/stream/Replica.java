@@ -1,5 +1,6 @@
 package io.natrium.jetstream.stream;
 
+import io.natrium.jetstream.index.Waiter;
 import io.natrium.shared.raft.Group;
 import io.natrium.spi.session.Message;
 import java.util.Optional;
@@ -38,6 +39,9 @@ public interface Replica {
 
   /** Whether no other replica can have a later state. */
   boolean isLatest();
+
+  /** Suspends a reader until a leader whose lease has lapsed knows more; false on any other. */
+  boolean awaitLease(Waiter reader);
 
   /** Takes a publish; false if it has to come again once what is in flight is applied. */
   boolean publish(Message message, long now);

@@ -58,7 +58,7 @@ final class ArchiveSite {
               world,
               name,
               store,
-              new GroupHost.Limits(0, 1 << 30, 4000, 48 << 20, 0, 0),
+              new GroupHost.Limits(0, 1 << 30, 4000, 48 << 20),
               (account, stream, status) -> {});
     }
   }

@@ -422,7 +422,7 @@ class ReplicatedStreamTest {
         new SimulatedCluster(
             world,
             SimulatedCluster.stream().build(),
-            new GroupHost.Limits(1 << 20, 3000, 500, 48 << 20, 0, 0));
+            new GroupHost.Limits(1 << 20, 3000, 500, 48 << 20));
     cluster.found(3);
     SimulatedStore slow = cluster.server("c").store;
     slow.slowness = 20 * SECOND;
@@ -509,7 +509,7 @@ class ReplicatedStreamTest {
 
   @Test
   void refusesAMessageAndAnAtomicBatchThatNoRouteWouldTake() {
-    GroupHost.Limits limits = new GroupHost.Limits(0, 1 << 20, 500, 3000, 0, 0);
+    GroupHost.Limits limits = new GroupHost.Limits(0, 1 << 20, 500, 3000);
     cluster =
         new SimulatedCluster(world, SimulatedCluster.stream().allowAtomic(true).build(), limits);
     cluster.found(3);

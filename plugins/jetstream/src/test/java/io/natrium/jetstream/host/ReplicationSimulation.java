@@ -50,7 +50,7 @@ final class ReplicationSimulation {
         new SimulatedCluster(
             world,
             kind.config(),
-            new GroupHost.Limits(retained, isHarsh ? 2000 : 1 << 30, piece, 48 << 20, 0, 0));
+            new GroupHost.Limits(retained, isHarsh ? 2000 : 1 << 30, piece, 48 << 20));
     faults = new Faults(world, cluster);
     ordered = new OrderWorkload(world, cluster, kind);
     workloads = List.of(ordered, new ChangeWorkload(world, cluster, home));

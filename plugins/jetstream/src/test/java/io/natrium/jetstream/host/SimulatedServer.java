@@ -424,12 +424,11 @@ final class SimulatedServer implements SimulatedWorld.Node, ShardSetting {
     long started = world.now();
     PeerExchange exchange =
         new PeerExchange(
-            new LocalPeer(name, world.client(this), SimulatedWorld.FRAMES, LocalPeer.HEARTBEAT));
+            new LocalPeer(name, world.client(this), SimulatedWorld.FRAMES, LocalPeer.HEARTBEAT), () -> world.now() - started, world.random);
     GroupHost groups =
         new GroupHost(
             exchange,
             of,
-            () -> world.now() - started,
             world.random,
             limits,
             MemoryBudget.of(1L << 40));

@@ -115,12 +115,11 @@ class ShardTest {
         return null;
       }
       PeerExchange exchange =
-          new PeerExchange(new LocalPeer("a", client("$SYS"), "_", LocalPeer.HEARTBEAT));
+          new PeerExchange(new LocalPeer("a", client("$SYS"), "_", LocalPeer.HEARTBEAT), () -> 0, new Random(1));
       GroupHost groups =
           new GroupHost(
               exchange,
               of,
-              () -> 0,
               new Random(1),
               new GroupHost.Limits(0, 500),
               MemoryBudget.of(1L << 40));

@@ -33,6 +33,9 @@ public final class LinkWindow {
 
   private static final int BASE_TRIPS = 16;
 
+  /** A pause of one round trip in so many is cheaper than a longer queue. */
+  private static final int NEGLIGIBLE_TRIP = 32;
+
   private enum Phase {
     /** The next answer gives the base RTT. */
     STARTING,
@@ -47,10 +50,9 @@ public final class LinkWindow {
    * A probe without an answer.
    *
    * @param sent all bytes before it
-   * @param inFlight the part of them that was not confirmed then
-   * @param since when the link began to deliver that part
+   * @param bytes the part of them that the link has had to deliver since a time
    */
-  private record Probe(long id, long at, long sent, long inFlight, long since) {}
+  private record Probe(long id, long at, long sent, long bytes, long since) {}
 
   private final long min;
   private final long initial;
@@ -68,7 +70,12 @@ public final class LinkWindow {
   private long sent;
   private long probed;
   private long confirmed;
-  private long deliveringSince;
+  private long lastMessage;
+
+  /** The start of the next measurement of the rate: the bytes before it, and its time. */
+  private long delivered;
+
+  private long deliveredAt;
 
   /**
    * Begins with the initial window. The maximum overrides the other two sizes.
@@ -88,6 +95,11 @@ public final class LinkWindow {
     return size;
   }
 
+  /** The bytes that the link carries in some time, as far as that is known. */
+  public long carriedIn(long time) {
+    return (long) ((double) size * time / targetRtt());
+  }
+
   /** The bytes that were sent and not confirmed. */
   public long inFlight() {
     return sent - confirmed;
@@ -104,8 +116,9 @@ public final class LinkWindow {
         : size;
   }
 
+  /** A sender may take the queue of others for the base RTT; the cap ends that escalation. */
   private long targetRtt() {
-    return baseRtt + Math.max(longestQueue / SHORTEST_QUEUE, Math.min(longestQueue, baseRtt));
+    return Math.min(2 * longestQueue, baseRtt + Math.max(longestQueue / SHORTEST_QUEUE, baseRtt));
   }
 
   /** Counts a message. */
@@ -113,11 +126,11 @@ public final class LinkWindow {
     if (probes.isEmpty() && isStale(sizedAt, now)) {
       resize(inFlight() + initial, now); // the link may have changed
       enter(isStale(baseAt, now) ? Phase.STARTING : phase, now);
+      delivered = sent;
     }
-    if (inFlight() == 0) {
-      deliveringSince = now;
-    }
+    deliveredAt = delivered == sent ? now : deliveredAt;
     sent += bytes;
+    lastMessage = bytes;
   }
 
   private boolean isStale(long time, long now) {
@@ -141,7 +154,7 @@ public final class LinkWindow {
    */
   public void probed(long id, long now) {
     if (probes.isEmpty() || sent > probed && probes.size() < MAX_PROBES) {
-      probes.add(new Probe(id, now, sent, inFlight(), deliveringSince));
+      probes.add(new Probe(id, now, sent, sent - delivered, sent == delivered ? now : deliveredAt));
       probed = sent;
     }
   }
@@ -151,7 +164,8 @@ public final class LinkWindow {
     while (!probes.isEmpty() && probes.getFirst().id() <= id) {
       Probe probe = probes.removeFirst();
       confirmed = probe.sent();
-      deliveringSince = now;
+      delivered = confirmed;
+      deliveredAt = now;
       if (probe.id() == id) {
         long rtt = Math.max(1, now - probe.at());
         followDelay(probe, rtt, now);
@@ -162,9 +176,8 @@ public final class LinkWindow {
 
   private void followDelay(Probe probe, long rtt, long now) {
     boolean isOfPhase = probe.at() >= phaseAt;
-    if (rtt <= baseRtt || phase == Phase.STARTING || probe.inFlight() == 0) {
-      baseRtt = rtt;
-      baseAt = now;
+    if (rtt <= baseRtt || phase == Phase.STARTING || probe.bytes() == 0) {
+      rebase(rtt, now);
     }
     drainedRtt = isOfPhase ? Math.min(drainedRtt, rtt) : drainedRtt;
     if (phase == Phase.STARTING) {
@@ -178,19 +191,25 @@ public final class LinkWindow {
     } else if (isOfPhase && phase == Phase.DRAINING) {
       enter(Phase.DRAINED, now);
     } else if (isOfPhase) {
-      baseRtt = drainedRtt;
-      baseAt = now;
+      rebase(drainedRtt, now);
       enter(Phase.FILLING, now);
     }
   }
 
+  private void rebase(long rtt, long now) {
+    baseRtt = Math.min(rtt, 2 * longestQueue);
+    baseAt = now;
+  }
+
   private void followRate(Probe probe, long rtt, long now) {
-    double target = (double) probe.inFlight() * targetRtt();
-    long carried = (long) (target / Math.max(rtt, now - probe.since())) + STEP;
+    long carried = (long) ((double) probe.bytes() * targetRtt() / (now - probe.since() + 1)) + STEP;
     if (rtt > targetRtt()) {
-      resize((long) (target / rtt) + STEP, now);
-    } else if (carried >= size || phase != Phase.FILLING) {
-      resize(Math.max(size, carried), now);
+      // With one large message at a time, the link would stand idle for a round trip after each.
+      resize(rtt < NEGLIGIBLE_TRIP * baseRtt ? Math.max(carried, lastMessage + 1) : carried, now);
+    } else if (phase != Phase.FILLING) {
+      sizedAt = now;
+    } else if (carried >= size) {
+      resize(carried, now);
     } else if (isStale(sizedAt, now)) {
       resize(Math.max(initial, carried), now);
     }

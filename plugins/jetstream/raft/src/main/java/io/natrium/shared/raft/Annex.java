@@ -23,7 +23,10 @@ sealed interface Annex {
               from.getFlag());
       case OfFollower.KIND ->
           new OfFollower(
-              from.getCount(Integer.MAX_VALUE), Need.ALL[from.getCount(Need.ALL.length - 1)]);
+              from.getCount(Integer.MAX_VALUE),
+              Need.ALL[from.getCount(Need.ALL.length - 1)],
+              from.hasMore() ? from.get() : 0);
+      case OfPiece.KIND -> new OfPiece(from.get(), from.get());
       case OfVoter.KIND ->
           new OfVoter(
               LogPosition.read(from),
@@ -66,8 +69,12 @@ sealed interface Annex {
     }
   }
 
-  /** Comes with a follower's answers until the logs match. */
-  record OfFollower(int store, Need need) implements Annex {
+  /**
+   * Comes with a follower's answers until the logs match, and with fetches.
+   *
+   * @param room bytes of pieces that it can hold until it stores them; 0 before 0.7.0
+   */
+  record OfFollower(int store, Need need, long room) implements Annex {
     private static final int KIND = 2;
 
     @Override
@@ -75,6 +82,26 @@ sealed interface Annex {
       to.put(KIND);
       to.put(store);
       to.put(need.ordinal());
+      to.put(room);
+    }
+  }
+
+  /**
+   * Comes with a piece since 0.7.0.
+   *
+   * @param after the stamp of the piece that it continues; 0 if it answers the follower's own wish
+   */
+  record OfPiece(long stamp, long after) implements Annex {
+    /** Stands for a leader that sends no annex. */
+    static final OfPiece OLDER_RELEASE = new OfPiece(0, 0);
+
+    private static final int KIND = 4;
+
+    @Override
+    public void write(Packed to) {
+      to.put(KIND);
+      to.put(stamp);
+      to.put(after);
     }
   }
 

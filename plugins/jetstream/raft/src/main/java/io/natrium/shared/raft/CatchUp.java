@@ -1,5 +1,6 @@
 package io.natrium.shared.raft;
 
+import java.util.ArrayDeque;
 import io.natrium.shared.raft.PeerMessage.Fetch;
 import io.natrium.shared.raft.PeerMessage.Piece;
 import java.util.List;
@@ -7,9 +8,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Fetches a snapshot from the leader for a member that is new, damaged or far behind. It asks for
- * the next piece when the last one is on its disk, which sets the pace. The member confirms no
- * entry meanwhile, so no commit counts on data that it lacks. Owner: the shard.
+ * Fetches a snapshot from the leader for a member that is new, damaged or far behind. It stores one
+ * piece at a time, and asks for the next one when the last one is on its disk. Pieces that the
+ * leader has sent ahead wait on the heap. The member confirms no entry meanwhile, so no commit
+ * counts on data that it lacks. Owner: the shard.
  */
 final class CatchUp {
 
@@ -21,10 +23,19 @@ final class CatchUp {
   private final String leader;
   private final int term;
 
+  private final ArrayDeque<Piece> arrived = new ArrayDeque<>(0);
+
+  /** The first piece that is not stored. */
   private long id;
+
+  /** The piece behind those that have arrived, and the stamp of the one before it. */
+  private long nextId;
+
+  private long lastStamp;
   private long askAt;
   private long patience;
   private boolean isWriting;
+  private boolean isAlarmed;
 
   CatchUp(Group group, String leader) {
     this.group = group;
@@ -33,22 +44,43 @@ final class CatchUp {
     log = group.log();
     term = log.term();
     id = host.now();
+    nextId = id;
     patience = 2 * host.heartbeat();
     LOG.debug("Group {} fetches a snapshot from {}", group.name(), leader);
   }
 
-  void take(Piece piece) {
-    if (piece.id() == id
+  void take(Piece piece, Annex.OfPiece annex) {
+    if (piece.id() == nextId
         && piece.term() == term
-        && !isWriting
-        && piece.content().members != null
-        && group.journal().hasRoomFor(List.of(piece.content()))) {
+        && (annex.after() == 0 || annex.after() == lastStamp)
+        && piece.content().members != null) {
+      nextId++;
+      lastStamp = annex.stamp();
+      arrived.add(piece);
+      host.hold(piece.content().size());
+    }
+  }
+
+  private void write() {
+    Piece piece = arrived.peek();
+    if (piece != null && group.journal().hasRoomFor(List.of(piece.content()))) {
+      host.hold(-arrived.remove().content().size());
       boolean isLost = log.promise().equals(LogPosition.UNKNOWN);
       group
           .journal()
           .writePiece(piece.content(), isLost ? piece.last() : log.promise().max(log.last()));
       isWriting = true;
+    } else if (piece != null && !isAlarmed) {
+      isAlarmed = true;
+      host.schedule(group, 1, () -> isAlarmed = false); // the group runs after each timer
     }
+  }
+
+  /** Drops the pieces that wait. */
+  void end() {
+    arrived.forEach(piece -> host.hold(-piece.content().size()));
+    arrived.clear();
+    host.endFetch(group);
   }
 
   /** Asks for the next piece, or ends the catch-up. */
@@ -70,11 +102,14 @@ final class CatchUp {
       group.enter(group.engine().leader().isEmpty() ? MemberState.ELECTING : MemberState.FOLLOWER);
       return;
     }
-    if (host.now() >= askAt && host.beginFetch(group)) {
-      // On a slow link, repeated requests would make the way of the piece longer still.
+    if ((askAt == 0 || host.now() >= askAt && arrived.isEmpty()) && host.beginFetch(group)) {
+      // An older leader sends the piece again for each request, which would clog a slow link.
       patience = askAt == 0 ? patience : Math.min(patience * 2, 4 * host.timeout());
       askAt = host.now() + patience;
       group.following().fetch(leader, new Fetch(term, id, log.committed(), group.state().wish()));
+    }
+    if (askAt != 0) {
+      write();
     }
   }
 }

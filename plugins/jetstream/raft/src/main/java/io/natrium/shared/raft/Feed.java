@@ -1,5 +1,6 @@
 package io.natrium.shared.raft;
 
+import io.natrium.shared.raft.PeerMessage.Fetch;
 import io.natrium.shared.raft.PeerMessage.Append;
 import io.natrium.shared.raft.PeerMessage.Appended;
 import io.natrium.shared.raft.PeerMessage.Outcome;
@@ -8,13 +9,10 @@ import java.util.List;
 
 /**
  * Sends the leader's entries to one follower. Heartbeats first find where the logs match. From then
- * on entries go out without waiting for answers, within a window. A lost message shows when the
- * next one does not match. Owner: the shard.
+ * on entries go out without waiting for answers, within the window of the {@link Link}. A lost
+ * message shows when the next one does not match. Owner: the shard.
  */
 final class Feed {
-
-  /** The bytes that a follower may have outstanding are this part of the largest entry. */
-  private static final int WINDOW_PART = 6;
 
   /** Bytes at which a message takes no more entries. */
   private static final long FULL = 24 << 10;
@@ -23,7 +21,10 @@ final class Feed {
   private final GroupHost host;
   private final RecentEntries entries;
   private final String peer;
+  private final Link link;
+  private final Hearing hearing;
   private final Throttle throttle;
+  private final SnapshotFeed pieces;
   private final Annex.OfLeader onlyEpoch;
 
   private boolean isMatched;
@@ -41,7 +42,18 @@ final class Feed {
   /** When the leader sent the last message that the follower has answered; 0 for none. */
   private long confirmedAt;
 
-  private Annex.OfFollower follower = new Annex.OfFollower(History.NO_STORE, Annex.Need.NOTHING);
+  /** When the follower was last heard, plus the time that its next answer is known to be delayed. */
+  private long heardAt;
+
+  /** The last entry that has left, and the stamp of its message. */
+  private long offered;
+
+  private long offeredAt;
+
+  /** The last entry that has crossed the link, whether or not the follower has taken it. */
+  private long arrived;
+
+  private Annex.OfFollower follower = new Annex.OfFollower(History.NO_STORE, Annex.Need.NOTHING, 0);
   private Marks toldMarks;
   private boolean hasTurn;
 
@@ -57,7 +69,10 @@ final class Feed {
     this.group = group;
     this.peer = peer;
     host = group.host();
+    link = host.link(peer);
+    hearing = new Hearing(host);
     throttle = new Throttle(host);
+    pieces = new SnapshotFeed(group, peer, link, throttle);
     entries = group.log().recent();
     sent = entries.last().index() - 1;
     attempt = host.now();
@@ -76,6 +91,28 @@ final class Feed {
 
   long confirmedAt() {
     return confirmedAt;
+  }
+
+  long heardAt() {
+    return heardAt;
+  }
+
+  /** Counts the follower as heard while its answers are stuck behind other traffic. */
+  boolean excuseDelay() {
+    long before = heardAt;
+    long excused = hearing.excused();
+    if (excused > host.heartbeat() / 2) {
+      heardAt = Math.max(heardAt, hearing.heardAt() + excused);
+    }
+    return heardAt > before;
+  }
+
+  /** Whether an entry waits for the link or is on its way, to a follower that is there. */
+  boolean isSending(long index) {
+    return isMatched
+        && Math.max(arrived, stored) < index
+        && index <= entries.last().index()
+        && host.now() - heardAt < host.timeout();
   }
 
   /** Whether the follower answers and has been sent every committed entry. */
@@ -130,6 +167,12 @@ final class Feed {
       return;
     }
     confirmedAt = Math.max(confirmedAt, answer.stamp());
+    link.answered(answer.stamp());
+    hearing.heard(group.delayOf(peer));
+    heardAt = hearing.heardAt();
+    if (answer.stamp() >= offeredAt || answer.outcome() == Outcome.MISMATCH) {
+      arrived = offered;
+    }
     if (answer.stamp() < attempt) {
       return;
     }
@@ -147,6 +190,7 @@ final class Feed {
         sent = Math.max(sent, stored);
         isMatched = true;
         throttle.end();
+        pieces.end();
       }
       case MISMATCH -> {
         retryFrom(index);
@@ -155,6 +199,11 @@ final class Feed {
       case CATCHING_UP -> retryFrom(0);
       case BUSY -> {}
     }
+  }
+
+  /** Takes a fetch, whose annex may be null. */
+  void take(Fetch fetch, Annex annex) {
+    pieces.take(fetch, annex instanceof Annex.OfFollower given ? given.room() : 0, confirmedAt);
   }
 
   private void restarted() {
@@ -194,34 +243,60 @@ final class Feed {
       isMatched = false;
       sent = base;
     }
-    while (isDue || hasMore()) {
+    pieces.send();
+    while (hasMore() && isAdmitted()) {
       long previous = sent;
       List<Entry> batch = new ArrayList<>();
-      while (hasMore() && entries.bytes(previous, sent) < FULL) {
+      do {
         batch.add(entries.get(++sent));
-      }
-      isDue = false;
-      told = committed;
+      } while (hasMore()
+          && batch.size() < WireFormat.MOST_ENTRIES
+          && entries.bytes(previous, sent) < FULL);
       append(previous, batch, committed, everywhere);
+      offered(sent);
+      if (link.wantsProbe()) {
+        append(sent, List.of(), committed, everywhere);
+      }
     }
-    if (isMatched && stored == sent && sent < entries.last().index()) {
+    if (isDue || link.wantsProbe()) {
+      append(sent, List.of(), committed, everywhere);
+    }
+    if (isMatched && stored == sent && sent < entries.last().index() && needsSlices()) {
       sendInSlices(committed, everywhere);
     }
+  }
+
+  private boolean isAdmitted() {
+    return stored == sent && link.letsPass(entries.bytes(sent, entries.last().index()))
+        || link.admits(group);
+  }
+
+  private void offered(long index) {
+    offeredAt = index > offered ? sentAt : offeredAt;
+    offered = Math.max(offered, index);
   }
 
   /** Heartbeats overtake such an entry, so it counts as sent only once it is stored. */
   private void sendInSlices(long committed, long everywhere) {
     if (sliced != sent + 1 || host.now() >= sliceAgainAt) {
       sliced = sent + 1;
+      sliceAgainAt = host.now() + host.timeout();
       append(sent, List.of(entries.get(sliced)), committed, everywhere);
     }
     if (group.slices().isSendingTo(peer)) {
       sliceAgainAt = host.now() + host.timeout();
+    } else {
+      offered(sliced);
     }
   }
 
   private void append(long previous, List<Entry> batch, long committed, long everywhere) {
-    sentAt = Math.max(sentAt + 1, host.now());
+    isDue = false;
+    told = committed;
+    sentAt = link.stamp();
+    if (batch.isEmpty()) {
+      link.probed(sentAt);
+    }
     group.send(
         peer,
         new Append(
@@ -248,8 +323,13 @@ final class Feed {
   private boolean hasMore() {
     return isMatched
         && sent < entries.last().index()
-        && sent - stored < WireFormat.MOST_ENTRIES
-        && entries.bytes(stored, sent) < host.limits().entry() / WINDOW_PART
-        && !group.slices().isNeeded(peer, entries.get(sent + 1));
+        && entries.bytes(stored, sent) < host.limits().window()
+        && !needsSlices();
+  }
+
+  /** An entry that has begun in slices stays so, even if the window grows meanwhile. */
+  private boolean needsSlices() {
+    return sliced == sent + 1 && host.now() < sliceAgainAt
+        || group.slices().isNeeded(peer, entries.get(sent + 1));
   }
 }

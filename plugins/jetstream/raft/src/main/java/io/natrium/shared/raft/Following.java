@@ -1,5 +1,6 @@
 package io.natrium.shared.raft;
 
+import io.natrium.shared.raft.Annex.OfPiece;
 import io.natrium.shared.raft.Annex.Need;
 import io.natrium.shared.raft.Annex.OfFollower;
 import io.natrium.shared.raft.Annex.OfLeader;
@@ -36,11 +37,15 @@ final class Following {
   private final GroupLog log;
   private final FollowerCommit commit;
   private final Recency recency = new Recency();
+  private final Hearing hearing;
 
   /** The last leader that this member has accepted. It outlasts a restart of the engine. */
   private Claim accepted = Claim.NONE;
 
-  /** The latest one; it runs while the member is {@link MemberState#CATCHING_UP}. */
+  /** Of the last message of that leader. */
+  private long lastStamp;
+
+  /** There while the member is {@link MemberState#CATCHING_UP}. */
   private @Nullable CatchUp catchUp;
 
   /** Until then the server of a diverged member counts as ready to replace it. */
@@ -53,6 +58,7 @@ final class Following {
     host = group.host();
     log = group.log();
     commit = new FollowerCommit(group, log);
+    hearing = new Hearing(host);
   }
 
   boolean isCurrent() {
@@ -76,6 +82,8 @@ final class Following {
     if (group.election().distrustsLeaders() || !accept(leader, append.term(), annex.marks())) {
       return;
     }
+    hearing.heard(group.delayOf(leader));
+    lastStamp = append.stamp();
     String former = group.engine().leader();
     boolean isRival = append.term() == log.term() && !former.isEmpty() && !former.equals(leader);
     group.heard(leader, append.everywhere());
@@ -185,12 +193,34 @@ final class Following {
   }
 
   private OfFollower annex(Need need) {
-    return new OfFollower(log.history().store(), need);
+    return new OfFollower(log.history().store(), need, host.roomForPieces());
   }
 
-  void take(Piece piece) {
+  void take(Piece piece, @Nullable Annex annex) {
     if (group.is(MemberState.CATCHING_UP)) {
-      Objects.requireNonNull(catchUp).take(piece);
+      Objects.requireNonNull(catchUp)
+          .take(piece, annex instanceof OfPiece given ? given : OfPiece.OLDER_RELEASE);
+    }
+  }
+
+  void endCatchUp() {
+    Objects.requireNonNull(catchUp).end();
+    catchUp = null;
+  }
+
+  /**
+   * Stays with a leader whose heartbeats are stuck behind other traffic, and tells it so. The old
+   * stamp renews no lease. Called at each heartbeat.
+   */
+  void awaitDelayedLeader() {
+    long excused = hearing.excused();
+    if (excused > host.heartbeat() / 2
+        && host.now() - hearing.heardAt() - excused < 2 * host.heartbeat()
+        && log.term() == accepted.term()
+        && group.engine().leader().equals(accepted.leader())) {
+      group.engine().heartbeat(accepted.leader(), accepted.term());
+      group.election().heard(accepted.leader());
+      group.send(accepted.leader(), new Appended(accepted.term(), Outcome.BUSY, 0, lastStamp));
     }
   }
 

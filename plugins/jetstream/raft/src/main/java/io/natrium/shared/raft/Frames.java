@@ -42,6 +42,7 @@ final class Frames {
         payload = packed.position();
         packed.put(WireFormat.VERSION);
         packed.putText(exchange.local().id());
+        WireFormat.writeClock(exchange.now(), packed);
         begun.add(this);
       }
       if (annex != null) {

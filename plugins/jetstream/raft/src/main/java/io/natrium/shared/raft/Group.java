@@ -8,7 +8,6 @@ import io.natrium.shared.raft.PeerMessage.Piece;
 import io.natrium.shared.raft.PeerMessage.Probe;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.util.ArrayDeque;
 import java.util.concurrent.CompletionStage;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -21,14 +20,6 @@ import org.slf4j.LoggerFactory;
 public final class Group {
 
   private static final Logger LOG = LoggerFactory.getLogger(Group.class);
-
-  /** Heartbeats that a leader waits for its disk before it steps down. */
-  private static final int SLOW_DISK = 8;
-
-  /** Most messages that wait for the disk; later ones are dropped. */
-  private static final int MOST_GATED = 4096;
-
-  private record Gated(long ticket, String peer, PeerMessage message, Annex annex) {}
 
   private final GroupHost host;
   private final long number;
@@ -43,7 +34,7 @@ public final class Group {
   private final Succession succession = new Succession(this);
 
   private final Fetches fetches = new Fetches();
-  private final ArrayDeque<Gated> gate = new ArrayDeque<>();
+  private final Gate gate = new Gate(this);
   private ReplicatedState state;
 
   /** The account of the stream, empty for the meta group. */
@@ -65,8 +56,6 @@ public final class Group {
   private String violation = "";
 
   private long everywhere;
-  private long watchedTicket;
-  private long watchedSince;
 
   /** Whether the host will run the group. */
   boolean isAwake;
@@ -115,12 +104,26 @@ public final class Group {
 
   /** Whether this member leads at this very moment, so that its state is the latest. */
   public boolean hasLease() {
-    return isServing() && host.now() < leadership.deadline();
+    return isServing() && host.now() < leadership.leaseEnd();
   }
 
-  /** Steps down now if the lease has ended unnoticed, as it does in a pause of the process. */
+  /** Whether it serves, and will either have its lease again or step down. */
+  public boolean awaitsLease() {
+    return isServing() && !hasLease();
+  }
+
+  /** Runs a task when the wait of {@link #awaitsLease} has ended. */
+  public void afterLeaseWait(Runnable task) {
+    leadership.lease().await(task);
+    wake();
+  }
+
+  /** Steps down now if the lease has ended, as it may unnoticed in a pause of the process. */
   public void checkLease() {
     followRole();
+    if (awaitsLease()) {
+      restart();
+    }
   }
 
   /** False once the member is being deleted, has failed, or its server stops. */
@@ -290,7 +293,7 @@ public final class Group {
     leadership = next == MemberState.LEADER ? new Leadership(this) : null;
     memberState = next;
     if (former == MemberState.CATCHING_UP) {
-      host.endFetch(this);
+      following.endCatchUp();
     } else if (former == MemberState.LEADER) {
       election.heard(host.self());
       ended.end();
@@ -340,14 +343,16 @@ public final class Group {
   /** Sends a message with an annex, which may be null. */
   void send(String peer, PeerMessage message, Annex annex) {
     if (!slices.send(peer, message, annex)) {
-      host.frames().add(account, peer, name, message, annex);
+      host.send(this, peer, message, annex);
     }
   }
 
   void sendWhenStored(String peer, PeerMessage message, Annex annex) {
-    if (gate.size() < MOST_GATED) {
-      gate.add(new Gated(journal.ticket(), peer, message, annex));
-    }
+    gate.add(peer, message, annex);
+  }
+
+  PeerDelay delayOf(String peer) {
+    return host.exchange().delay(account, peer);
   }
 
   void receive(String sender, PeerMessage message, Annex annex) {
@@ -375,7 +380,7 @@ public final class Group {
     } else if (is(MemberState.LEADER)) {
       leadership.take(sender, message, annex);
     } else if (message instanceof Piece piece) {
-      following.take(piece);
+      following.take(piece, annex);
     } else if (message instanceof Probe probe && engine.leader().isEmpty()) {
       election.take(sender, probe, voter == null ? Annex.OfVoter.ofOlderRelease(probe) : voter);
     } else if (message instanceof Probe
@@ -449,10 +454,8 @@ public final class Group {
       leadership.run();
       everywhere = leadership.everywhere();
     }
-    while (!gate.isEmpty() && journal.isStored(gate.peek().ticket())) {
-      Gated next = gate.poll();
-      send(next.peer(), next.message(), next.annex());
-    }
+    gate.run();
+    slices.run();
     log.recent().trim(log.applied().index(), everywhere);
     succession.run();
     handle.run();
@@ -499,9 +502,10 @@ public final class Group {
       restart();
     } else if (is(MemberState.LEADER)) {
       leadership.heartbeat();
-      watchDisk();
     } else if (memberState.hasEngine() && engine.leader().isEmpty()) {
       election.probe();
+    } else if (memberState.hasEngine()) {
+      following.awaitDelayedLeader();
     }
     if (memberState.hasEngine()) {
       journal.writeMarks();
@@ -517,17 +521,6 @@ public final class Group {
       journal.writeState();
     }
     journal.writeVote(log.term(), log.vote());
-  }
-
-  private void watchDisk() {
-    if (journal.isStored(watchedTicket)) {
-      watchedTicket = journal.ticket();
-      watchedSince = host.now();
-    } else if (host.now() - watchedSince > SLOW_DISK * host.heartbeat()
-        && members().voters().size() > 2) {
-      LOG.warn("The leader of group {} steps down because its disk does not answer", name);
-      restart();
-    }
   }
 
   void publishStatus() {
@@ -589,7 +582,7 @@ public final class Group {
     end();
     enter(MemberState.CLOSED);
     fetches.cancel();
-    host.exchange().remove(this);
+    host.forget(this);
     log.recent().reset(log.applied());
     handle.refresh();
     handle.fail(new NotLeaderException(name));

@@ -239,7 +239,7 @@ final class GroupHandle implements ConsensusGroup {
       running = null;
       done.complete(null);
     }
-    if (transferred != null && group.is(MemberState.LEADER) && group.leadership().isYielding()) {
+    if (transferred != null && group.is(MemberState.LEADER) && group.leadership().isPreparingTransfer()) {
       transferEnd = host.now() + host.timeout();
     }
     if (transferred == null
@@ -283,7 +283,7 @@ final class GroupHandle implements ConsensusGroup {
     GroupLog log = group.log();
     long now = host.now();
     leaseEnd =
-        group.isServing() && !group.leadership().isLeaving() ? group.leadership().deadline() : 0;
+        group.isServing() && !group.leadership().isLeaving() ? group.leadership().leaseEnd() : 0;
     isInTransfer =
         group.state().isRelaying()
             || group.succession().isPending()

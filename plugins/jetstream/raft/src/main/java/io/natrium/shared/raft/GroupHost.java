@@ -1,5 +1,7 @@
 package io.natrium.shared.raft;
 
+import java.util.LinkedHashMap;
+import java.util.Map;
 import io.natrium.shared.log.RecordLog;
 import io.natrium.spi.memory.HeapMeter;
 import io.natrium.spi.memory.MemoryBudget;
@@ -13,7 +15,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -29,17 +30,34 @@ public final class GroupHost {
    * @param retained bytes of entries on the heap over which applied ones are dropped; a follower
    *     that lacks those needs a snapshot
    * @param backlog bytes from peers that may wait for the shard, and again for its disk
-   * @param piece bytes at which a piece of a snapshot is full
+   * @param piece most bytes at which a piece of a snapshot is full
+   * @param catchUp bytes of pieces that may be on their way to the shard, or wait there
    * @param entry most bytes of records that must stay in one entry; a route has to take it whole
    * @param metaEntries most applied entries that the meta group keeps, 0 for no limit of its own
    * @param metaBytes most bytes of these, 0 for no limit of its own
    */
   public record Limits(
-      long retained, long backlog, int piece, long entry, long metaEntries, long metaBytes) {
+      long retained,
+      long backlog,
+      int piece,
+      long catchUp,
+      long entry,
+      long metaEntries,
+      long metaBytes) {
 
     /** Limits without any for the backlog and the meta group. */
     public Limits(long retained, int piece) {
-      this(retained, Long.MAX_VALUE / 2, piece, LARGEST_ENTRY, 0, 0);
+      this(retained, Long.MAX_VALUE / 2, piece, LARGEST_ENTRY);
+    }
+
+    /** Limits without any for the meta group. */
+    public Limits(long retained, long backlog, int piece, long entry) {
+      this(retained, backlog, piece, (long) MOST_FETCHES * piece, entry, 0, 0);
+    }
+
+    /** Most bytes in flight to one peer: what a peer like this server and a route can hold. */
+    long window() {
+      return Math.min(backlog, entry / 2);
     }
 
     /**
@@ -55,10 +73,12 @@ public final class GroupHost {
       long retained = Math.min(64 << 20, heap / 16) / shards;
       long piece = maxCatchup > 0 ? maxCatchup / MOST_FETCHES : Math.min(2 << 20, heap / 128);
       long entry = maxPending > 0 ? Math.min(maxPending / 4 * 3, LARGEST_ENTRY) : LARGEST_ENTRY;
+      long backlog = Math.max(MIN_BACKLOG, Math.min(128 << 20, heap / 24) / shards);
       return new Limits(
           retained,
-          Math.max(MIN_BACKLOG, Math.min(128 << 20, heap / 24) / shards),
+          backlog,
           (int) Math.max(1, Math.min(piece, entry / 6)),
+          Math.min(backlog / 2, maxCatchup > 0 ? maxCatchup : Long.MAX_VALUE),
           entry,
           metaEntries,
           metaBytes);
@@ -76,7 +96,7 @@ public final class GroupHost {
   /** Timers fire on a grid of so many steps in a heartbeat, so that idle groups share frames. */
   private static final int GRID = 16;
 
-  /** Pieces of snapshots that may be on their way to the shard. */
+  /** Groups of a shard that fetch snapshots at the same time. */
   private static final int MOST_FETCHES = 4;
 
   /** What a message of a peer takes on the heap beside its bytes, roughly. */
@@ -95,15 +115,15 @@ public final class GroupHost {
 
   private final PeerExchange exchange;
   private final Executor owner;
-  private final LongSupplier clock;
   private final Random random;
   private final Limits limits;
   private final Frames frames;
   private final long heartbeat;
-  private final long started;
 
   private final TreeMap<Long, List<Timer>> timers = new TreeMap<>();
   private final ArrayDeque<Group> awake = new ArrayDeque<>();
+  private final Map<String, Link> links = new LinkedHashMap<>();
+  private final ArrayDeque<Link> opened = new ArrayDeque<>();
   private final Set<Group> fetching = new HashSet<>();
   private final Set<Group> waitingToFetch = new LinkedHashSet<>();
   private final ArrayDeque<Records> spareRecords = new ArrayDeque<>();
@@ -123,27 +143,22 @@ public final class GroupHost {
    * Makes the host of a shard.
    *
    * @param owner runs tasks on the thread of the shard
-   * @param uptime ns since the server began to replicate
    * @param memory a scope that ends with the shard
    */
   public GroupHost(
       PeerExchange exchange,
       Executor owner,
-      LongSupplier uptime,
       Random random,
       Limits limits,
       MemoryBudget memory) {
     this.exchange = exchange;
     this.owner = owner;
-    this.clock = uptime;
     this.random = random;
     this.limits = limits;
     entries = memory.meter("raft_entries", HeapMeter.Kind.CACHE, limits.retained());
     backlog = memory.meter("raft_backlog", HeapMeter.Kind.TRANSIENT, 2 * limits.backlog());
     frames = new Frames(exchange, Math.min(4 << 20, limits.backlog() / 2));
     heartbeat = exchange.local().heartbeat().toNanos();
-    // A late answer to the former process must not pass for one to this process.
-    started = random.nextLong(1L << 50, 1L << 55);
   }
 
   /** The limits of the shard. */
@@ -185,16 +200,36 @@ public final class GroupHost {
     return random;
   }
 
-  Frames frames() {
-    return frames;
+  Link link(String peer) {
+    return links.computeIfAbsent(peer, any -> new Link(this));
+  }
+
+  /** An answer has made room on a link for which groups wait. */
+  void opened(Link link) {
+    opened.add(link);
+  }
+
+  /** Sends a message whole, and counts its records against the link. */
+  void send(Group group, String peer, PeerMessage message, Annex annex) {
+    long bytes = message.bulk();
+    if (bytes > 0) {
+      link(peer).sent(bytes);
+    }
+    frames.add(group.account(), peer, group.name(), message, annex);
+  }
+
+  /** A group has ended. */
+  void forget(Group group) {
+    exchange.remove(group);
+    links.values().forEach(link -> link.forget(group));
   }
 
   long now() {
-    return started + clock.getAsLong();
+    return exchange.now();
   }
 
   long started() {
-    return started;
+    return exchange.started();
   }
 
   long heartbeat() {
@@ -270,6 +305,16 @@ public final class GroupHost {
       (fetching.size() < MOST_FETCHES ? fetching : waitingToFetch).add(group);
     }
     return fetching.contains(group);
+  }
+
+  /** The bytes of pieces that one of the groups that fetch may be sent ahead. */
+  long roomForPieces() {
+    return limits.catchUp() / Math.max(1, fetching.size());
+  }
+
+  /** Counts bytes of pieces that wait for the disk. */
+  void hold(long bytes) {
+    backlog.add(bytes);
   }
 
   void endFetch(Group group) {
@@ -366,6 +411,9 @@ public final class GroupHost {
       Group group = awake.poll();
       group.isAwake = false;
       guard(group, group::run);
+    }
+    for (int left = opened.size(); left > 0; left--) {
+      opened.poll().giveTurns(group -> guard(group, group::run));
     }
     frames.flush();
   }

@@ -2,7 +2,6 @@ package io.natrium.shared.raft;
 
 import io.natrium.shared.raft.PeerMessage.Appended;
 import io.natrium.shared.raft.PeerMessage.Fetch;
-import io.natrium.shared.raft.PeerMessage.Piece;
 import io.natrium.shared.raft.PeerMessage.Probe;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -16,9 +15,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One term of a member as the leader. The leader has a lease: a majority has answered it so
- * recently that they elect nobody else yet. Without the lease it steps down, so it can answer reads
- * without asking the others. Owner: the shard.
+ * One term of a member as the leader. While it has its {@link Lease}, it can answer reads without
+ * asking the others. Owner: the shard.
  */
 final class Leadership {
 
@@ -47,6 +45,9 @@ final class Leadership {
 
   private static final int TOO_SLOW = 5 * LATE;
 
+  /** Heartbeats that a leader waits for its disk before it steps down. */
+  private static final int SLOW_DISK = 8;
+
   /** Heartbeats at which a read has to fail in a row before the leader hands over. */
   private static final int MAX_FAILED_READS = 2;
 
@@ -57,7 +58,7 @@ final class Leadership {
   private final MemberChanges changes;
   private final Replacements replacements;
   private final Map<String, Feed> feeds = new LinkedHashMap<>();
-  private final long electedAt;
+  private final Lease lease;
 
   /** The entry that must be applied before the state may add records. */
   private LogPosition first;
@@ -67,7 +68,6 @@ final class Leadership {
 
   private Phase phase = Phase.ELECTED;
   private Members members;
-  private long leaseEnd;
   private long everywhere;
   private long announced;
   private boolean isAnnouncing;
@@ -81,6 +81,8 @@ final class Leadership {
   private int slowness;
 
   private int failedReads;
+  private long watchedTicket;
+  private long watchedSince;
 
   /** The voters that may take over; the first one that has the whole log does. */
   private List<String> successors;
@@ -99,7 +101,8 @@ final class Leadership {
     changes = new MemberChanges(group);
     replacements = new Replacements(host, feeds.values());
     first = log.last();
-    electedAt = host.now();
+    lease = new Lease(host);
+    watchedSince = host.now();
     followMembers();
   }
 
@@ -117,14 +120,23 @@ final class Leadership {
     return phase != Phase.ELECTED && phase != Phase.SERVING;
   }
 
-  /** Whether a transfer waits to begin. */
-  boolean isYielding() {
-    return phase == Phase.YIELDING;
+  /** Whether a transfer waits for requests, or for the entries before it. */
+  boolean isPreparingTransfer() {
+    return phase == Phase.YIELDING || phase == Phase.WITHDRAWN;
+  }
+
+  Lease lease() {
+    return lease;
+  }
+
+  /** Until when it serves for sure. */
+  long leaseEnd() {
+    return Math.min(lease.end(), transferEnd);
   }
 
   /** When the leader has to step down unless followers answer or a transfer ends. */
   long deadline() {
-    return Math.min(leaseEnd, transferEnd);
+    return Math.min(lease.silenceEnd(), transferEnd);
   }
 
   /**
@@ -183,8 +195,8 @@ final class Leadership {
   }
 
   private void renewLease() {
-    long confirmed = Math.max(electedAt, ofMajority(Feed::confirmedAt, Long.MAX_VALUE / 2));
-    leaseEnd = confirmed + host.timeout() - host.heartbeat() / 2;
+    long always = Long.MAX_VALUE / 2;
+    lease.renew(ofMajority(Feed::confirmedAt, always), ofMajority(Feed::heardAt, always));
   }
 
   /** The highest value that a majority of the voters reaches. */
@@ -224,25 +236,11 @@ final class Leadership {
       }
       renewLease();
     } else if (message.term() == term() && message instanceof Fetch fetch) {
-      serve(sender, fetch);
-    }
-  }
-
-  private void serve(String follower, Fetch fetch) {
-    // A new leader may need this very follower to commit anything, so it takes its word.
-    log.commit(Math.min(fetch.committed(), log.last().index()));
-    if (log.applied().index() >= fetch.committed()) {
-      PieceSource source = group.state().serve(fetch.wish());
-      group.fetches().serve(follower, fetch, source, body -> sendPiece(follower, fetch, body));
-    }
-  }
-
-  private void sendPiece(String follower, Fetch fetch, byte[] body) {
-    Feed feed = feeds.get(follower);
-    if (feed != null && !log.isPartial()) {
-      feed.throttle().served(body.length);
-      Entry content = new Entry(log.applied(), log.members(), body);
-      group.send(follower, new Piece(term(), fetch.id(), log.last(), content));
+      // A new leader may need this very follower to commit anything, so it takes its word.
+      log.commit(Math.min(fetch.committed(), log.last().index()));
+      if (log.applied().index() >= fetch.committed()) {
+        feed.take(fetch, annex);
+      }
     }
   }
 
@@ -266,13 +264,39 @@ final class Leadership {
     replacements.review();
     spreadMarks();
 
-    if (proposals.isEmpty()) {
-      progressAt = host.now();
+    for (Feed feed : feeds.values()) {
+      if (feed.excuseDelay()) {
+        feed.count(commitLimit(), true);
+      }
+    }
+    renewLease();
+
+    long next = log.applied().index() + 1;
+    if (proposals.isEmpty() || feeds.values().stream().anyMatch(feed -> feed.isSending(next))) {
+      progressed();
     } else if (phase == Phase.SERVING && host.now() - progressAt > 2 * host.timeout()) {
       // Followers answer and store nothing. Its clients should not wait for ever.
       end();
     }
     leaveBadDisk();
+    watchDisk();
+  }
+
+  /** A transfer gets its time anew for as long as the entries before it get on. */
+  private void progressed() {
+    progressAt = host.now();
+    transferEnd = phase == Phase.WITHDRAWN ? progressAt + host.timeout() : transferEnd;
+  }
+
+  private void watchDisk() {
+    if (group.journal().isStored(watchedTicket)) {
+      watchedTicket = group.journal().ticket();
+      watchedSince = host.now();
+    } else if (host.now() - watchedSince > SLOW_DISK * host.heartbeat()
+        && members.voters().size() > 2) {
+      LOG.warn("The leader of group {} steps down because its disk does not answer", group.name());
+      group.restart();
+    }
   }
 
   /**
@@ -303,7 +327,7 @@ final class Leadership {
   }
 
   void applied(long index, Object result) {
-    progressAt = host.now();
+    progressed();
     if (proposals.applied(index, result)) {
       feeds.values().forEach(feed -> feed.tell(index));
     }
@@ -346,6 +370,9 @@ final class Leadership {
     }
     if (phase == Phase.FINISHED) {
       handOver();
+    }
+    if (!group.awaitsLease()) {
+      lease.release();
     }
   }
 
@@ -470,5 +497,6 @@ final class Leadership {
     NotLeaderException cause = new NotLeaderException(group.name());
     proposals.fail(cause);
     changes.fail(cause);
+    lease.release();
   }
 }

@@ -86,7 +86,7 @@ final class MachineState implements ReplicatedState {
   }
 
   @Override
-  public PieceSource serve(byte[] wish) {
+  public PieceSource serve(byte[] wish, int full) {
     return (piece, whenLoaded) -> {
       piece.add(record(SNAPSHOT, machine.snapshot()));
       return PieceSource.Outcome.FILLED;

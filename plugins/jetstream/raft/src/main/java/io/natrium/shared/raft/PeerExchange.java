@@ -1,5 +1,7 @@
 package io.natrium.shared.raft;
 
+import java.util.function.LongSupplier;
+import java.util.Random;
 import io.natrium.shared.log.Packed;
 import io.natrium.spi.Registration;
 import io.natrium.spi.session.InternalClient;
@@ -22,16 +24,31 @@ public final class PeerExchange {
 
   private static final long WARNING_INTERVAL = TimeUnit.MINUTES.toNanos(1);
 
+  private static final int MAX_WAYS = 4096;
+
+  /** The frames of a peer in an account, which is empty for the system account. */
+  private record Way(String carrier, String peer) {}
+
   private final LocalPeer local;
+  private final LongSupplier uptime;
+  private final long started;
+  private final Map<Way, PeerDelay> delays = new ConcurrentHashMap<>();
   private final Map<String, Group> groups = new ConcurrentHashMap<>();
   private final Map<String, InternalClient> owners = new ConcurrentHashMap<>();
   private volatile long warned = System.nanoTime() - WARNING_INTERVAL;
   private volatile boolean isStoreOld;
   private volatile String pausedPeer = "";
 
-  /** Subscribes. The subscription ends with the peer's client. */
-  public PeerExchange(LocalPeer local) {
+  /**
+   * Subscribes. The subscription ends with the peer's client.
+   *
+   * @param uptime ns since the server began to replicate
+   */
+  public PeerExchange(LocalPeer local, LongSupplier uptime, Random random) {
     this.local = local;
+    this.uptime = uptime;
+    // A late answer to the former process must not pass for one to this process.
+    started = random.nextLong(1L << 50, 1L << 55);
     local.system().subscribe(subject(local.id()), null, frame -> receive(Optional.empty(), frame));
   }
 
@@ -46,6 +63,7 @@ public final class PeerExchange {
     owners.put(account, client);
     return () -> {
       owners.remove(account);
+      delays.keySet().removeIf(way -> way.carrier().equals(account));
       client.close();
     };
   }
@@ -82,6 +100,23 @@ public final class PeerExchange {
 
   boolean isPaused(String peer) {
     return !peer.isEmpty() && pausedPeer.equals(peer);
+  }
+
+  /** The time of all groups of the server. */
+  long now() {
+    return started + uptime.getAsLong();
+  }
+
+  long started() {
+    return started;
+  }
+
+  /** The delay of what a peer sends for the groups of an account. */
+  PeerDelay delay(String account, String peer) {
+    Way way = new Way(carrier(account), peer);
+    return delays.size() < MAX_WAYS || delays.containsKey(way)
+        ? delays.computeIfAbsent(way, any -> new PeerDelay())
+        : new PeerDelay();
   }
 
   LocalPeer local() {
@@ -124,7 +159,9 @@ public final class PeerExchange {
         Group group = groups.get(name);
         int start = from.position();
         PeerMessage message = WireFormat.read(from);
-        if (group != null && (owner.isEmpty() || owner.get().equals(group.account()))) {
+        if (name.equals(WireFormat.CLOCK) && message instanceof PeerMessage.Appended clock) {
+          delay(owner.orElse(""), sender).arrived(clock.stamp(), now());
+        } else if (group != null && (owner.isEmpty() || owner.get().equals(group.account()))) {
           if (group.host().hasRoomFor(from.position() - start)) {
             group.host().deliver(group, sender, message, annex, from.position() - annexStart);
           }

@@ -8,6 +8,11 @@ sealed interface PeerMessage {
   /** The sender's term; in a pre-vote the term that it asks for. */
   int term();
 
+  /** The bytes that count against the window of a {@link Link}. */
+  default long bulk() {
+    return 0;
+  }
+
   /**
    * Entries from the leader; without entries a heartbeat.
    *
@@ -24,7 +29,16 @@ sealed interface PeerMessage {
       long everywhere,
       long stamp,
       List<Entry> entries)
-      implements PeerMessage {}
+      implements PeerMessage {
+    @Override
+    public long bulk() {
+      long bytes = 0;
+      for (Entry entry : entries) {
+        bytes += entry.size();
+      }
+      return bytes;
+    }
+  }
 
   /** The answer to {@link Append}. */
   record Appended(int term, Outcome outcome, long index, long stamp) implements PeerMessage {}
@@ -123,7 +137,12 @@ sealed interface PeerMessage {
    * @param last the end of the leader's log
    * @param content the records, with the leader's last applied position and its members there
    */
-  record Piece(int term, long id, LogPosition last, Entry content) implements PeerMessage {}
+  record Piece(int term, long id, LogPosition last, Entry content) implements PeerMessage {
+    @Override
+    public long bulk() {
+      return term == Salvage.TERM ? 0 : content.size(); // a salvage has no leader to send probes
+    }
+  }
 
   /**
    * A part of a large message; without bytes it only asks for a receipt. See {@link Slices}.
@@ -131,7 +150,12 @@ sealed interface PeerMessage {
    * @param stamp the sender's time, which the receipt repeats
    */
   record Slice(int term, long id, long stamp, int total, int offset, byte[] bytes)
-      implements PeerMessage {}
+      implements PeerMessage {
+    @Override
+    public long bulk() {
+      return bytes.length;
+    }
+  }
 
   /** The answer to {@link Slice}, with the offset that is wanted next, or the total for none. */
   record Receipt(int term, long id, long stamp, int next) implements PeerMessage {}

@@ -1,5 +1,7 @@
 package io.natrium.shared.raft;
 
+import org.jspecify.annotations.Nullable;
+
 /** Makes one piece of a snapshot or of a salvage, which may take reads. Owner: the shard. */
 @FunctionalInterface
 public interface PieceSource {
@@ -20,4 +22,9 @@ public interface PieceSource {
    * @param whenLoaded runs once on the shard after {@link Outcome#LOADING}
    */
   Outcome fill(Records piece, Runnable whenLoaded);
+
+  /** What a member will wish for once it has the filled piece; null if only it can tell. */
+  default byte @Nullable [] rest() {
+    return null;
+  }
 }

@@ -13,8 +13,11 @@ final class Proposals {
   /** Bytes at which an entry ends at the next boundary. */
   private static final int FULL = 64 << 10;
 
-  /** Entries that may be in the log and not applied. */
-  private static final int MOST_FLYING = 128;
+  /** With so many entries in the log and not applied, only full ones follow. */
+  private static final int MOST_SMALL = 128;
+
+  /** Entries that may be in the log and not applied. MicroRaft takes 1,000. */
+  private static final int MOST_FLYING = 768;
 
   private static final class Proposal {
     final byte[] body;
@@ -98,7 +101,7 @@ final class Proposals {
     if (flying.size() >= MOST_FLYING) {
       return -1;
     }
-    if (group.journal().isSettled()) {
+    if (group.journal().isSettled() && flying.size() < MOST_SMALL) {
       cut();
     }
     if (ready.isEmpty() || !group.engine().propose(ready.peek().body)) {

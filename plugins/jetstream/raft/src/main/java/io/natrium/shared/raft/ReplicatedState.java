@@ -162,8 +162,12 @@ public interface ReplicatedState {
   /** Says which parts of a snapshot this member needs next. */
   byte[] wish();
 
-  /** Begins the next piece of a snapshot of the applied state, for a member with a wish. */
-  PieceSource serve(byte[] wish);
+  /**
+   * Begins the next piece of a snapshot of the applied state, for a member with a wish.
+   *
+   * @param full bytes at which the piece takes no more parts
+   */
+  PieceSource serve(byte[] wish, int full);
 
   /** Takes a record of a piece, which is in the journal. */
   void install(Record record, long position);

@@ -1,5 +1,7 @@
 package io.natrium.shared.raft;
 
+import java.util.TreeMap;
+import java.util.NavigableMap;
 import io.natrium.shared.log.Packed;
 import io.natrium.shared.raft.PeerMessage.Append;
 import io.natrium.shared.raft.PeerMessage.Fetch;
@@ -16,9 +18,9 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Carries messages that are too large for a route: one to each peer at a time, and each slice after
- * the receipt of the one before. Such a message arrives late or not at all, like any other. Owner:
- * the shard.
+ * Carries messages that are too large for a route, or that would block a thin link: one to each
+ * peer at a time, within the window of the {@link Link}. Such a message arrives late or not at all,
+ * like any other. Owner: the shard.
  */
 @NullMarked
 final class Slices {
@@ -36,16 +38,17 @@ final class Slices {
 
   private final class Outgoing {
     final Key key;
-    final long id = nextStamp();
+    final long id;
     final Packed bytes = new Packed();
     long heardAt = host.now();
     int offset;
 
-    /** Of the last slice with bytes; receipts of earlier ones are out of date. */
-    long stamp;
+    /** For the stamp of each slice without a receipt, the offset that the receipt should have. */
+    final NavigableMap<Long, Integer> expected = new TreeMap<>();
 
-    Outgoing(Key key) {
+    Outgoing(Key key, long id) {
       this.key = key;
+      this.id = id;
     }
   }
 
@@ -68,7 +71,6 @@ final class Slices {
 
   private final Map<String, Outgoing> outgoing = new HashMap<>();
   private final Map<String, Incoming> incoming = new HashMap<>();
-  private long lastStamp;
 
   Slices(Group group) {
     this.group = group;
@@ -79,7 +81,11 @@ final class Slices {
   }
 
   boolean isNeeded(String peer, Entry entry) {
-    return entry.body.length > host.limits().entry() && readers.contains(peer);
+    return isLarge(peer, entry.body.length, host.limits().entry());
+  }
+
+  private boolean isLarge(String peer, long bytes, long max) {
+    return readers.contains(peer) && (bytes > max || host.link(peer).isBlockedBy(bytes));
   }
 
   boolean isSendingTo(String peer) {
@@ -89,11 +95,11 @@ final class Slices {
   /** Begins to send a message in slices; false if it has to be sent whole. */
   boolean send(String peer, PeerMessage message, @Nullable Annex annex) {
     Key key = keyIfLarge(peer, message);
-    if (key == null || !readers.contains(peer)) {
+    if (key == null) {
       return false;
     }
     if (!isSending(peer, key)) {
-      Outgoing transfer = new Outgoing(key);
+      Outgoing transfer = new Outgoing(key, host.link(peer).stamp());
       Packed written = new Packed();
       if (annex != null) {
         annex.write(written);
@@ -101,15 +107,15 @@ final class Slices {
       transfer.bytes.put(written.toArray());
       WireFormat.write(message, transfer.bytes);
       outgoing.put(peer, transfer);
-      sendNext(peer, transfer);
+      sendMore(peer, transfer);
     }
     return true;
   }
 
   private @Nullable Key keyIfLarge(String peer, PeerMessage message) {
-    if (message instanceof Piece piece && piece.content().body.length > sliceBytes) {
+    if (message instanceof Piece piece && isLarge(peer, piece.content().body.length, sliceBytes)) {
       return new Key(Piece.class, piece.term(), piece.id());
-    } else if (message instanceof Fetch fetch && fetch.wish().length > sliceBytes) {
+    } else if (message instanceof Fetch fetch && isLarge(peer, fetch.wish().length, sliceBytes)) {
       return new Key(Fetch.class, fetch.term(), fetch.id());
     } else if (message instanceof Append append
         && append.entries().size() == 1
@@ -124,31 +130,34 @@ final class Slices {
     return transfer != null && transfer.key.equals(key);
   }
 
-  private long nextStamp() {
-    lastStamp = Math.max(lastStamp + 1, host.now());
-    return lastStamp;
+  /** Sends the slices for which there is room. */
+  void run() {
+    if (!outgoing.isEmpty()) {
+      outgoing.forEach(this::sendMore);
+    }
   }
 
-  private void sendNext(String peer, Outgoing transfer) {
-    transfer.stamp =
-        sendSlice(
-            peer, transfer, Math.min(sliceBytes, transfer.bytes.position() - transfer.offset));
+  private void sendMore(String peer, Outgoing transfer) {
+    Link link = host.link(peer);
+    while (transfer.offset < transfer.bytes.position() && link.admits(group)) {
+      sendSlice(
+          peer,
+          transfer,
+          Math.min(link.part(sliceBytes), transfer.bytes.position() - transfer.offset));
+    }
   }
 
-  private long sendSlice(String peer, Outgoing transfer, int length) {
-    long stamp = nextStamp();
-    byte[] bytes =
-        Arrays.copyOfRange(transfer.bytes.bytes(), transfer.offset, transfer.offset + length);
+  private void sendSlice(String peer, Outgoing transfer, int length) {
+    Link link = host.link(peer);
+    long stamp = link.stamp();
+    int from = transfer.offset;
+    transfer.offset += length;
+    transfer.expected.put(stamp, transfer.offset);
+    byte[] bytes = Arrays.copyOfRange(transfer.bytes.bytes(), from, transfer.offset);
     group.send(
         peer,
-        new Slice(
-            transfer.key.term(),
-            transfer.id,
-            stamp,
-            transfer.bytes.position(),
-            transfer.offset,
-            bytes));
-    return stamp;
+        new Slice(transfer.key.term(), transfer.id, stamp, transfer.bytes.position(), from, bytes));
+    link.probed(stamp);
   }
 
   /** Sees each message of a peer first; true if nothing is left to do with it. */
@@ -171,16 +180,21 @@ final class Slices {
   }
 
   private void proceed(String peer, Receipt receipt) {
+    if (readers.contains(peer)) {
+      host.link(peer).answered(receipt.stamp());
+    }
     Outgoing transfer = outgoing.get(peer);
-    if (transfer == null || receipt.id() != transfer.id || receipt.stamp() < transfer.stamp) {
+    Integer expected = transfer == null ? null : transfer.expected.get(receipt.stamp());
+    if (transfer == null || expected == null) {
       return;
     }
+    transfer.heardAt = host.now();
+    transfer.expected.headMap(receipt.stamp(), true).clear();
     if (receipt.next() >= transfer.bytes.position()) {
       outgoing.remove(peer);
-    } else {
-      transfer.heardAt = host.now();
+    } else if (receipt.next() < expected) { // a slice is lost, and the peer drops all behind it
+      transfer.expected.clear();
       transfer.offset = receipt.next();
-      sendNext(peer, transfer);
     }
   }
 

@@ -39,7 +39,7 @@ final class Throttle {
     }
     servedAt = host.now();
     served += bytes;
-    credit = hasBorrowed ? credit : Math.min(0, credit) + share();
+    credit = hasBorrowed ? credit : Math.min(share(), credit + bytes / 2);
     hasBorrowed = false;
     isOn |= servedAt - beganAt > 2 * host.timeout() && appended > served * 3 / 4;
   }

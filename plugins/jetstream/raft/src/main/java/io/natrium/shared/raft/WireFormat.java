@@ -32,6 +32,9 @@ final class WireFormat {
   /** In place of the name of a group: the {@link Annex} of the next message. */
   static final String ANNEX = "";
 
+  /** In place of the name of a group: the time at which the frame was begun. */
+  static final String CLOCK = "@";
+
   private static final int APPEND = 1;
   private static final int APPENDED = 2;
   private static final int BALLOT = 3;
@@ -117,6 +120,12 @@ final class WireFormat {
     to.putRaw(ANNEX_HEAD, 0, ANNEX_HEAD.length);
     to.put(scratch.position());
     to.putRaw(scratch.bytes(), 0, scratch.position());
+  }
+
+  /** Writes the sender's time as the stamp of an answer, which releases before 0.7.0 skip too. */
+  static void writeClock(long now, Packed to) {
+    to.putText(CLOCK);
+    write(new Appended(0, Outcome.BUSY, 0, now), to);
   }
 
   /** Reads an annex behind the name {@link #ANNEX}; null if it is of an unknown kind. */

@@ -86,12 +86,11 @@ final class SimulatedMember implements Simulator.Node {
     long started = world.now();
     PeerExchange exchange =
         new PeerExchange(
-            new LocalPeer(name, world.client(this), Simulator.FRAMES, LocalPeer.HEARTBEAT));
+            new LocalPeer(name, world.client(this), Simulator.FRAMES, LocalPeer.HEARTBEAT), () -> world.now() - started, world.random);
     GroupHost host =
         new GroupHost(
             exchange,
             owner,
-            () -> world.now() - started,
             world.random,
             new GroupHost.Limits(0, 500),
             MemoryBudget.of(1L << 40));
@@ -216,7 +215,7 @@ final class SimulatedMember implements Simulator.Node {
     }
 
     @Override
-    public PieceSource serve(byte[] wish) {
+    public PieceSource serve(byte[] wish, int full) {
       return (piece, whenLoaded) -> PieceSource.Outcome.FILLED;
     }
 
