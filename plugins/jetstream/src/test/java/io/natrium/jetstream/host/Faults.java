@@ -115,6 +115,24 @@ final class Faults {
     }
   }
 
+  /** Caps all links so far that they queue, or stalls a disk, for a while. */
+  void congest() {
+    if (random.nextBoolean()) {
+      world.bytesPerSecond = world.any(List.of(2000, 20_000, 200_000));
+      world.note("links carry " + world.bytesPerSecond);
+      later(() -> world.bytesPerSecond = 0);
+    } else {
+      SimulatedServer server =
+          cluster
+              .leader()
+              .filter(any -> random.nextBoolean())
+              .orElseGet(() -> world.any(cluster.servers()));
+      world.note("the disk of " + server.name() + " stalls");
+      server.store.isHanging = true;
+      later(() -> server.store.isHanging = false);
+    }
+  }
+
   /** Gives each disk another speed of reading. */
   void slowReads() {
     for (SimulatedServer server : cluster.servers()) {

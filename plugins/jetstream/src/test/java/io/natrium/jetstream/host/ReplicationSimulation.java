@@ -60,6 +60,7 @@ final class ReplicationSimulation {
   void run() {
     boolean hasSlowReads = random.nextInt(3) == 0;
     boolean failsReads = random.nextBoolean();
+    boolean isCongested = world.seed % 7 % 2 == 1;
     for (int fault = 0; fault < FAULTS; fault++) {
       for (int bursts = random.nextInt(8); bursts > 0; bursts--) {
         world.pass(random.nextLong(SECOND));
@@ -72,6 +73,9 @@ final class ReplicationSimulation {
         destroy(world.any(List.of(Loss.values())));
       } else {
         faults.injectAny();
+      }
+      if (isCongested) {
+        faults.congest();
       }
       if (failsReads && random.nextBoolean()) {
         faults.failReads();

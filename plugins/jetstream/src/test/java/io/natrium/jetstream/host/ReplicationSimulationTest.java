@@ -59,6 +59,11 @@ class ReplicationSimulationTest {
   }
 
   @Test
+  void deposesNobodyAndWastesNothingOnThinLinks() {
+    new Seeds(1, 40).orChosen().run(world -> new ThinLinkScenario(world).run());
+  }
+
+  @Test
   void deletesNoLastCopyUnderAnImpatientOperator() {
     new Seeds(1, 20).orChosen().run(ReplicationSimulationTest::hurry);
   }

@@ -23,7 +23,10 @@ public final class LinkWindow {
   private static final int MAX_PROBES = 64;
 
   /** The queueing delay of a short link is this part of the longest one. It absorbs pauses. */
-  private static final int SHORTEST_QUEUE = 8;
+  private static final int SHORTEST_QUEUE = 5;
+
+  /** A window shrinks when no answer has confirmed it for so long, and a target RTT more. */
+  private static final long PERIOD = TimeUnit.MILLISECONDS.toNanos(500);
 
   /** A window that has not been used for so long, and two target RTTs more, starts again. */
   private static final long IDLE = TimeUnit.SECONDS.toNanos(1);
@@ -64,15 +67,22 @@ public final class LinkWindow {
   private long phaseAt;
   private long size;
   private long sizedAt;
+
+  /** The size without what is only assumed. */
+  private long measured;
+
+  /** The highest size that an answer has shown since then, and whether one met hardly a queue. */
+  private long best;
+
+  private boolean hadRoom;
   private long baseRtt;
   private long baseAt;
   private long drainedRtt;
   private long sent;
   private long probed;
-  private long confirmed;
   private long lastMessage;
 
-  /** The start of the next measurement of the rate: the bytes before it, and its time. */
+  /** The bytes that were confirmed or sent before a pause, and since when the link has others. */
   private long delivered;
 
   private long deliveredAt;
@@ -90,19 +100,19 @@ public final class LinkWindow {
     size = this.initial;
   }
 
-  /** The bytes that the link is known to carry within the target RTT. */
+  /** The bytes that may be in flight. */
   public long size() {
     return size;
   }
 
-  /** The bytes that the link carries in some time, as far as that is known. */
+  /** The bytes that the link has lately been seen to carry in some time. */
   public long carriedIn(long time) {
-    return (long) ((double) size * time / targetRtt());
+    return (long) ((double) Math.min(size, measured) * time / targetRtt());
   }
 
-  /** The bytes that were sent and not confirmed. */
+  /** The bytes that count against the window. */
   public long inFlight() {
-    return sent - confirmed;
+    return sent - delivered;
   }
 
   /** Whether one more message may be sent, however large it is. */
@@ -124,7 +134,7 @@ public final class LinkWindow {
   /** Counts a message. */
   public void sent(long bytes, long now) {
     if (probes.isEmpty() && isStale(sizedAt, now)) {
-      resize(inFlight() + initial, now); // the link may have changed
+      resize(0, initial, now); // the link may have changed
       enter(isStale(baseAt, now) ? Phase.STARTING : phase, now);
       delivered = sent;
     }
@@ -163,8 +173,7 @@ public final class LinkWindow {
   public void answered(long id, long now) {
     while (!probes.isEmpty() && probes.getFirst().id() <= id) {
       Probe probe = probes.removeFirst();
-      confirmed = probe.sent();
-      delivered = confirmed;
+      delivered = probe.sent();
       deliveredAt = now;
       if (probe.id() == id) {
         long rtt = Math.max(1, now - probe.at());
@@ -201,23 +210,30 @@ public final class LinkWindow {
     baseAt = now;
   }
 
+  /** The best answer of a period counts, because a busy machine delays many others. */
   private void followRate(Probe probe, long rtt, long now) {
     long carried = (long) ((double) probe.bytes() * targetRtt() / (now - probe.since() + 1)) + STEP;
-    if (rtt > targetRtt()) {
-      // With one large message at a time, the link would stand idle for a round trip after each.
-      resize(rtt < NEGLIGIBLE_TRIP * baseRtt ? Math.max(carried, lastMessage + 1) : carried, now);
-    } else if (phase != Phase.FILLING) {
+    if (phase != Phase.FILLING && rtt <= targetRtt()) {
       sizedAt = now;
-    } else if (carried >= size) {
-      resize(carried, now);
-    } else if (isStale(sizedAt, now)) {
-      resize(Math.max(initial, carried), now);
+      return;
+    }
+    best = Math.max(best, carried);
+    hadRoom |= rtt <= targetRtt() * 3 / 4;
+    // With one large message at a time, the link would stand idle for a round trip after each.
+    long twoMessages = rtt < NEGLIGIBLE_TRIP * baseRtt ? lastMessage + 1 : 0;
+    if (carried >= size) {
+      resize(carried, twoMessages, now);
+    } else if (now - sizedAt > PERIOD + targetRtt()) {
+      resize(best, hadRoom ? Math.max(twoMessages, Math.min(size, initial)) : twoMessages, now);
     }
   }
 
-  private void resize(long bytes, long now) {
-    size = Math.max(min, Math.min(max, bytes));
+  private void resize(long carried, long atLeast, long now) {
+    measured = carried;
+    size = Math.max(min, Math.min(max, Math.max(carried, atLeast)));
     sizedAt = now;
+    best = 0;
+    hadRoom = false;
   }
 
   private void enter(Phase next, long now) {

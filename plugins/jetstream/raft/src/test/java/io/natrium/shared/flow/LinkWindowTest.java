@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Senders share one link, which has a rate, a delay and a queue without a limit. */
 class LinkWindowTest {
@@ -49,7 +50,7 @@ class LinkWindowTest {
     void probeIfDue() {
       if (window.wantsProbe()) {
         window.probed(++ids, now);
-        answers.add(new Answer(Math.max(freeAt, now) + rtt, ids, this));
+        answers.add(new Answer(outsidePause(Math.max(freeAt, now) + rtt), ids, this));
       }
     }
   }
@@ -61,6 +62,7 @@ class LinkWindowTest {
   private long rtt = 60 * MS;
   private long messageBytes = 4000;
   private long now = 1000 * SECOND;
+  private long cycle;
   private long freeAt;
   private long busy;
   private long longestQueue;
@@ -68,6 +70,11 @@ class LinkWindowTest {
 
   private long time(long bytes) {
     return (long) (bytes * 8000 / mbit);
+  }
+
+  /** The peer runs only for the first tenth of each cycle. */
+  private long outsidePause(long time) {
+    return cycle == 0 || time % cycle < cycle / 10 ? time : time - time % cycle + cycle;
   }
 
   private Sender start() {
@@ -129,7 +136,7 @@ class LinkWindowTest {
     long turn = count * time(bytes + 2 * LinkWindow.STEP);
     pass(60 * SECOND + 20 * turn);
     assertUses(0.9, 120 * SECOND + 20 * turn);
-    assertQueueBelow((count == 1 ? 2 * Math.max(rtt, QUEUE / 8) : 3 * QUEUE) + 3 * turn);
+    assertQueueBelow((count == 1 ? 2 * Math.max(rtt, QUEUE / 5) : 4 * QUEUE) + 3 * turn);
   }
 
   @Test
@@ -161,7 +168,18 @@ class LinkWindowTest {
     mbit = 2;
     pass(20 * SECOND);
     assertUses(0.9, 30 * SECOND);
-    assertQueueBelow(200 * MS);
+    assertQueueBelow(QUEUE / 2);
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {100, 300})
+  void goesOnWithPeerThatIsMostlyPaused(long cycleMillis) {
+    mbit = 400;
+    rtt = MS;
+    cycle = cycleMillis * MS;
+    start();
+    pass(3 * SECOND);
+    assertUses(0.4, 60 * SECOND);
   }
 
   @Test

@@ -91,6 +91,15 @@ public class Simulator implements Closeable {
 
   public long latency = MILLISECOND;
 
+  /** What each direction between two servers carries in a second; the rest queues. 0 for no cap. */
+  public long bytesPerSecond;
+
+  /** The bytes that each direction has been given, by {@code from + to}. */
+  public final Map<String, Long> carried = new HashMap<>();
+
+  /** When each direction will have sent its queue. */
+  private final Map<String, Long> freeAt = new HashMap<>();
+
   private final PriorityQueue<Event> events = new PriorityQueue<>();
 
   /** With their patterns, by the first token of those, which is no wildcard. */
@@ -248,15 +257,25 @@ public class Simulator implements Closeable {
               if (!to.startsWith(ROUTED) || interest.node() == from) {
                 after(MILLISECOND, arrival);
               } else if (!cuts.contains(from.name() + interest.node().name())) {
+                long queued = enqueue(from.name() + interest.node().name(), message);
                 if (random.nextInt(100) >= unreliability) {
-                  after(latency, arrival);
+                  after(queued + latency, arrival);
                 }
                 if (random.nextInt(100) < unreliability && to.startsWith(FRAMES)) {
-                  after(random.nextLong(SECOND), arrival);
+                  after(queued + random.nextLong(SECOND), arrival);
                 }
               }
             });
     return PublishResult.DELIVERED;
+  }
+
+  /** Returns the ns until a message has left. */
+  private long enqueue(String direction, Message message) {
+    carried.merge(direction, (long) message.payloadLength(), Long::sum);
+    long time = bytesPerSecond == 0 ? 0 : message.payloadLength() * SECOND / bytesPerSecond;
+    long left = Math.max(now, freeAt.getOrDefault(direction, 0L)) + time;
+    freeAt.put(direction, left);
+    return left - now;
   }
 
   /** Sends a message to the subscribers in one process. */
