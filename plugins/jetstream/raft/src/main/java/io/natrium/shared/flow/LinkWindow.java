@@ -192,10 +192,8 @@ public final class LinkWindow {
     if (phase == Phase.STARTING) {
       enter(Phase.FILLING, now);
     } else if (phase == Phase.FILLING) {
-      // An RTT far above the target means that the link has become either thinner or longer.
-      if (isOfPhase && rtt > 2 * targetRtt() || now - baseAt > BASE_AGE + BASE_TRIPS * baseRtt) {
-        drainedRtt = Long.MAX_VALUE;
-        enter(Phase.DRAINING, now);
+      if (now - baseAt > BASE_AGE + BASE_TRIPS * baseRtt) {
+        drain(now);
       }
     } else if (isOfPhase && phase == Phase.DRAINING) {
       enter(Phase.DRAINED, now);
@@ -203,6 +201,11 @@ public final class LinkWindow {
       rebase(drainedRtt, now);
       enter(Phase.FILLING, now);
     }
+  }
+
+  private void drain(long now) {
+    drainedRtt = Long.MAX_VALUE;
+    enter(Phase.DRAINING, now);
   }
 
   private void rebase(long rtt, long now) {
@@ -224,7 +227,11 @@ public final class LinkWindow {
     if (carried >= size) {
       resize(carried, twoMessages, now);
     } else if (now - sizedAt > PERIOD + targetRtt()) {
-      resize(best, hadRoom ? Math.max(twoMessages, Math.min(size, initial)) : twoMessages, now);
+      long atLeast = hadRoom ? Math.max(twoMessages, Math.min(size, initial)) : twoMessages;
+      if (!hadRoom && phase == Phase.FILLING && Math.max(best, atLeast) < size / 2) {
+        drain(now); // the link has become either thinner or longer
+      }
+      resize(best, atLeast, now);
     }
   }
 
