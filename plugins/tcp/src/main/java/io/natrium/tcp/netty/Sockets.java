@@ -1,9 +1,12 @@
 package io.natrium.tcp.netty;
 
+import io.netty.channel.IoHandle;
 import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.ServerChannel;
 import io.netty.channel.epoll.Epoll;
+import io.netty.channel.epoll.EpollIoEvent;
 import io.netty.channel.epoll.EpollIoHandler;
+import io.netty.channel.epoll.EpollIoOps;
 import io.netty.channel.epoll.EpollServerSocketChannel;
 import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.channel.nio.AbstractNioChannel;
@@ -106,6 +109,16 @@ enum Sockets {
         && Sockets.class.getResource(
                 "/META-INF/native/libnetty_transport_native_epoll_" + processor + ".so")
             != null;
+  }
+
+  /** Has Netty write what waits for a channel, as if its socket had reported room. Thread: loop. */
+  static void forceFlush(SocketChannel channel) {
+    if (channel instanceof EpollSocketChannel) {
+      EpollIoEvent writable = () -> EpollIoOps.EPOLLOUT;
+      ((IoHandle) channel.unsafe()).handle(null, writable); // it has its own registration
+    } else {
+      ((AbstractNioChannel.NioUnsafe) channel.unsafe()).forceFlush();
+    }
   }
 
   /** Access to the system's socket under a channel of either kind. */

@@ -11,6 +11,7 @@ import io.netty.channel.socket.SocketChannel;
 import io.netty.handler.ssl.SslHandler;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Moves bytes of one channel from the kernel's outbound buffer to the peer: straight into the
@@ -27,6 +28,12 @@ final class StreamWriter implements ChannelFutureListener {
   /** Bytes in the pipeline and below at which it gets no more, and at which it gets some again. */
   private static final WriteBufferWaterMark IN_FLIGHT =
       new WriteBufferWaterMark(128 * 1024, 256 * 1024);
+
+  /**
+   * How often a full socket is offered more. Linux reports room only when a third of the buffer is
+   * free, which takes a slow link so long that its peer would seem to read nothing.
+   */
+  private static final long RETRY_MILLIS = 500;
 
   /** Where the bytes go. */
   private enum Route {
@@ -63,6 +70,7 @@ final class StreamWriter implements ChannelFutureListener {
   private int chunksInFlight;
   private long bytesInFlight;
   private boolean awaitsChunks;
+  private boolean isRetryDue;
 
   StreamWriter(NettyStream stream, RawSocket socket, Outbound outbound, boolean straight) {
     this.stream = stream;
@@ -86,7 +94,7 @@ final class StreamWriter implements ChannelFutureListener {
           settle(writeToSocket());
         }
       }
-      case PIPELINE -> writeToPipeline();
+      case PIPELINE -> writeToPipeline(0);
       default -> {
         // NOWHERE: continues when the handshake is over.
       }
@@ -101,12 +109,39 @@ final class StreamWriter implements ChannelFutureListener {
         channel.unsafe().write(pendingWrite.armed(), channel.voidPromise());
         channel.unsafe().flush();
         parking = false;
+        retryLater();
       }
       case MORE -> stream.requestFlush();
       case DONE -> cutOverIfDue();
       default -> stream.shut(CloseCause.WRITE_ERROR, false);
     }
     finishIfDue();
+  }
+
+  private void retryLater() {
+    if (!isRetryDue && isBlocked()) {
+      isRetryDue = true;
+      loop.schedule(this::retry, RETRY_MILLIS, TimeUnit.MILLISECONDS);
+    }
+  }
+
+  private boolean isBlocked() {
+    return (waiting || chunksInFlight > 0) && channel.isActive();
+  }
+
+  private void retry() {
+    isRetryDue = false;
+    try {
+      if (isBlocked()) {
+        Sockets.forceFlush(channel);
+      }
+      if (route == Route.PIPELINE) {
+        writeToPipeline(IN_FLIGHT.high()); // the low mark would hide progress likewise
+      }
+      retryLater();
+    } catch (RuntimeException | Error e) {
+      stream.failed(e);
+    }
   }
 
   /**
@@ -244,7 +279,8 @@ final class StreamWriter implements ChannelFutureListener {
     }
   }
 
-  private void writeToPipeline() {
+  /** Writes while the channel is writable, or fewer bytes than {@code least} are in flight. */
+  private void writeToPipeline(int least) {
     if (inPipeline) {
       return;
     }
@@ -254,7 +290,7 @@ final class StreamWriter implements ChannelFutureListener {
       boolean wrote;
       do {
         wrote = false;
-        while (channel.isWritable() && channel.isActive()) {
+        while ((channel.isWritable() || bytesInFlight < least) && channel.isActive()) {
           ByteBuf chunk = nextChunk(context);
           if (chunk == null) {
             break;
@@ -269,6 +305,7 @@ final class StreamWriter implements ChannelFutureListener {
     } finally {
       inPipeline = false;
     }
+    retryLater();
     finishIfDue();
   }
 
