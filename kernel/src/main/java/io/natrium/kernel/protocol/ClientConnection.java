@@ -188,6 +188,9 @@ final class ClientConnection implements StreamHandler {
   public void onHeldBack(long bytes) {
     if (session != null) {
       session.input().holdsBack(bytes);
+      if (bytes > 0 && connectReceived) { // more of a compressed message has come
+        session.keepalive().excuse();
+      }
     }
   }
 
@@ -245,6 +248,9 @@ final class ClientConnection implements StreamHandler {
 
   private void finishBatch() {
     session.input().unfinished(carry.length(), parser.needed());
+    if (parser.needed() > 0) { // not for a line, which anybody can send before a login
+      session.keepalive().excuse();
+    }
     publishing.endBatch(active);
     parser.endBatch();
     active = false;

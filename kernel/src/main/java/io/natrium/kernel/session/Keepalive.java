@@ -13,11 +13,14 @@ import java.util.concurrent.TimeUnit;
  * round trip; later ones are left out while the client sends by itself. The shorter of the last two
  * round trips counts, since the loop may look at an answer late; so the second ping is never left
  * out.
+ *
+ * <p>On a slow link a ping or its answer waits behind messages. It is not counted while they move.
  */
 public final class Keepalive {
 
   private static final long FIRST_PING = TimeUnit.SECONDS.toNanos(2);
   private static final long ROUND_TRIP_VALID = TimeUnit.HOURS.toNanos(1);
+  private static final long NO_BACKLOG = Long.MAX_VALUE;
 
   private final Session session;
   private Registration timer = () -> {};
@@ -26,6 +29,10 @@ public final class Keepalive {
   private long measuredAt;
   private long lastRoundTrip;
   private long heardAt = System.nanoTime();
+
+  /** What the transport had taken at the last look, if there was a backlog. */
+  private long takenOfBacklog = NO_BACKLOG;
+
   private volatile long roundTrip;
 
   Keepalive(Session session) {
@@ -47,8 +54,8 @@ public final class Keepalive {
     heardAt = System.nanoTime();
   }
 
-  /** The client was paused, so its answers may wait behind its messages. */
-  void excuse() {
+  /** The client was paused or is within a message, so its answers may wait behind its messages. */
+  public void excuse() {
     unanswered = 0;
   }
 
@@ -97,6 +104,9 @@ public final class Keepalive {
     if (session.isClosing()) {
       return;
     }
+    if (hasBacklogAdvanced()) {
+      excuse();
+    }
     long now = System.nanoTime();
     boolean measured = measuredAt != 0 && now - measuredAt < ROUND_TRIP_VALID;
     boolean quiet = now - heardAt >= interval();
@@ -110,6 +120,13 @@ public final class Keepalive {
       pingedAt = System.nanoTime();
     }
     arm(interval());
+  }
+
+  /** Without a backlog, a write proves nothing: the socket of a dead peer takes bytes too. */
+  private boolean hasBacklogAdvanced() {
+    long before = takenOfBacklog;
+    takenOfBacklog = session.outbound().pending() > 0 ? session.outbound().taken() : NO_BACKLOG;
+    return takenOfBacklog != NO_BACKLOG && takenOfBacklog > before;
   }
 
   /** Notes a round trip that the protocol of a plugin has measured. */

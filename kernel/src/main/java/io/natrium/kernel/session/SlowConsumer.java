@@ -1,6 +1,5 @@
 package io.natrium.kernel.session;
 
-import io.natrium.kernel.options.WriteTimeout;
 import io.natrium.spi.link.LinkRole;
 import io.natrium.spi.session.CloseReason;
 import org.slf4j.Logger;
@@ -52,8 +51,7 @@ final class SlowConsumer implements WriteDeadline.Peer {
   @Override
   public boolean onLate(boolean tookSome, String what) {
     long pending = session.outbound().pending();
-    boolean stays =
-        tookSome && session.limits().writeTimeout() == WriteTimeout.RETRY && !session.isClosing();
+    boolean stays = tookSome && isRetried(pending) && !session.isClosing();
     if (stays) {
       session.environment().connections().slowButKept();
     } else if (!session.close(CloseReason.SLOW_CONSUMER_WRITE_DEADLINE, false)) {
@@ -62,5 +60,15 @@ final class SlowConsumer implements WriteDeadline.Peer {
     FlightEvents.slowConsumer(session.id(), pending);
     report(what, !stays);
     return stays;
+  }
+
+  /** By default one message is no backlog: a client that is closed for it would never get it. */
+  private boolean isRetried(long pending) {
+    SessionLimits limits = session.limits();
+    return switch (limits.writeTimeout()) {
+      case RETRY -> true;
+      case CLOSE -> false;
+      case DEFAULT -> pending <= (long) limits.maxPayload() + limits.maxControlLine();
+    };
   }
 }

@@ -15,6 +15,7 @@ import io.natrium.spi.transport.Outbound;
 import io.natrium.testkit.Await;
 import io.natrium.testkit.EmbeddedServer;
 import io.natrium.testkit.LogLines;
+import io.natrium.testkit.ManualChannel;
 import io.natrium.testkit.Pace;
 import io.natrium.testkit.RawClient;
 import java.io.BufferedInputStream;

@@ -1,4 +1,4 @@
-package io.natrium.cluster.server;
+package io.natrium.testkit;
 
 import io.natrium.spi.Registration;
 import io.natrium.spi.config.TlsOptions;
@@ -6,6 +6,7 @@ import io.natrium.spi.transport.IoLoop;
 import io.natrium.spi.transport.PeerInfo;
 import io.natrium.spi.transport.StreamChannel;
 import io.natrium.spi.transport.TlsInfo;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
@@ -14,19 +15,21 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 
 /** A channel without a socket or a clock. Owner: the thread of the test, which is its loop. */
-final class ManualChannel implements StreamChannel, IoLoop {
+public final class ManualChannel implements StreamChannel, IoLoop {
   private final Thread owner = Thread.currentThread();
   private final Queue<Runnable> scheduled = new ConcurrentLinkedQueue<>();
   private volatile boolean isClosed;
 
   /** Runs the tasks that wait now, whatever their delay. */
-  void runScheduled() {
-    for (int left = scheduled.size(); left > 0; left--) {
-      scheduled.remove().run();
+  public void runScheduled() {
+    for (Runnable task : List.copyOf(scheduled)) {
+      if (scheduled.remove(task)) { // unless an earlier one has cancelled it
+        task.run();
+      }
     }
   }
 
-  boolean isClosed() {
+  public boolean isClosed() {
     return isClosed;
   }
 
