@@ -287,6 +287,7 @@ public abstract class LinkConnection implements StreamHandler, FrameParser.Frame
         new LinkPings(
             channel.loop(),
             link,
+            outbound,
             rule.interval(),
             rule.most(),
             () -> {
@@ -342,7 +343,7 @@ public abstract class LinkConnection implements StreamHandler, FrameParser.Frame
   public void onBytes(byte[] buffer, int offset, int length) {
     lastActivity = System.currentTimeMillis();
     if (pings != null) {
-      pings.heard();
+      pings.heard(length, System.nanoTime());
     }
     share.add(length);
     try {

@@ -38,6 +38,7 @@ final class LinkOutbound implements Outbound {
   private int counted;
   private int from;
   private volatile int to;
+  private long taken;
 
   LinkOutbound(Outbound plain, MemoryBudget memory) {
     spares = memory.spares();
@@ -139,9 +140,9 @@ final class LinkOutbound implements Outbound {
     int count = plain.gather(views);
     int length = 0;
     for (int i = 0; i < count; i++) {
-      int taken = Math.min(views[i].remaining(), most - length);
-      views[i].get(piece, length, taken);
-      length += taken;
+      int part = Math.min(views[i].remaining(), most - length);
+      views[i].get(piece, length, part);
+      length += part;
       views[i] = null;
     }
     plain.written(length);
@@ -150,6 +151,7 @@ final class LinkOutbound implements Outbound {
 
   @Override
   public void written(long bytes) {
+    taken += bytes;
     if (encoder == null) {
       plain.written(bytes);
     } else if (clear > 0) {
@@ -161,6 +163,11 @@ final class LinkOutbound implements Outbound {
         release();
       }
     }
+  }
+
+  /** All bytes that the transport has taken. */
+  long taken() {
+    return taken;
   }
 
   @Override

@@ -18,9 +18,14 @@ final class LinkPings {
   private static final long FIRST_MILLIS = 1_000;
   private static final long SECOND = TimeUnit.SECONDS.toNanos(1);
   private static final long LONG_PAUSE = 10 * SECOND;
+  private static final long NO_BACKLOG = Long.MAX_VALUE;
+
+  /** Input of this size gets a sign of life, at most once a second. */
+  private static final int BULK = 8 << 10;
 
   private final IoLoop loop;
   private final LinkPort link;
+  private final LinkOutbound outbound;
   private final Duration interval;
   private final int most;
   private final Runnable stale;
@@ -28,6 +33,13 @@ final class LinkPings {
   private int unanswered;
   private int silent;
   private long sentAt;
+  private long input;
+  private long bulkAt;
+  private long takenAtBulk;
+
+  /** What the transport had taken at the last look, if there was a backlog. */
+  private long takenOfBacklog = NO_BACKLOG;
+
   private volatile long roundTrip;
 
   /**
@@ -36,9 +48,16 @@ final class LinkPings {
    * @param most how many may go out while nothing comes in
    * @param stale called when there are more
    */
-  LinkPings(IoLoop loop, LinkPort link, Duration interval, int most, Runnable stale) {
+  LinkPings(
+      IoLoop loop,
+      LinkPort link,
+      LinkOutbound outbound,
+      Duration interval,
+      int most,
+      Runnable stale) {
     this.loop = loop;
     this.link = link;
+    this.outbound = outbound;
     this.interval = interval;
     this.most = most;
     this.stale = stale;
@@ -46,6 +65,7 @@ final class LinkPings {
 
   /** Sends the first ping now, and one more soon. */
   void begin() {
+    silent++;
     send();
     timer =
         loop.schedule(
@@ -54,7 +74,10 @@ final class LinkPings {
 
   private void next() {
     if (link.sincePause().compareTo(interval) < 0) {
-      heard(); // what the other server has sent waits in the socket
+      silent = 0; // what the other server has sent waits in the socket
+    }
+    if (hasBacklogAdvanced()) {
+      silent = 0; // the other server reads, and has yet to come to the pings
     }
     if (silent >= most) {
       stale.run();
@@ -63,7 +86,15 @@ final class LinkPings {
     again();
   }
 
+  /** Without a backlog, a write proves nothing: the socket of a dead peer takes bytes too. */
+  private boolean hasBacklogAdvanced() {
+    long before = takenOfBacklog;
+    takenOfBacklog = outbound.pending() > 0 ? outbound.taken() : NO_BACKLOG;
+    return takenOfBacklog != NO_BACKLOG && takenOfBacklog > before;
+  }
+
   private void again() {
+    silent++;
     send();
     timer = loop.schedule(this::next, pauseNanos(), TimeUnit.NANOSECONDS);
   }
@@ -79,14 +110,32 @@ final class LinkPings {
       sentAt = System.nanoTime();
     }
     unanswered++;
-    silent++;
     link.wire().write(PING, 0, PING.length);
     link.wire().flush();
   }
 
   /** Any input is a sign of life: on a slow line, pings and answers wait behind the messages. */
-  void heard() {
+  void heard(int bytes, long now) {
     silent = 0;
+    input += bytes;
+    if (input >= BULK) {
+      input = 0;
+      showLife(now);
+    }
+  }
+
+  /**
+   * The pings of a server that sends much wait in buffers that it cannot see into, perhaps for
+   * longer than it allows. So it must hear something else meanwhile.
+   */
+  private void showLife(long now) {
+    if (Math.abs(now - bulkAt) >= SECOND) {
+      if (outbound.taken() == takenAtBulk && outbound.pending() == 0) {
+        send();
+      }
+      bulkAt = now;
+      takenAtBulk = outbound.taken();
+    }
   }
 
   void answered() {
