@@ -24,7 +24,8 @@ final class ChunkInput extends InputStream {
 
   private static final Logger LOG = LoggerFactory.getLogger(ChunkInput.class);
 
-  private static final long PATIENCE_SECONDS = 5;
+  /** The size that is assumed for the first chunk. */
+  private static final int USUAL_CHUNK = 128 << 10;
 
   /** The nats CLI waits five seconds for the answer to a chunk, and the Java client two. */
   private static final long KEEP_ALIVE_NANOS = TimeUnit.MILLISECONDS.toNanos(1_500);
@@ -47,6 +48,9 @@ final class ChunkInput extends InputStream {
 
   /** The chunk that is being read, until it is answered. */
   private Message chunk;
+
+  /** The reply subject of the last chunk, whose subscription ends with the sender; or empty. */
+  private String sender = "";
 
   private byte[] bytes = {};
   private int at;
@@ -118,14 +122,18 @@ final class ChunkInput extends InputStream {
 
   private Message awaitChunk() throws IOException {
     isAhead = false;
+    long since = Monotonic.nanos();
     try {
-      chunk = chunks.poll(PATIENCE_SECONDS, TimeUnit.SECONDS);
+      do {
+        chunk = chunks.poll(ChunkPatience.POLL_MILLIS, TimeUnit.MILLISECONDS);
+      } while (chunk == null && !isOverdue(Monotonic.nanos() - since));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new IOException("the server ends", e);
     }
     if (chunk == null) {
-      throw new IOException("no chunk came for " + PATIENCE_SECONDS + " s");
+      long seconds = TimeUnit.NANOSECONDS.toSeconds(Monotonic.nanos() - since);
+      throw new IOException("no chunk came for " + seconds + " s");
     }
     room.add(-size(chunk));
     if (isOver) {
@@ -134,7 +142,14 @@ final class ChunkInput extends InputStream {
     if (chunk.replyLength() == 0) {
       throw new IOException("a chunk has no reply subject");
     }
+    sender = chunk.reply();
     return chunk;
+  }
+
+  private boolean isOverdue(long waited) {
+    return sender.isEmpty()
+        ? ChunkPatience.isOver(waited, USUAL_CHUNK, true)
+        : ChunkPatience.isOver(waited, bytes.length, client.hasInterest(sender));
   }
 
   private Message takeReadAhead() {

@@ -3,6 +3,7 @@ package io.natrium.jetstream.backup;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.natrium.jetstream.time.Monotonic;
+import io.natrium.shared.flow.LinkWindow;
 import io.natrium.spi.session.InternalClient;
 import io.natrium.spi.session.Message;
 import io.natrium.spi.session.PublishResult;
@@ -10,12 +11,12 @@ import io.natrium.spi.session.Subscription;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.Arrays;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
 /**
  * Sends bytes in chunks, of which so many may be on their way that a window is full. The receiver
- * confirms each. One thread at a time; blocks while the window is full.
+ * confirms each. The window follows the link, because a backlog would make the receiver a slow
+ * consumer. One thread at a time; blocks while the window is full.
  */
 final class ChunkOutput extends OutputStream {
 
@@ -24,14 +25,18 @@ final class ChunkOutput extends OutputStream {
   private static final int MOST_CHUNK = 1 << 20;
   private static final int WINDOW = 8 << 20;
   private static final int MOST_WINDOW = 32 << 20;
-  private static final long PATIENCE_SECONDS = 5;
+  private static final int LEAST_WINDOW = 2 * CHUNK;
+  private static final long LONGEST_QUEUE = TimeUnit.SECONDS.toNanos(1);
   private static final long SUBSCRIBE_MILLIS = 2000;
 
   private final InternalClient client;
   private final String to;
   private final String answers;
   private final Subscription subscription;
-  private final Semaphore window;
+
+  /** Guarded by itself, because confirmations come on the threads of their publishers. */
+  private final LinkWindow window;
+
   private final int size;
   private final Message message = new Message();
 
@@ -42,6 +47,7 @@ final class ChunkOutput extends OutputStream {
 
   private int length;
   private int sent;
+  private int confirmed;
 
   /**
    * Opens the window.
@@ -49,7 +55,7 @@ final class ChunkOutput extends OutputStream {
    * @param to subject of the receiver
    * @param answers prefix of the subjects on which it confirms
    * @param chunkSize bytes of a chunk, 0 for the default
-   * @param windowSize bytes that may be on their way, 0 for the default
+   * @param windowSize most bytes that may be on their way, 0 for the default
    */
   ChunkOutput(InternalClient client, String to, String answers, long chunkSize, long windowSize) {
     this.client = client;
@@ -57,8 +63,39 @@ final class ChunkOutput extends OutputStream {
     this.answers = answers;
     size = (int) within(chunkSize, CHUNK, MOST_CHUNK);
     chunk = new byte[size + (to + reply(Integer.MIN_VALUE)).getBytes(UTF_8).length];
-    window = new Semaphore((int) Math.max(1, within(windowSize, WINDOW, MOST_WINDOW) / size));
-    subscription = client.subscribe(answers + ".>", null, answer -> window.release());
+    long most = Math.max(1, within(windowSize, WINDOW, MOST_WINDOW) / size) * size;
+    window = new LinkWindow(LEAST_WINDOW, LEAST_WINDOW, most, LONGEST_QUEUE);
+    subscription = client.subscribe(answers + ".>", null, answer -> confirm());
+  }
+
+  private void confirm() {
+    synchronized (window) {
+      confirmed = Math.min(sent, confirmed + 1);
+      window.answered(confirmed, Monotonic.nanos());
+      window.notifyAll();
+    }
+  }
+
+  /** Waits for room in the window, and takes it for the next chunk. */
+  private void awaitRoom() throws IOException, InterruptedException {
+    synchronized (window) {
+      long since = Monotonic.nanos();
+      for (int before = confirmed; confirmed < sent && !window.isOpen(); before = confirmed) {
+        window.wait(ChunkPatience.POLL_MILLIS);
+        long now = Monotonic.nanos();
+        if (confirmed != before) {
+          since = now;
+        } else if (ChunkPatience.isOver(now - since, size, client.hasInterest(to))) {
+          throw new IOException("No Flow Response");
+        }
+      }
+      long now = Monotonic.nanos();
+      window.sent(size, now);
+      sent++;
+      if (window.wantsProbe() || !window.isOpen()) {
+        window.probed(sent, now);
+      }
+    }
   }
 
   /** Waits for the receiver, which subscribes only when it has the answer to its request. */
@@ -103,10 +140,8 @@ final class ChunkOutput extends OutputStream {
 
   private void send() throws IOException {
     try {
-      if (!window.tryAcquire(PATIENCE_SECONDS, TimeUnit.SECONDS)) {
-        throw new IOException("No Flow Response");
-      }
-      byte[] subjects = (to + reply(++sent)).getBytes(UTF_8);
+      awaitRoom();
+      byte[] subjects = (to + reply(sent)).getBytes(UTF_8);
       int split = to.getBytes(UTF_8).length;
       System.arraycopy(subjects, 0, chunk, size, subjects.length);
       message.wrap(chunk).headers(0, 0).payload(0, size);
