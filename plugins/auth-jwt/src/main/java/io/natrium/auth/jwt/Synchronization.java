@@ -42,6 +42,10 @@ final class Synchronization {
   private final CompletableFuture<Void> caughtUp = new CompletableFuture<>();
   private State state = State.ALONE;
   private long aloneMillis;
+
+  /** Whether a line of an unfinished answer has come since the last regular request was due. */
+  private boolean isReceiving;
+
   private long nextAskBackNanos = System.nanoTime();
 
   Synchronization(
@@ -73,11 +77,26 @@ final class Synchronization {
       ask();
     } else if (state == State.ANSWERED) {
       state = State.STEADY;
-      after(ROUTES_MILLIS, packs.options().full() ? this::tick : this::ask);
+      after(ROUTES_MILLIS, packs.options().full() ? this::tick : this::askAfterAnswer);
     } else {
-      after(Long.MAX_VALUE, this::tick);
+      after(isReceiving ? ROUTES_MILLIS : Long.MAX_VALUE, this::tick);
+      askUnlessReceiving();
+    }
+  }
+
+  private void askAfterAnswer() {
+    if (isReceiving) {
+      after(ROUTES_MILLIS, this::askAfterAnswer);
+    }
+    askUnlessReceiving();
+  }
+
+  /** On a slow link, each request would queue all tokens once more behind those on their way. */
+  private void askUnlessReceiving() {
+    if (!isReceiving) {
       ask();
     }
+    isReceiving = false;
   }
 
   /** Runs a task after a time, but at most after {@code interval}; returns that time. */
@@ -107,6 +126,7 @@ final class Synchronization {
     if (state == State.ALONE) {
       state = State.ANSWERED;
     }
+    isReceiving = !lines.isEmpty();
     lines.lines().filter(line -> !line.isEmpty()).forEach(packs::merge);
     if (lines.isEmpty()) {
       caughtUp.complete(null);

@@ -22,7 +22,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -120,6 +122,30 @@ class ResolversTest {
       }
       answered.await();
       assertTrue(own.get() > 0 && own.get() < requests / 2, own + " requests");
+    }
+  }
+
+  @Test
+  void shouldNotAskAgainWhileAnAnswerArrives() throws Exception {
+    String resolver = "{ type: full, interval: '200ms', dir: '" + folder + "' }";
+    byte[] line = (ACCOUNT.name() + '|' + OPERATOR.accountToken(ACCOUNT, "")).getBytes(UTF_8);
+    try (NatsServer server = start(resolver, SYSTEM);
+        InternalClient peer = server.client(SYSTEM.name())) {
+      BlockingQueue<String> replies = new LinkedBlockingQueue<>();
+      peer.subscribe("$SYS.REQ.CLAIMS.PACK", null, request -> replies.add(request.reply()));
+      String reply = replies.take();
+      // A delayed test looks like a broken answer, so it may take several attempts.
+      int intervals = 5;
+      int lines = 0;
+      for (int attempt = 0; lines < intervals * 20; attempt++) {
+        assertTrue(attempt < 20, "it asks in each interval");
+        replies.clear();
+        for (lines = 0; replies.isEmpty() && lines < intervals * 20; lines++) {
+          peer.publish(reply, line);
+          Thread.sleep(10);
+        }
+      }
+      assertEquals(reply, replies.take(), "it asks again when the answer breaks off");
     }
   }
 
