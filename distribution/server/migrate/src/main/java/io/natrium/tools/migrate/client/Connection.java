@@ -15,8 +15,10 @@ import java.util.Optional;
 import java.util.StringTokenizer;
 import java.util.UUID;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
@@ -28,7 +30,6 @@ import org.jspecify.annotations.Nullable;
 final class Connection {
   private static final byte[] LINE_END = {'\r', '\n'};
   private static final String DENIED = "Permissions Violation for Publish to \"";
-  private static final int MAX_TIMEOUTS = 4;
 
   /** The largest message of a server, in base64. */
   private static final int MAX_MESSAGE = 96 << 20;
@@ -42,6 +43,7 @@ final class Connection {
   private final String prefix;
   private final BlockingQueue<List<ByteBuffer>> outbound = new LinkedBlockingQueue<>();
   private final Map<String, Inbox> inboxes = new ConcurrentHashMap<>();
+  private final Pings pings = new Pings(System.nanoTime());
   private final AtomicLong ids = new AtomicLong();
   private final AtomicReference<@Nullable MigrationException> failure = new AtomicReference<>();
 
@@ -123,7 +125,7 @@ final class Connection {
   }
 
   /** Takes the payload over, without a copy. */
-  void publish(String subject, String replyTo, String headers, ByteBuffer payload) {
+  synchronized void publish(String subject, String replyTo, String headers, ByteBuffer payload) {
     int size = headers.length() + payload.remaining();
     if (size > maxPayload()) {
       throw new MigrationException(subject + " needs a max_payload of " + size + " at the " + side);
@@ -131,6 +133,19 @@ final class Connection {
     String sizes = headers.isEmpty() ? " " : " " + headers.length() + ' ';
     String line = (headers.isEmpty() ? "PUB " : "HPUB ") + subject + ' ' + replyTo + sizes + size;
     outbound.add(List.of(ByteBuffer.wrap((line + "\r\n" + headers).getBytes(UTF_8)), payload));
+    if (pings.count(line.length() + size)) {
+      var unused = ping();
+    }
+  }
+
+  /**
+   * Completes when the server has read all that was sent before, and all that it had sent by then
+   * has arrived. Never completes if the connection is lost.
+   */
+  synchronized CompletableFuture<Void> ping() {
+    CompletableFuture<Void> answered = pings.add(System.nanoTime());
+    send("PING");
+    return answered;
   }
 
   private void write(OutputStream out) {
@@ -150,10 +165,10 @@ final class Connection {
   }
 
   private void onSilence(int timeouts) throws IOException {
-    if (timeouts == MAX_TIMEOUTS) {
+    if (timeouts * TimeUnit.MILLISECONDS.toNanos(Handshake.TIMEOUT_MILLIS) >= pings.patience()) {
       throw new IOException("the server does not answer");
     }
-    send("PING");
+    var unused = ping();
   }
 
   private void read() {
@@ -171,6 +186,8 @@ final class Connection {
       deliver(line);
     } else if (line.equals("PING")) {
       send("PONG");
+    } else if (line.equals("PONG")) {
+      pings.onPong(System.nanoTime());
     } else if (line.startsWith("INFO ")) {
       info = JsonObject.read(line.substring("INFO ".length()));
     } else if (line.contains(DENIED)) {

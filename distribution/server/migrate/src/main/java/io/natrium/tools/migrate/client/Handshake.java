@@ -11,7 +11,7 @@ import java.net.Socket;
  * @param plain the socket below TLS, whose close never blocks
  */
 record Handshake(Socket plain, Socket socket, JsonObject info) {
-  private static final int TIMEOUT_MILLIS = 3_000;
+  static final int TIMEOUT_MILLIS = 3_000;
   private static final int GREETING_MILLIS = 15_000;
 
   /** Connects a new socket. */

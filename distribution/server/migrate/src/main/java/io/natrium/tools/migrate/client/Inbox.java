@@ -6,7 +6,9 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -83,24 +85,42 @@ public final class Inbox implements AutoCloseable {
     return take(timeout, any -> true);
   }
 
-  /** Waits for the next answer or status, and drops what other subscribers reply. */
-  public Reply take(Duration timeout, Predicate<Reply> isAnswer) {
-    long deadline = System.nanoTime() + timeout.toNanos();
-    Reply reply = next(deadline);
-    while (!isAnswer.test(reply) && reply.status().isEmpty()) {
-      reply = next(deadline);
+  /**
+   * Waits for the next answer or status, and drops what other subscribers reply.
+   *
+   * <p>The timeout is for the server, not for the link, on which the request and the answer may
+   * wait behind much else. So a ping follows each half of it. The first shows that the request has
+   * arrived, and the second that no answer is on its way.
+   */
+  public synchronized Reply take(Duration timeout, Predicate<Reply> isAnswer) {
+    for (int half = 0; half < 2; half++) {
+      long end = System.nanoTime() + timeout.toNanos() / 2;
+      if (await(isAnswer, () -> end - System.nanoTime())) {
+        return remove();
+      }
+      CompletableFuture<Void> pong = connection.ping();
+      var unused = pong.thenRun(this::wake);
+      if (await(isAnswer, () -> pong.isDone() ? 0 : Long.MAX_VALUE)) {
+        return remove();
+      }
     }
-    return reply;
+    throw new UnavailableException("the " + side + " does not answer " + asked);
   }
 
-  private synchronized Reply next(long deadline) {
-    while (replies.isEmpty()) {
-      long left = deadline - System.nanoTime();
+  /** Waits until the oldest reply is an answer; false if no time is left before that. */
+  private boolean await(Predicate<Reply> isAnswer, LongSupplier nanosLeft) {
+    while (true) {
+      for (; !replies.isEmpty(); remove()) {
+        if (isAnswer.test(replies.element()) || !replies.element().status().isEmpty()) {
+          return true;
+        }
+      }
       if (failure != null) {
         throw failure;
       }
+      long left = nanosLeft.getAsLong();
       if (left <= 0) {
-        throw new UnavailableException("the " + side + " does not answer " + asked);
+        return false;
       }
       try {
         TimeUnit.NANOSECONDS.timedWait(this, left);
@@ -108,6 +128,13 @@ public final class Inbox implements AutoCloseable {
         throw MigrationException.interrupted(e);
       }
     }
+  }
+
+  private synchronized void wake() {
+    notifyAll();
+  }
+
+  private Reply remove() {
     bytes -= replies.element().size();
     return replies.remove();
   }

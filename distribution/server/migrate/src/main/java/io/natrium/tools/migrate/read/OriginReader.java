@@ -59,6 +59,7 @@ public final class OriginReader implements AutoCloseable {
   private static final int REPLACEMENT = 0xfffd;
 
   private final Throttle throttle;
+  private final PageSize pageSize;
   private final Pages gets;
   private final long averageSize;
 
@@ -96,6 +97,7 @@ public final class OriginReader implements AutoCloseable {
     if (places > 0) {
       throttle.enter(places);
     }
+    pageSize = new PageSize(System.nanoTime());
   }
 
   private static @Nullable Pages fastWay(JetStream origin, StreamInfo stream, Need need) {
@@ -114,7 +116,9 @@ public final class OriginReader implements AutoCloseable {
       if (pagesToEnd > 0) {
         extendRange(found);
       }
-      Retry.sleep(throttle.pay(messages.stream().mapToLong(StoredMessage::size).sum()));
+      long bytes = messages.stream().mapToLong(StoredMessage::size).sum();
+      pageSize.onPage(bytes, System.nanoTime());
+      Retry.sleep(throttle.pay(bytes));
       page = messages.iterator();
     }
     StoredMessage message = cursor < last && page.hasNext() ? page.next() : null;
@@ -154,7 +158,7 @@ public final class OriginReader implements AutoCloseable {
   }
 
   private Page readPage() {
-    int bytes = throttle.pageBytes();
+    int bytes = Math.min(pageSize.bytes(), throttle.pageBytes());
     long wanted = pagesToEnd > 0 ? Long.MAX_VALUE : last - cursor;
     int messages = (int) Math.min(Math.min(Pages.MAX_MESSAGES, wanted), 1 + bytes / averageSize);
     Pages way = fast;
