@@ -18,10 +18,19 @@ import java.util.concurrent.TimeUnit;
 public final class ManualChannel implements StreamChannel, IoLoop {
   private final Thread owner = Thread.currentThread();
   private final Queue<Runnable> scheduled = new ConcurrentLinkedQueue<>();
+  private final Queue<Runnable> immediate = new ConcurrentLinkedQueue<>();
   private volatile boolean isClosed;
+
+  /** Runs the tasks without a delay that wait now. */
+  public void runImmediate() {
+    for (int left = immediate.size(); left > 0; left--) {
+      immediate.remove().run();
+    }
+  }
 
   /** Runs the tasks that wait now, whatever their delay. */
   public void runScheduled() {
+    runImmediate();
     for (Runnable task : List.copyOf(scheduled)) {
       if (scheduled.remove(task)) { // unless an earlier one has cancelled it
         task.run();
@@ -35,7 +44,7 @@ public final class ManualChannel implements StreamChannel, IoLoop {
 
   @Override
   public void execute(Runnable task) {
-    scheduled.add(task);
+    immediate.add(task);
   }
 
   @Override

@@ -73,12 +73,7 @@ final class HostedReplicas implements Replicas {
   /** Makes the replicas of a shard that is being opened. */
   ShardReplicas of(Shard shard, RecordLog journal, GroupHost.Limits limits) {
     GroupHost host =
-        new GroupHost(
-            exchange,
-            shard,
-            streams.environment().random(),
-            limits,
-            shard.memory());
+        new GroupHost(exchange, shard, streams.environment().random(), limits, shard.memory());
     host.uncleanElections(streams.uncleanElections());
     if (isRestored) {
       host.restoredFromBackup();

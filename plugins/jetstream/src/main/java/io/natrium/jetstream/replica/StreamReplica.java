@@ -1,11 +1,11 @@
 package io.natrium.jetstream.replica;
 
-import io.natrium.jetstream.index.Waiter;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.natrium.jetstream.config.Compression;
 import io.natrium.jetstream.config.ErrorCode;
 import io.natrium.jetstream.config.Storage;
+import io.natrium.jetstream.index.Waiter;
 import io.natrium.jetstream.ingest.Answer;
 import io.natrium.jetstream.ingest.Answers;
 import io.natrium.jetstream.messages.Removal;

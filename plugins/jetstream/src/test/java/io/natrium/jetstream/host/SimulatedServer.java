@@ -424,14 +424,10 @@ final class SimulatedServer implements SimulatedWorld.Node, ShardSetting {
     long started = world.now();
     PeerExchange exchange =
         new PeerExchange(
-            new LocalPeer(name, world.client(this), SimulatedWorld.FRAMES, LocalPeer.HEARTBEAT), () -> world.now() - started, world.random);
-    GroupHost groups =
-        new GroupHost(
-            exchange,
-            of,
-            world.random,
-            limits,
-            MemoryBudget.of(1L << 40));
+            new LocalPeer(name, world.client(this), SimulatedWorld.FRAMES, LocalPeer.HEARTBEAT),
+            () -> world.now() - started,
+            world.random);
+    GroupHost groups = new GroupHost(exchange, of, world.random, limits, MemoryBudget.of(1L << 40));
     groups.uncleanElections(uncleanElections);
     return new LocalReplicas(of, log, groups, listener);
   }

@@ -181,6 +181,12 @@ public final class MqttConnection implements StreamHandler, PacketFramer.Packets
     endBatch();
   }
 
+  /** More of a compressed WebSocket message has come. */
+  @Override
+  public void onHeldBack(long bytes) {
+    heardAt = Monotonic.nanos();
+  }
+
   /** Sends what came of a read or a task, and decides whether to read on. */
   private void endBatch() {
     reader.clear();

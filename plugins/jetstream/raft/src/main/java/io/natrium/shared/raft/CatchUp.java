@@ -1,8 +1,8 @@
 package io.natrium.shared.raft;
 
-import java.util.ArrayDeque;
 import io.natrium.shared.raft.PeerMessage.Fetch;
 import io.natrium.shared.raft.PeerMessage.Piece;
+import java.util.ArrayDeque;
 import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

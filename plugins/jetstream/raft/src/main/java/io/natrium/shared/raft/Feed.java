@@ -1,8 +1,8 @@
 package io.natrium.shared.raft;
 
-import io.natrium.shared.raft.PeerMessage.Fetch;
 import io.natrium.shared.raft.PeerMessage.Append;
 import io.natrium.shared.raft.PeerMessage.Appended;
+import io.natrium.shared.raft.PeerMessage.Fetch;
 import io.natrium.shared.raft.PeerMessage.Outcome;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,7 +42,9 @@ final class Feed {
   /** When the leader sent the last message that the follower has answered; 0 for none. */
   private long confirmedAt;
 
-  /** When the follower was last heard, plus the time that its next answer is known to be delayed. */
+  /**
+   * When the follower was last heard, plus the time that its next answer is known to be delayed.
+   */
   private long heardAt;
 
   /** The last entry that has left, and the stamp of its message. */

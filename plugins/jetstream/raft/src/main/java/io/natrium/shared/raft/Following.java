@@ -1,9 +1,9 @@
 package io.natrium.shared.raft;
 
-import io.natrium.shared.raft.Annex.OfPiece;
 import io.natrium.shared.raft.Annex.Need;
 import io.natrium.shared.raft.Annex.OfFollower;
 import io.natrium.shared.raft.Annex.OfLeader;
+import io.natrium.shared.raft.Annex.OfPiece;
 import io.natrium.shared.raft.PeerMessage.Append;
 import io.natrium.shared.raft.PeerMessage.Appended;
 import io.natrium.shared.raft.PeerMessage.Outcome;

@@ -239,7 +239,9 @@ final class GroupHandle implements ConsensusGroup {
       running = null;
       done.complete(null);
     }
-    if (transferred != null && group.is(MemberState.LEADER) && group.leadership().isPreparingTransfer()) {
+    if (transferred != null
+        && group.is(MemberState.LEADER)
+        && group.leadership().isPreparingTransfer()) {
       transferEnd = host.now() + host.timeout();
     }
     if (transferred == null

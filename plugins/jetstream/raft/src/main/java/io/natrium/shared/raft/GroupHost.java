@@ -1,15 +1,15 @@
 package io.natrium.shared.raft;
 
-import java.util.LinkedHashMap;
-import java.util.Map;
 import io.natrium.shared.log.RecordLog;
 import io.natrium.spi.memory.HeapMeter;
 import io.natrium.spi.memory.MemoryBudget;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
@@ -146,11 +146,7 @@ public final class GroupHost {
    * @param memory a scope that ends with the shard
    */
   public GroupHost(
-      PeerExchange exchange,
-      Executor owner,
-      Random random,
-      Limits limits,
-      MemoryBudget memory) {
+      PeerExchange exchange, Executor owner, Random random, Limits limits, MemoryBudget memory) {
     this.exchange = exchange;
     this.owner = owner;
     this.random = random;

@@ -1,15 +1,15 @@
 package io.natrium.shared.raft;
 
-import java.util.function.LongSupplier;
-import java.util.Random;
 import io.natrium.shared.log.Packed;
 import io.natrium.spi.Registration;
 import io.natrium.spi.session.InternalClient;
 import io.natrium.spi.session.Message;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Random;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

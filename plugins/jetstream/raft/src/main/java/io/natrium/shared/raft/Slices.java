@@ -1,7 +1,5 @@
 package io.natrium.shared.raft;
 
-import java.util.TreeMap;
-import java.util.NavigableMap;
 import io.natrium.shared.log.Packed;
 import io.natrium.shared.raft.PeerMessage.Append;
 import io.natrium.shared.raft.PeerMessage.Fetch;
@@ -13,7 +11,9 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Set;
+import java.util.TreeMap;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 

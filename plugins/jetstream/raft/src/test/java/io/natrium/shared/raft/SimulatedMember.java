@@ -86,14 +86,12 @@ final class SimulatedMember implements Simulator.Node {
     long started = world.now();
     PeerExchange exchange =
         new PeerExchange(
-            new LocalPeer(name, world.client(this), Simulator.FRAMES, LocalPeer.HEARTBEAT), () -> world.now() - started, world.random);
+            new LocalPeer(name, world.client(this), Simulator.FRAMES, LocalPeer.HEARTBEAT),
+            () -> world.now() - started,
+            world.random);
     GroupHost host =
         new GroupHost(
-            exchange,
-            owner,
-            world.random,
-            new GroupHost.Limits(0, 500),
-            MemoryBudget.of(1L << 40));
+            exchange, owner, world.random, new GroupHost.Limits(0, 500), MemoryBudget.of(1L << 40));
     setUp.accept(host);
     log = new ReplicatedLog(journal, host, any -> new EmptyMemoryState());
     log.recover(new NoStreams());
