@@ -11,6 +11,11 @@ class FewSeedsTest {
   }
 
   @Test
+  void thinLinksDeposeNobody() {
+    new Seeds(41, 2).run(world -> new ThinLinkScenario(world).run());
+  }
+
+  @Test
   void plannedChangesFailNoRequest() {
     Seeds.only(5).run(ReplicationSimulationTest::maintain);
   }

@@ -62,24 +62,32 @@ final class CatchUp {
   }
 
   private void write() {
-    Piece piece = arrived.peek();
-    if (piece != null && group.journal().hasRoomFor(List.of(piece.content()))) {
-      host.hold(-arrived.remove().content().size());
+    if (group.journal().isBehind()) {
+      if (!isAlarmed) {
+        isAlarmed = true;
+        host.schedule(group, 1, () -> isAlarmed = false); // the group runs after each timer
+      }
+    } else if (group.journal().hasRoomFor(List.of(arrived.element().content()))) {
+      Piece piece = arrived.remove();
+      host.hold(-piece.content().size());
       boolean isLost = log.promise().equals(LogPosition.UNKNOWN);
       group
           .journal()
           .writePiece(piece.content(), isLost ? piece.last() : log.promise().max(log.last()));
       isWriting = true;
-    } else if (piece != null && !isAlarmed) {
-      isAlarmed = true;
-      host.schedule(group, 1, () -> isAlarmed = false); // the group runs after each timer
+    } else {
+      dropArrived(); // the wait may be long, and the other groups need the backlog
     }
   }
 
-  /** Drops the pieces that wait. */
-  void end() {
+  private void dropArrived() {
     arrived.forEach(piece -> host.hold(-piece.content().size()));
     arrived.clear();
+    nextId = id;
+  }
+
+  void end() {
+    dropArrived();
     host.endFetch(group);
   }
 
@@ -108,7 +116,7 @@ final class CatchUp {
       askAt = host.now() + patience;
       group.following().fetch(leader, new Fetch(term, id, log.committed(), group.state().wish()));
     }
-    if (askAt != 0) {
+    if (askAt != 0 && !arrived.isEmpty()) {
       write();
     }
   }

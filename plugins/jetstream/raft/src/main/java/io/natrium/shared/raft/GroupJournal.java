@@ -170,10 +170,14 @@ final class GroupJournal {
    */
   boolean hasRoomFor(List<Entry> entries) {
     return entries.isEmpty()
-        || journal.waiting() < group.host().limits().backlog()
-            && !journal.isThrottled()
+        || !isBehind()
             && (!journal.isFull() && group.state().hasRoom()
                 || entries.stream().noneMatch(Entry::hasMessages));
+  }
+
+  /** Whether the disk has to do some work before it takes more. */
+  boolean isBehind() {
+    return journal.waiting() >= group.host().limits().backlog() || journal.isThrottled();
   }
 
   private Packed begin(Kind kind) {

@@ -62,6 +62,19 @@ class WireFormatTest {
   }
 
   @Test
+  void writesTheClockAsAnAnswerForAGroupThatNobodyHas() {
+    Packed to = new Packed();
+    WireFormat.writeClock(300, to);
+    assertEquals("0140" + "0200" + "0200ac02", HexFormat.of().formatHex(to.toArray()));
+  }
+
+  @Test
+  void takesAFollowerWithoutRoomInItsAnnexForOneThatWaitsForEachPiece() {
+    assertEquals(new Annex.OfFollower(7, Annex.Need.NOTHING, 0), Annex.read(packed("02 07 00")));
+    assertEquals(new Annex.OfFollower(7, Annex.Need.NOTHING, 9), Annex.read(packed("02 07 00 09")));
+  }
+
+  @Test
   void refusesUnknownKindsLongListsAndShortRecords() {
     for (String hex :
         List.of(
