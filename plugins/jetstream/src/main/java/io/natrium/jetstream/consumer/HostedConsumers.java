@@ -42,6 +42,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** The consumers of the streams of one shard. Owned by the shard's thread. */
 public final class HostedConsumers implements ShardConsumers {
@@ -159,13 +160,19 @@ public final class HostedConsumers implements ShardConsumers {
     ReplicatedConsumers replica =
         new ReplicatedConsumers(
             shard, consumers, hosted.subscriptions(), dueLogs, heldSends, committed);
-    replicas.put(stream, replica);
+    release(replicas.put(stream, replica));
     directory
         .streams()
         .put(
             consumers.host().messages(),
             new ConsumerDirectory.Place(consumers, shard, replica, null));
     return replica;
+  }
+
+  private static void release(@Nullable ReplicatedConsumers dropped) {
+    if (dropped != null) {
+      dropped.release();
+    }
   }
 
   /** Adds a record of each running consumer, from which the group of their stream begins. */
@@ -260,7 +267,7 @@ public final class HostedConsumers implements ShardConsumers {
       gone.subscriptions().redirect();
       gone.consumers().close(deleted ? Status.CONSUMER_DELETED : Status.SERVER_SHUTDOWN);
     }
-    replicas.remove(stream);
+    release(replicas.remove(stream));
     offline.remove(stream);
     if (found != null && deleted) {
       found.forget(stream);

@@ -9,6 +9,7 @@ import io.natrium.jetstream.consumer.running.RecoveredConsumers;
 import io.natrium.jetstream.consumer.running.ScheduledConsumer;
 import io.natrium.jetstream.consumer.running.StreamConsumers;
 import io.natrium.jetstream.consumer.state.ConsumerRecord;
+import io.natrium.jetstream.ingest.HeapBudget;
 import io.natrium.jetstream.shard.Shard;
 import io.natrium.jetstream.stream.ConsumerReplica;
 import io.natrium.shared.log.Record;
@@ -18,6 +19,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The consumers of a replicated stream. Running consumers are ahead of their records, so the
@@ -34,6 +36,13 @@ final class ReplicatedConsumers implements ConsumerReplica {
 
   private final HeldSends.Pool pool;
   private RecoveredConsumers committed;
+
+  /** Null once the stream has left the shard. */
+  private @Nullable HeapBudget heap;
+
+  /** Bytes that the budget counts for the committed state. */
+  private long counted;
+
   private ConsumerLog log;
   private boolean leads;
   private volatile boolean isRunning;
@@ -52,6 +61,7 @@ final class ReplicatedConsumers implements ConsumerReplica {
     this.dueLogs = dueLogs;
     this.pool = pool;
     this.committed = committed;
+    heap = running.host().context().heap();
     log = new ConsumerLog(shard.log());
     subscriptions.park(); // a stream that gets a group may have been running
     follow();
@@ -109,6 +119,7 @@ final class ReplicatedConsumers implements ConsumerReplica {
   public void apply(Record record) {
     committed.take(record);
     count = committed.count();
+    countHeap();
     log.onApplied(record.sequence());
   }
 
@@ -121,6 +132,22 @@ final class ReplicatedConsumers implements ConsumerReplica {
   public void clear() {
     committed = new RecoveredConsumers();
     count = 0;
+    countHeap();
+  }
+
+  /** Running consumers count their committed state themselves. */
+  private void countHeap() {
+    if (heap != null) {
+      counted = heap.follow(counted, isRunning ? 0 : committed.memory());
+    }
+  }
+
+  /** Gives back its share of the heap for good. */
+  void release() {
+    if (heap != null) {
+      counted = heap.follow(counted, 0);
+      heap = null;
+    }
   }
 
   @Override
@@ -143,6 +170,7 @@ final class ReplicatedConsumers implements ConsumerReplica {
     // The former leader may have ended between a change of the consumers and the removals from it.
     running.retention().sweep();
     isRunning = true;
+    countHeap();
     redirect();
     running.all().forEach(this::redirectLostPulls);
   }
@@ -221,5 +249,6 @@ final class ReplicatedConsumers implements ConsumerReplica {
     isRunning = false;
     subscriptions.allow(false);
     running.release();
+    countHeap();
   }
 }

@@ -338,9 +338,8 @@ public final class Dispatcher {
 
   /** Bytes of heap that it takes beside its configuration. */
   public long memory() {
-    long delivered = pending.memory() + state.givenUp().memory() + 100L * state.dead().size();
     long ahead = upcoming.memory() + (order == null ? 0 : order.memory());
-    return COPIES * delivered + ahead + receivers.memory();
+    return COPIES * state.memory() + ahead + receivers.memory();
   }
 
   boolean hasHeap(long more) {

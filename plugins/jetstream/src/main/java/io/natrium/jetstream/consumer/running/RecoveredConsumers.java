@@ -1,6 +1,7 @@
 package io.natrium.jetstream.consumer.running;
 
 import io.natrium.jetstream.consumer.state.ConsumerRecord;
+import io.natrium.jetstream.consumer.state.ConsumerState;
 import io.natrium.jetstream.consumer.state.Progress;
 import io.natrium.shared.log.Packed;
 import io.natrium.shared.log.Record;
@@ -23,17 +24,20 @@ public final class RecoveredConsumers {
   private static final class Found {
 
     private final ConsumerRecord consumer;
+    private final long configBytes;
     private long number;
 
-    private Found(ConsumerRecord consumer, long number) {
-      this.consumer = consumer;
-      this.number = number;
+    private Found(Record record) {
+      consumer = ConsumerRecord.read(record);
+      configBytes = ScheduledConsumer.weight(ConsumerRecord.json(record));
+      number = record.sequence();
     }
   }
 
   private final Map<Long, Map<String, Found>> streams = new HashMap<>();
   private long written;
   private int count;
+  private long memory;
 
   /** Number of the last record. */
   public long written() {
@@ -51,9 +55,9 @@ public final class RecoveredConsumers {
     if (known != null && record.sequence() <= known.number) {
       return; // a record with all of the consumer was written after it
     }
+    memory -= memory(known);
     switch (record.type()) {
-      case CONSUMER ->
-          consumers.put(name, new Found(ConsumerRecord.read(record), record.sequence()));
+      case CONSUMER -> consumers.put(name, new Found(record));
       case CONSUMER_DELETED -> consumers.remove(name);
       case CONSUMER_PROGRESS -> {
         if (known != null) {
@@ -69,11 +73,28 @@ public final class RecoveredConsumers {
           }
           known.number = record.sequence();
           known.consumer.state().recorded(record.time());
+          // A leader counts this ring only as a copy of its own, which it may have given back.
+          known.consumer.state().pending().shrink();
         }
       }
       default -> throw new IllegalArgumentException("no record of a consumer: " + record.type());
     }
-    count += weight(consumers.get(name)) - weight(known);
+    Found now = consumers.get(name);
+    count += weight(now) - weight(known);
+    memory += memory(now);
+  }
+
+  private static long memory(@Nullable Found found) {
+    if (found == null) {
+      return 0;
+    }
+    ConsumerState state = found.consumer.state();
+    return found.configBytes + state.memory() + state.pulls().memory();
+  }
+
+  /** Bytes of heap of the consumers that the records have left. */
+  public long memory() {
+    return memory;
   }
 
   /** Direct consumers do not count, as on the leader. */

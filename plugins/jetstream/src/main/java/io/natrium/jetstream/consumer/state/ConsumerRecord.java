@@ -54,6 +54,13 @@ public record ConsumerRecord(
     return json.bytes();
   }
 
+  /** The configuration that a record has. */
+  public static byte[] json(Record record) {
+    Packed from = payload(record);
+    from.get(); // the date of creation
+    return from.getBlock();
+  }
+
   /** Writes the payload of a running consumer. */
   public static void write(byte[] config, long created, ConsumerState state, Packed into) {
     into.put(VERSION);
@@ -85,8 +92,7 @@ public record ConsumerRecord(
 
   public static ConsumerRecord read(Record record) {
     Message message = record.message();
-    Packed from = new Packed(message.buffer(), message.payloadOffset(), message.payloadLength());
-    from.get(); // the version; fields are only ever added at the end
+    Packed from = payload(record);
     long created = from.get();
     String json = from.getText();
     StoredConfig<ConsumerConfig> config = StoredConfig.ofConsumer(json);
@@ -95,5 +101,12 @@ public record ConsumerRecord(
     state.recorded(record.time());
     return new ConsumerRecord(
         message.subject(), config, created, state, StoredConfig.isOrdered(config.known(), json));
+  }
+
+  private static Packed payload(Record record) {
+    Message message = record.message();
+    Packed from = new Packed(message.buffer(), message.payloadOffset(), message.payloadLength());
+    from.get(); // the version; fields are only ever added at the end
+    return from;
   }
 }

@@ -458,6 +458,11 @@ public final class ConsumerState implements Progress.Player {
     return sequence >= deliveredFrom && !needs(sequence);
   }
 
+  /** Bytes of heap that it takes for its deliveries. */
+  public long memory() {
+    return pending.memory() + givenUp.memory() + 100L * dead.size();
+  }
+
   public PendingMessages pending() {
     return pending;
   }

@@ -21,6 +21,9 @@ public final class WaitingPulls {
   /** Bounds what a consumer adds to its record. */
   private static final int MAX_BYTES = 256 << 10;
 
+  /** Bytes of a subject in the map, beside its text. */
+  private static final int ENTRY = 96;
+
   private static final Map<String, Integer> NONE = Map.of();
 
   /** How many requests wait on each subject. */
@@ -72,6 +75,11 @@ public final class WaitingPulls {
     } else {
       counts.put(key, after);
     }
+  }
+
+  /** Bytes of heap that the requests take. */
+  public long memory() {
+    return bytes + (long) ENTRY * counts.size();
   }
 
   public boolean hasChanges() {
