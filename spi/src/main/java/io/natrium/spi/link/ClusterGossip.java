@@ -48,6 +48,16 @@ public interface ClusterGossip {
   /** Sends an INFO to each other server once. */
   void tell(JsonObject info);
 
+  /**
+   * Sends an INFO to one other server, if there is a route to it. An implementation that does not
+   * override this tells all.
+   *
+   * @since 1.4
+   */
+  default void tell(String serverId, JsonObject info) {
+    tell(info);
+  }
+
   /** Tells a listener the servers that there are, then each change. */
   Registration listen(Listener listener);
 

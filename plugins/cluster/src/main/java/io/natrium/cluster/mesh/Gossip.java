@@ -43,6 +43,11 @@ final class Gossip implements ClusterGossip {
   }
 
   @Override
+  public void tell(String serverId, JsonObject info) {
+    table.tell(new RouteInfo(info).frame(), other -> other.id().equals(serverId));
+  }
+
+  @Override
   public synchronized Registration listen(ClusterGossip.Listener listener) {
     listeners.add(listener);
     servers.forEach((id, info) -> listener.joined(id, info.fields()));

@@ -102,6 +102,22 @@ class DiscardedRouteTest {
   }
 
   @Test
+  void shouldTellOnlyTheServerThatIsNamed() throws IOException {
+    try (Route named = new Route();
+        Route other = new Route()) {
+      named.introduce("NNAMED");
+      other.introduce("NOTHER");
+      gossip.join().tell("NNAMED", new JsonObject(Map.of("gateway", "for-one")));
+      gossip.join().tell(new JsonObject(Map.of("gateway", "for-all")));
+      named.send("PONG");
+      other.send("PONG");
+      named.expect("for-one");
+      String first = other.lines.lines().filter(line -> line.contains("for-")).findFirst().orElse("");
+      assertTrue(first.contains("for-all"), first);
+    }
+  }
+
+  @Test
   void shouldKeepTheRouteOfAServerThatConfirmsLate() throws IOException {
     try (Route slow = new Route()) {
       slow.introduce("NOTHER");

@@ -55,13 +55,13 @@ final class OwnCluster implements ClusterGossip.Listener {
   @Override
   public void joined(String serverId, JsonObject info) {
     members.put(serverId, new Member(info.text("server_name"), info.text("gateway_url")));
-    supercluster.membersChanged();
+    supercluster.memberJoined(serverId);
   }
 
   @Override
   public void left(String serverId) {
     members.remove(serverId);
-    supercluster.membersChanged();
+    supercluster.memberLeft();
   }
 
   @Override
@@ -72,15 +72,19 @@ final class OwnCluster implements ClusterGossip.Listener {
     }
   }
 
-  /**
-   * Names a cluster to the other servers. With the bare id they would take the INFO for one about
-   * this server.
-   */
+  /** Names a cluster to the other servers. */
   void tellOf(RemoteCluster remote) {
-    gossip.ifPresent(
-        routes ->
-            routes.tell(
-                GatewayInfo.gossip("GW" + server.id(), remote.name(), remote.urls()).fields()));
+    gossip.ifPresent(routes -> routes.tell(gossipOf(remote)));
+  }
+
+  /** Names a cluster to one of them. */
+  void tellOf(RemoteCluster remote, String serverId) {
+    gossip.ifPresent(routes -> routes.tell(serverId, gossipOf(remote)));
+  }
+
+  /** With the bare id, a server would take the INFO for one about this server. */
+  private JsonObject gossipOf(RemoteCluster remote) {
+    return GatewayInfo.gossip("GW" + server.id(), remote.name(), remote.urls()).fields();
   }
 
   boolean hasServerNamed(String name) {

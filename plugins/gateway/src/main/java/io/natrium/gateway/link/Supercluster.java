@@ -229,13 +229,20 @@ public final class Supercluster {
     thread.run(() -> discover(cluster, urls));
   }
 
-  /** A server has joined this cluster, or has left it. */
-  void membersChanged() {
+  /** A server has joined this cluster. The others have heard of the remote clusters already. */
+  void memberJoined(String serverId) {
     thread.run(
         () -> {
           describeTo(inbound);
-          remotes().stream().filter(remote -> remote.connection().isPresent()).forEach(own::tellOf);
+          remotes().stream()
+              .filter(remote -> remote.connection().isPresent())
+              .forEach(remote -> own.tellOf(remote, serverId));
         });
+  }
+
+  /** A server has left this cluster. */
+  void memberLeft() {
+    thread.run(() -> describeTo(inbound));
   }
 
   /** Queue groups prefer the cluster with the shortest round trip (GW-05). */
