@@ -112,7 +112,8 @@ class DiscardedRouteTest {
       named.send("PONG");
       other.send("PONG");
       named.expect("for-one");
-      String first = other.lines.lines().filter(line -> line.contains("for-")).findFirst().orElse("");
+      String first =
+          other.lines.lines().filter(line -> line.contains("for-")).findFirst().orElse("");
       assertTrue(first.contains("for-all"), first);
     }
   }
