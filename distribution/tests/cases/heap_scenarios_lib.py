@@ -478,6 +478,27 @@ class Consumers(Readers):
         self.reader.send(f"UNSUB to.{self.name}.{name}\r\n")
 
 
+class ReplicatedConsumers(Consumers):
+    """A leader and a follower keep different things of a consumer, so the scenario names the server that leads."""
+
+    def __init__(self, name, sites, leader, **more):
+        super().__init__(name, sites, num_replicas=2, **more)
+        self.leader = leader
+
+    def leading(self):
+        return self.js.api(f"STREAM.INFO.{self.name}")["cluster"].get("leader")
+
+    def prepare(self):
+        super().prepare()
+        if self.leading() != self.leader:
+            self.js.api(f"STREAM.LEADER.STEPDOWN.{self.name}")
+            until(self.leading, self.leader, PATIENCE)
+
+    def use_all(self, instances):
+        super().use_all(instances)
+        assert self.leading() == self.leader, "the leader has changed"
+
+
 def client(user):
     return lambda site, _: site.client(user)
 
@@ -563,5 +584,6 @@ SCENARIOS = [
     Consumers("pull_by_key", "consumers", b"+TERM", metadata={"natrium.order_by": "subject", "natrium.dead_letter": "pull_by_key_dead"}),
 
     Streams("stream_replicated", "replicas", subjects=100, num_replicas=2),
-    Consumers("pull_replicated", "replicas", subjects=100, num_replicas=2),
+    ReplicatedConsumers("pull_replicated", "replicas", "replicas", subjects=100),
+    ReplicatedConsumers("pull_followed", "replicas", "other", subjects=100),
 ]

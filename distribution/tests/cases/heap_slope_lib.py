@@ -71,6 +71,8 @@ class Slope:
 
     def __init__(self, site, count, patience):
         self.site, self.count, self.patience = site, count, patience
+        for _ in range(site.processors):  # each census asks on the next loop, and a loop's first answer makes its part of Netty's pool
+            varz(site.http)
         self.levellers = [site.client("plain").listen(f"level.{n}") for n in range(site.processors)]
         self.streams = [f"LEVEL{n}" for n in range(site.processors + 1) if site.has_jetstream]
         for n, name in enumerate(self.streams):
@@ -110,7 +112,8 @@ class Slope:
         """Many subjects cost the wait for two upkeeps, so in the short form only the last scenario uses them."""
         for scenario in scenarios:
             scenario.grow(self.count, self.site.is_short)
-            scenario.grow(2, True)
+            # Brief uses send other sizes, and a loop's pool keeps up to 32 KiB of heap for each size that it has seen.
+            scenario.grow(max(2, self.site.processors), True)
             scenario.shrink(scenario.kept[-1])  # the first deletion loads classes
         self.level()
         self.rest()
