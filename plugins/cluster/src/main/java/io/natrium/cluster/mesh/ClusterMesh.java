@@ -71,7 +71,9 @@ public final class ClusterMesh implements Mesh {
     this.profile = profile;
     this.clusterName = clusterName;
     this.ownInfo = ownInfo;
-    this.table = new RouteTable(context.server().id(), context.server().name());
+    this.table =
+        new RouteTable(
+            context.server().id(), context.server().name(), context.executors().memory());
     this.dialer =
         new RouteDialer(
             new DialThread(executor, context.transports()),

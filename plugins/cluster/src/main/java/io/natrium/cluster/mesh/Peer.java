@@ -2,6 +2,7 @@ package io.natrium.cluster.mesh;
 
 import io.natrium.cluster.route.RouteConnection;
 import io.natrium.cluster.route.RouteInfo;
+import io.natrium.spi.memory.HeapMeter;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -16,7 +17,11 @@ final class Peer {
 
   private static final int MAX_UNTOLD = 256;
 
+  /** Bytes of a waiting INFO beside its text. */
+  private static final int FRAME_OVERHEAD = 28;
+
   private final RouteInfo info;
+  private final HeapMeter heap;
   private RouteConnection[] pool;
   private final Map<String, RouteConnection> byAccount = new HashMap<>();
   private final Set<RouteConnection> confirmed = new HashSet<>();
@@ -26,8 +31,9 @@ final class Peer {
 
   private List<byte[]> untold = new ArrayList<>();
 
-  Peer(RouteInfo info, int poolSize) {
+  Peer(RouteInfo info, int poolSize, HeapMeter heap) {
     this.info = info;
+    this.heap = heap;
     this.pool = new RouteConnection[poolSize];
   }
 
@@ -100,7 +106,17 @@ final class Peer {
   private void speakThrough(RouteConnection route) {
     speaker = route;
     untold.forEach(route::tell);
+    dropUntold();
+  }
+
+  /** Forgets the INFO that waits, and takes it out of the budget. */
+  void dropUntold() {
+    heap.add(-untold.stream().mapToLong(Peer::weight).sum());
     untold = new ArrayList<>(); // a cleared list would keep its array
+  }
+
+  private static long weight(byte[] frame) {
+    return FRAME_OVERHEAD + frame.length;
   }
 
   /**
@@ -113,7 +129,8 @@ final class Peer {
       return;
     }
     untold.add(frame);
-    if (untold.size() == MAX_UNTOLD) { // a server that is slow to confirm must not lose its route
+    boolean isFull = heap.add(weight(frame)) > heap.limit() || untold.size() == MAX_UNTOLD;
+    if (isFull) { // a server that is slow to confirm must not lose its route
       speakThrough(routes().get(0));
     }
   }

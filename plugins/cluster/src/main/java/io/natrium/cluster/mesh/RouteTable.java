@@ -5,6 +5,8 @@ import io.natrium.cluster.route.Mesh.Admission.Admitted;
 import io.natrium.cluster.route.Mesh.Admission.Refused;
 import io.natrium.cluster.route.RouteConnection;
 import io.natrium.cluster.route.RouteInfo;
+import io.natrium.spi.memory.HeapMeter;
+import io.natrium.spi.memory.MemoryBudget;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -22,11 +24,13 @@ final class RouteTable {
 
   private final String serverId;
   private final String serverName;
+  private final HeapMeter untold;
   private final Map<String, Peer> peers = new LinkedHashMap<>();
 
-  RouteTable(String serverId, String serverName) {
+  RouteTable(String serverId, String serverName, MemoryBudget memory) {
     this.serverId = serverId;
     this.serverName = serverName;
+    this.untold = memory.meter("route_gossip", HeapMeter.Kind.TRANSIENT, memory.total() / 64);
   }
 
   /** Finds a place for a connection whose server has said who it is. */
@@ -68,7 +72,7 @@ final class RouteTable {
       return DUPLICATE;
     }
     if (peer == null) {
-      peer = new Peer(info, size);
+      peer = new Peer(info, size, untold);
       peers.put(info.id(), peer);
     }
     peer.put(route, index);
@@ -127,6 +131,7 @@ final class RouteTable {
       return false;
     }
     peers.remove(info.id());
+    peer.dropUntold();
     return true;
   }
 
