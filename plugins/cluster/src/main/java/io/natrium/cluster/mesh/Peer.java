@@ -18,7 +18,7 @@ final class Peer {
   private static final int MAX_UNTOLD = 256;
 
   /** Bytes of a waiting INFO beside its text. */
-  private static final int FRAME_OVERHEAD = 28;
+  private static final long FRAME_OVERHEAD = 28;
 
   private final RouteInfo info;
   private final HeapMeter heap;
