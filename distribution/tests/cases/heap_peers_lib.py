@@ -170,6 +170,7 @@ class Route(Link):
             self.compress()
             self.introduce(name, **said)
         self.flush()
+        self.send("PONG\r\n")  # ends the handshake; until then the server holds back, and charges, what it has to tell
 
 
 class Gateway(Link):

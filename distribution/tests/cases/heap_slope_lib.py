@@ -8,12 +8,14 @@ import subprocess
 import time
 
 from framing_lib import payload
+from heap_peers_lib import Thing
 from peer import check, note
 from rig import http_text
 
 LIMIT = 2048
 ROUNDS = 4  # with many threads, some round may still be the first to reach one of them
 SIZES = SMALL, MEDIUM, LARGE = 100, 60_000, (1 << 20) - 1000  # the last leaves room in max_payload for headers
+UNKEPT = 70_000  # a loop keeps two arrays of up to 64 KiB for MQTT publishes, and drops them after a larger one
 UPKEEP = 5  # seconds between two passes of the server over its idle caches
 MATCHES, SPARES = "match_results", "spare_arrays"  # shares of the budget that the upkeep empties
 POOL = "transport_pool"  # like a cache, it belongs to no instance
@@ -74,6 +76,7 @@ class Slope:
         for _ in range(site.processors):  # each census asks on the next loop, and a loop's first answer makes its part of Netty's pool
             varz(site.http)
         self.levellers = [site.client("plain").listen(f"level.{n}") for n in range(site.processors)]
+        self.things = [Thing(site.mqtt, f"level{n}", "plain", qos=1) for n in range(site.processors) if site.name == "mqtt"]
         self.streams = [f"LEVEL{n}" for n in range(site.processors + 1) if site.has_jetstream]
         for n, name in enumerate(self.streams):
             self.levellers[0].api(f"STREAM.CREATE.{name}", name=name, storage="memory" if n else "file", allow_direct=True)
@@ -84,6 +87,8 @@ class Slope:
             for size in (LARGE, MEDIUM, SMALL):
                 client.publish([f"level.{n}"], payload(size), "level", ["Level: 1"])
                 client.expect(1, payload(size))
+        for thing in self.things:
+            thing.publish(["unheard"], payload(UNKEPT))
         for name in self.streams:
             for size in (LARGE, MEDIUM, SMALL):
                 stored = self.levellers[0].ask(name, payload(size), ["Level: 1"])
@@ -173,16 +178,18 @@ class Slope:
             return now.uncounted_since(before) <= LIMIT * count
 
         before, added = first, [(scenario, instances) for scenario in scenarios for instances in scenario.kept[2:]]
-        for is_second in (False, True):
+        for number in range(1, ROUNDS + 1):
             count = sum(len(instances) for _, instances in added)
             for scenario, instances in added:
                 scenario.shrink(instances)
             self.level()
             self.rest()
             last = self.settled(self.census, lambda now: is_counted_back(now) and is_freed(now))
-            if is_counted_back(last) and is_freed(last) or is_second:
+            # Once there is doubt, a buffer that a shard has dropped meanwhile must not settle it.
+            has_shrunk = number > 1 and last.uncounted_since(before) < -LIMIT * count
+            if is_counted_back(last) and is_freed(last) and not has_shrunk or number == ROUNDS:
                 break
-            note("the heap has grown after the deletions, so there is another round", last.uncounted_since(before) // count)
+            note(f"the heap has {'shrunk' if has_shrunk else 'grown'} after the deletions, so there is another round", last.uncounted_since(before) // count)
             for scenario in scenarios:
                 scenario.grow(self.count, True)
             before, added = last, [(scenario, scenario.kept[-1]) for scenario in scenarios]
