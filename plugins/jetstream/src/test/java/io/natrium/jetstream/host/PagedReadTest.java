@@ -30,6 +30,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.UnaryOperator;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -109,7 +110,13 @@ class PagedReadTest {
     time = await(server.streams.get("S", new Get(2 * RUN + 1, "", "", 0), Record::time));
     publish("T", "t", 1, 4 * RUN);
     world.pass(10 * SECOND);
-    await(server.streams.get("T", new Get(RUN, "", "", 0), Record::time));
+    // A checkpoint can leave a chunk that is too small for paging, and so evicts nothing.
+    long evicting =
+        LongStream.rangeClosed(RUN, 4 * RUN)
+            .filter(server.stream("T").orElseThrow().messages().pages()::isPagedOut)
+            .findFirst()
+            .orElseThrow();
+    await(server.streams.get("T", new Get(evicting, "", "", 0), Record::time));
     for (long sequence : new long[] {1, DELETED, 2 * RUN, 3 * RUN}) {
       assertTrue(messages().pages().isPagedOut(sequence), sequence + " is resident");
     }

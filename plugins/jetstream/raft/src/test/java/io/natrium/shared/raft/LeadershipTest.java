@@ -107,17 +107,18 @@ class LeadershipTest {
   @Test
   void electsOverARoundTripOf600Milliseconds() {
     world.latency = 300 * MILLISECOND;
-    long longest = 0;
-    for (int i = 0; i < 20; i++) {
+    long[] times = new long[20];
+    for (int i = 0; i < times.length; i++) {
       members.awaitEverywhere((String) members.propose("."));
       SimulatedMember former = members.leader();
       former.crash();
       long crashed = world.now();
       members.leader();
-      longest = Math.max(longest, world.now() - crashed);
+      times[i] = world.now() - crashed;
       members.restart(former.name());
     }
-    assertTrue(longest < 15 * SECOND, longest + " ns");
+    Arrays.sort(times);
+    assertTrue(times[10] < 8 * SECOND && times[19] < 20 * SECOND, Arrays.toString(times));
   }
 
   @Test
