@@ -120,7 +120,11 @@ final class Faults {
     if (random.nextBoolean()) {
       world.bytesPerSecond = world.any(List.of(2000, 20_000, 200_000));
       world.note("links carry " + world.bytesPerSecond);
-      later(() -> world.bytesPerSecond = 0);
+      later(
+          () -> {
+            world.bytesPerSecond = 0;
+            calm = Math.max(calm, world.drainedAt());
+          });
     } else {
       SimulatedServer server =
           cluster

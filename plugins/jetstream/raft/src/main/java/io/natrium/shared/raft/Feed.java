@@ -260,7 +260,8 @@ final class Feed {
         append(sent, List.of(), committed, everywhere);
       }
     }
-    if (isDue || link.wantsProbe()) {
+    // A probe to a follower that is gone would hold up the other groups of the link.
+    if (isDue || link.wantsProbe() && host.now() - heardAt < 2 * host.heartbeat()) {
       append(sent, List.of(), committed, everywhere);
     }
     if (isMatched && stored == sent && sent < entries.last().index() && needsSlices()) {

@@ -269,6 +269,11 @@ public class Simulator implements Closeable {
     return PublishResult.DELIVERED;
   }
 
+  /** When all links will have sent their queues. */
+  public long drainedAt() {
+    return freeAt.values().stream().mapToLong(Long::longValue).max().orElse(0);
+  }
+
   /** Returns the ns until a message has left. */
   private long enqueue(String direction, Message message) {
     carried.merge(direction, (long) message.payloadLength(), Long::sum);
