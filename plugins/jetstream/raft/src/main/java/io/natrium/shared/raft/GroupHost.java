@@ -139,6 +139,9 @@ public final class GroupHost {
   private boolean isRestored;
   private volatile long badDiskUntil;
 
+  /** The bytes of the last large message. However large, it must not shut out its own probe. */
+  private volatile int lastLarge;
+
   /**
    * Makes the host of a shard.
    *
@@ -351,12 +354,15 @@ public final class GroupHost {
 
   /** Whether a message of so many bytes may wait for the shard. Thread: any. */
   boolean hasRoomFor(int bytes) {
-    return backlog.used() < (bytes <= SMALL ? 2 : 1) * limits.backlog();
+    return backlog.used() < (bytes <= SMALL ? 2 * limits.backlog() + lastLarge : limits.backlog());
   }
 
   /** Passes a message to a group. Thread: any. */
   void deliver(Group group, String sender, PeerMessage message, Annex annex, int bytes) {
     backlog.add(bytes + OVERHEAD);
+    if (bytes > SMALL) {
+      lastLarge = bytes;
+    }
     owner.execute(
         () -> {
           backlog.add(-bytes - OVERHEAD);
