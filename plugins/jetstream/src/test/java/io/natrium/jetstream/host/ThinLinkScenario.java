@@ -94,7 +94,9 @@ final class ThinLinkScenario implements SimulatedWorld.Node {
     long longestWait = awaitBeside("the burst", () -> acknowledged == published);
     assertEquals(terms, terms(), "a leader has changed");
     assertCrossedOnce(burstMessages, began);
-    assertTrue(isSudden || longestWait < 2 * SECOND, "a quiet publish took " + longestWait + " ns");
+    // A burst begins with a window of 128 KiB and one more message, whatever the link.
+    long mayWait = SECOND + 160_000 * SECOND / bytesPerSecond;
+    assertTrue(isSudden || longestWait < mayWait, "a quiet publish took " + longestWait + " ns");
 
     SimulatedServer leader = cluster.leader().orElseThrow();
     if (!isSudden && !leader.equals(quiet.leader().orElse(null))) {

@@ -45,6 +45,9 @@ final class RaftEngine {
   /** The period of the timer that repeats the library's own requests to append, in its ms. */
   private static final long BACKOFF = 250;
 
+  /** Each election that fails gives the next one its time once more, up to so many times. */
+  private static final int MAX_BACKOFF = 4;
+
   private static final RaftConfig CONFIG =
       RaftConfig.newBuilder()
           .setLeaderHeartbeatPeriodSecs(1)
@@ -76,6 +79,9 @@ final class RaftEngine {
 
   /** Whether the entries that the library writes now are those of another leader. */
   private boolean isFollowing;
+
+  /** The elections that this node has begun since it last knew a leader. */
+  private int candidacies;
 
   /** The last term in which this node has led. */
   private int ledTerm;
@@ -206,6 +212,7 @@ final class RaftEngine {
   private void handle(RaftMessage message) {
     node.handle(message);
     drain();
+    candidacies = node.getTerm().getLeaderEndpoint() == null ? candidacies : 0;
   }
 
   private boolean run(CompletableFuture<?> call) {
@@ -244,6 +251,10 @@ final class RaftEngine {
       } else if (!isHandingOver && millis != BACKOFF && millis < TIMEOUT * SECOND) {
         // Followers whose timers run in step would split their votes.
         long half = millis * host.heartbeat() / SECOND / 2;
+        if (task instanceof LeaderElectionTimeoutTask) { // a long link may need more time
+          candidacies = Math.min(MAX_BACKOFF, candidacies + 1);
+          half *= candidacies;
+        }
         int term = group.log().term();
         host.schedule(
             group,
