@@ -288,7 +288,7 @@ public final class Consumer {
    */
   public void flowed(String on, long number, long sequence, long now) {
     if (subscribers != null
-        && subscribers.answered(on)
+        && subscribers.answered(on, now)
         && config.ackPolicy() == AckPolicy.FLOW_CONTROL
         && sequence > 0
         && sequence <= messages.lastSequence() // else it speaks of a former stream
@@ -309,6 +309,9 @@ public final class Consumer {
     redeliveries.clear();
     upcoming.forget();
     state.startAt(sequence);
+    if (subscribers != null && config.ackPolicy() == AckPolicy.FLOW_CONTROL) {
+      subscribers.restartFlow(); // the copy has dropped what was on its way
+    }
     if (config.deliverPolicy() == DeliverPolicy.LAST_PER_SUBJECT) {
       state.skipUntil(messages.lastSequence());
     }

@@ -333,7 +333,7 @@ public final class Dispatcher {
     }
     sentBytes += bytes;
     redeliveries.delivered(deliveries, now);
-    receivers.delivered(bytes);
+    receivers.delivered(bytes, now);
   }
 
   /** Bytes of heap that it takes beside its configuration. */

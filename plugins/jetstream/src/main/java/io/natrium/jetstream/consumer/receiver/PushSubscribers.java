@@ -15,13 +15,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The subscribers of the deliver subject of a push consumer. With flow control they get only so
- * many bytes before they have to answer; the window begins small and doubles with each answer.
- * Owned by the consumer.
+ * many bytes before they have to answer, as a {@link FlowWindow} decides. Owned by the consumer.
  */
 public final class PushSubscribers implements Receivers {
 
   private static final long NEVER = Long.MAX_VALUE;
-  private static final long LARGEST_WINDOW = 32 << 20;
 
   /** How soon it notices that somebody subscribes: the sooner, the later the last one left. */
   private static final long SHORTEST_LOOK = 10_000_000;
@@ -35,13 +33,11 @@ public final class PushSubscribers implements Receivers {
   /** The pause after which it asks for the acknowledgement of a burst, before a later heartbeat. */
   private static final long BURST_END = 1_000_000_000;
 
-  private static final String DIGITS =
-      "0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz";
-
   private final DeliveryGate outlet;
   private final ConsumerState state;
   private final Supplier<String> answerPrefix;
   private final long largestWindow;
+  private final FlowQuestions questions = new FlowQuestions();
   private ConsumerConfig config;
   private byte[] subject;
 
@@ -53,12 +49,10 @@ public final class PushSubscribers implements Receivers {
   private long heartbeatAt = NEVER;
   private long burstEndsAt = NEVER;
   private long looksAt;
-  private long window;
-  private long unanswered;
-  private long asked;
-  private String question = "";
-  private int questions;
   private int slowdown = 1;
+
+  /** Null without flow control, and until the present subscribers get a message. */
+  private @Nullable FlowWindow window;
 
   /**
    * Begins with the subscribers there are.
@@ -78,8 +72,7 @@ public final class PushSubscribers implements Receivers {
     this.answerPrefix = answerPrefix;
     // MQTT reads through a queue on the heap, which drops what does not fit.
     largestWindow =
-        Math.min(LARGEST_WINDOW, MqttQueues.includes(config) ? heap / 64 : LARGEST_WINDOW);
-    window = Math.min(largestWindow, LARGEST_WINDOW / 16);
+        Math.min(FlowWindow.LARGEST, MqttQueues.includes(config) ? heap / 64 : Long.MAX_VALUE);
     inactiveSince = now;
     configure(config, now);
   }
@@ -102,13 +95,26 @@ public final class PushSubscribers implements Receivers {
     if (interest != active) {
       active = interest;
       inactiveSince = now;
-      unanswered = 0;
-      asked = 0;
-      question = "";
+      restartFlow();
       restartHeartbeat(now);
     }
     looksAt = now + untilNextLook(now);
     return active;
+  }
+
+  /** Forgets what the subscribers have not confirmed, because they begin again. */
+  public void restartFlow() {
+    window = null;
+    questions.closeAll();
+  }
+
+  private FlowWindow window() {
+    if (window == null) {
+      boolean isOfCopy =
+          config.direct() || config.sourcing() || config.ackPolicy() == AckPolicy.FLOW_CONTROL;
+      window = isOfCopy ? new CopyWindow(largestWindow) : new ClientWindow(largestWindow);
+    }
+    return window;
   }
 
   /** Subscribers come and go without a word; asking whether there are any costs next to nothing. */
@@ -137,11 +143,16 @@ public final class PushSubscribers implements Receivers {
 
   @Override
   public boolean isReady() {
-    return active && (!config.flowControl() || unanswered <= window);
+    return active && (window == null || window.isOpen());
   }
 
   @Override
   public Outcome send(Message message, byte[] reply, int replyLength, long pending, long now) {
+    if (config.flowControl()
+        && !questions.isAnyOpen()
+        && window().asksBefore(message.payloadLength())) {
+      ask(now);
+    }
     if (!outlet.deliver(subject, message, reply, replyLength)) {
       checkInterest(now);
       return Outcome.NOT_TAKEN;
@@ -155,44 +166,39 @@ public final class PushSubscribers implements Receivers {
 
   /** Counts a message that was delivered, and asks for an answer if it is time. */
   @Override
-  public void delivered(int bytes) {
+  public void delivered(int bytes, long now) {
     if (config.flowControl()) {
-      unanswered += bytes;
+      FlowWindow flow = window();
+      flow.sent(bytes, now);
       boolean full =
           config.ackPolicy() == AckPolicy.FLOW_CONTROL
               && config.maxAckPending() > 0
               && state.pending().size() >= config.maxAckPending();
-      if (question.isEmpty() && (unanswered > window / 2 || full)) {
-        ask();
+      if (flow.wantsQuestion() || full) {
+        ask(now);
       }
     }
   }
 
-  private void ask() {
-    questions = questions + 1 & Integer.MAX_VALUE;
-    char[] number = new char[4];
-    for (int i = 0, rest = questions; i < number.length; i++, rest /= DIGITS.length()) {
-      number[i] = DIGITS.charAt(rest % DIGITS.length());
-    }
-    question = answerPrefix.get() + new String(number);
-    asked = unanswered;
-    Status.flowControl(outlet, subject, question);
+  private void ask(long now) {
+    window().asked(questions.open(answerPrefix.get()), now);
+    Status.flowControl(outlet, subject, questions.newest());
   }
 
   /**
    * Takes an answer to flow control.
    *
-   * @return false if it is not to the last question
+   * @return false if it is to no open question
    */
-  public boolean answered(String on) {
-    if (question.isEmpty() || !on.equals(question)) {
+  public boolean answered(String on, long now) {
+    long question = questions.close(on);
+    if (question == 0) {
       return false;
     }
-    window = Math.min(largestWindow, window * 2);
-    unanswered = Math.max(0, unanswered - asked);
-    question = "";
-    if (unanswered > window) {
-      ask(); // a large message has filled the new window too, so no delivery will ask
+    FlowWindow flow = window();
+    flow.answered(question, now);
+    if (flow.asksAfterAnswer()) {
+      ask(now);
     }
     return true;
   }
@@ -221,16 +227,17 @@ public final class PushSubscribers implements Receivers {
       checkInterest(now);
     }
     if (active && now >= heartbeatAt) {
-      Status.heartbeat(outlet, subject, state.deliveredNumber(), state.next() - 1, question);
+      Status.heartbeat(
+          outlet, subject, state.deliveredNumber(), state.next() - 1, questions.newest());
       restartHeartbeat(now);
       if (needsAcks() || isQuestionOutdated()) {
-        ask();
+        ask(now);
       }
     }
     if (now >= burstEndsAt) {
       burstEndsAt = NEVER;
       if (active && needsAcks()) {
-        ask();
+        ask(now);
         restartHeartbeat(now); // a heartbeat would report the new request as stalled
       }
     }
@@ -238,13 +245,18 @@ public final class PushSubscribers implements Receivers {
 
   /** After a change of the {@code AckForm}, the answer to an open question may be ignored. */
   private boolean isQuestionOutdated() {
-    return !question.isEmpty() && !question.startsWith(answerPrefix.get());
+    return questions.isAnyOpen() && !questions.newest().startsWith(answerPrefix.get());
   }
 
   private boolean needsAcks() {
     return config.ackPolicy() == AckPolicy.FLOW_CONTROL
         && state.pending().size() > 0
-        && question.isEmpty();
+        && !questions.isAnyOpen();
+  }
+
+  @Override
+  public long memory() {
+    return window == null ? 0 : window.memory();
   }
 
   @Override

@@ -39,7 +39,7 @@ public interface Receivers {
   String waitsFor();
 
   /** A message of so many bytes is delivered and recorded. */
-  default void delivered(int bytes) {}
+  default void delivered(int bytes, long now) {}
 
   /** Bytes of heap for those who wait. */
   default long memory() {
