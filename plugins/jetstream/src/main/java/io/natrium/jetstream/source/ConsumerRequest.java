@@ -38,16 +38,19 @@ record ConsumerRequest(CopyingStream copying, Origin origin, String domain) {
   private static final String PRIVATE = "_";
 
   static final Duration HEARTBEAT = Duration.ofSeconds(1);
-  private static final Duration INACTIVE = Duration.ofSeconds(10);
   private static final Duration NEVER_AGAIN = Duration.ofHours(22);
+
+  /** No stream has this name, and it is no sequence. The origin's audit events show it. */
+  private static final String PROBE = "are you there";
 
   /**
    * Makes the request.
    *
    * @param position last message that was copied
    * @param level what the origin's server is expected to know, 0 for one that knows none of it
+   * @param inactive how long the consumer is to wait for the subscription
    */
-  Message message(SourcePosition position, int level) {
+  Message message(SourcePosition position, int level, Duration inactive) {
     StreamSource source = origin.source();
     StringBuilder headers = new StringBuilder("NATS/1.0\r\n");
     if (level > 0) {
@@ -58,20 +61,50 @@ record ConsumerRequest(CopyingStream copying, Origin origin, String domain) {
     }
     byte[] block = level == 0 ? null : headers.append("\r\n").toString().getBytes(UTF_8);
     if (!source.consumerName().isEmpty()) {
-      String reset = origin.api("CONSUMER.RESET." + source.name() + '.' + source.consumerName());
-      return Message.of(reset, null, block, new byte[0]);
+      return Message.of(reset(), null, block, new byte[0]);
     }
-    ConsumerConfig config = config(position, level >= LEVEL_OF_SOURCING);
+    ConsumerConfig config = config(position, level >= LEVEL_OF_SOURCING, inactive);
     JsonOut json = new JsonOut().beginObject().name("stream_name").value(source.name());
     ConsumerConfigJson.write(config, json.name("config"));
-    String create = "CONSUMER.CREATE." + source.name();
-    if (!config.filterSubject().isEmpty()) {
-      create += '.' + config.name() + '.' + config.filterSubject();
-    }
-    return Message.of(origin.api(create), null, block, json.endObject().bytes());
+    return Message.of(create(config.name()), null, block, json.endObject().bytes());
   }
 
-  private ConsumerConfig config(SourcePosition position, boolean isKnown) {
+  /**
+   * Makes a request that every server refuses. It has the subject of the real one, since no other
+   * need be permitted or exported. With {@code direct}, nats-server has the stream's leader answer,
+   * so the answer takes the way of the deliveries.
+   */
+  Message probe() {
+    JsonOut json = new JsonOut().beginObject();
+    if (!origin.source().consumerName().isEmpty()) {
+      return Message.of(reset(), null, null, json.name("seq").value(PROBE).endObject().bytes());
+    }
+    json.name("stream_name").value(PROBE);
+    json.name("config").beginObject().name("direct").value(true).endObject();
+    String name = origin.consumer(copying.config(), copying.account(), domain);
+    return Message.of(create(name), null, null, json.endObject().bytes());
+  }
+
+  private String reset() {
+    StreamSource source = origin.source();
+    return origin.api("CONSUMER.RESET." + source.name() + '.' + source.consumerName());
+  }
+
+  private String create(String name) {
+    String create = "CONSUMER.CREATE." + origin.source().name();
+    return origin.api(filter().isEmpty() ? create : create + '.' + name + '.' + filter());
+  }
+
+  /** Empty if there is none, or several. */
+  private String filter() {
+    if (origin.source().subjectTransforms().isEmpty()) {
+      return origin.source().filterSubject();
+    }
+    List<String> filters = origin.eachFilter();
+    return filters.size() == 1 ? filters.get(0) : "";
+  }
+
+  private ConsumerConfig config(SourcePosition position, boolean isKnown, Duration inactive) {
     String name = origin.consumer(copying.config(), copying.account(), domain);
     String id = AccountHash.of(UUID.randomUUID().toString());
     String mark = copying.config().name().equals(MQTT_MESSAGES) ? PRIVATE : "";
@@ -86,16 +119,14 @@ record ConsumerRequest(CopyingStream copying, Origin origin, String domain) {
             .flowControl(true)
             .direct(true)
             .sourcing(isKnown)
-            .inactiveThreshold(INACTIVE)
+            .inactiveThreshold(inactive)
             .metadata(metadata());
     start(position, config);
     List<String> filters = origin.eachFilter();
-    if (origin.source().subjectTransforms().isEmpty()) {
-      config.filterSubject(origin.source().filterSubject());
-    } else if (filters.size() == 1) {
-      config.filterSubject(filters.get(0));
-    } else {
+    if (filters.size() > 1) {
       config.filterSubjects(filters);
+    } else {
+      config.filterSubject(filter());
     }
     return config.build();
   }

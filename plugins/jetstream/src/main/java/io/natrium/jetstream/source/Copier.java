@@ -3,7 +3,6 @@ package io.natrium.jetstream.source;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.natrium.jetstream.config.ApiError;
-import io.natrium.jetstream.config.ErrorCode;
 import io.natrium.jetstream.ingest.Outbox;
 import io.natrium.jetstream.stream.CopyingStream;
 import io.natrium.jetstream.stream.CopyingStream.Copied;
@@ -25,6 +24,8 @@ final class Copier {
     FINE,
     /** The message has to come again once what is in flight is in effect. */
     WAIT,
+    /** It waits for an answer to flow control that is on its way, or lost. */
+    STALLED,
     /** Something was lost on the way, and has to be delivered again. */
     MISSED,
     /** Nothing is taken; {@link #refusal} says why. */
@@ -96,6 +97,11 @@ final class Copier {
 
   long lag() {
     return lag;
+  }
+
+  /** Whether the present consumer has delivered a message. */
+  boolean hasDelivered() {
+    return delivered > 0;
   }
 
   /** Takes the number of messages that the origin has yet to deliver. */
@@ -254,8 +260,7 @@ final class Copier {
     }
     String stalled = HeaderBlock.value(block, "Nats-Consumer-Stalled");
     if (stalled != null && !answers.stalls(stalled, delivered, reached)) {
-      refusal = ErrorCode.SOURCE_CONSUMER_STALLED.with();
-      return Outcome.REFUSED;
+      return Outcome.STALLED;
     }
     return Outcome.FINE;
   }

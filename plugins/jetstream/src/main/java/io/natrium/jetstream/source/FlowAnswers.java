@@ -14,15 +14,13 @@ import java.util.Deque;
  */
 final class FlowAnswers {
 
-  /** How often an origin may say that it waits for the same answer. */
-  private static final int PATIENCE = 3;
+  /** More than an origin of any release leaves open. */
+  private static final int MAX_QUESTIONS = 1024;
 
   private record Question(String reply, long copy, long number, long sequence) {}
 
   private final CopyingStream copying;
   private final Deque<Question> questions = new ArrayDeque<>();
-  private String stalled = "";
-  private int complaints;
 
   FlowAnswers(CopyingStream copying) {
     this.copying = copying;
@@ -35,22 +33,23 @@ final class FlowAnswers {
    * @param sequence of that message in the origin
    */
   void asked(String reply, long number, long sequence) {
+    if (questions.size() == MAX_QUESTIONS) {
+      questions.removeLast(); // the answer to a later one confirms it
+    }
     questions.add(new Question(reply, copying.next() - 1, number, sequence));
   }
 
   /**
    * The origin says that it still waits for an answer.
    *
-   * @return false if it has said so too often: then the answers do not reach it
+   * @return false if the answer is not held up here, but on its way or lost; it is sent again
    */
   boolean stalls(String reply, long number, long sequence) {
     if (questions.stream().anyMatch(question -> question.reply().equals(reply))) {
       return true;
     }
-    complaints = reply.equals(stalled) ? complaints + 1 : 1;
-    stalled = reply;
     asked(reply, number, sequence);
-    return complaints < PATIENCE;
+    return false;
   }
 
   /** Sends the answers that wait for nothing any more; false if others wait. */
@@ -71,7 +70,5 @@ final class FlowAnswers {
   /** Forgets all, because there is another consumer. */
   void clear() {
     questions.clear();
-    stalled = "";
-    complaints = 0;
   }
 }

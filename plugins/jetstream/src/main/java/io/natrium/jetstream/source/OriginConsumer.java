@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.natrium.jetstream.config.ApiError;
 import io.natrium.jetstream.config.ErrorCode;
 import io.natrium.jetstream.config.JsonFields;
-import io.natrium.jetstream.ingest.Outbox;
 import io.natrium.jetstream.ingest.Receiver;
 import io.natrium.jetstream.ingest.Stall;
 import io.natrium.jetstream.messages.SourceInfo;
@@ -17,29 +16,23 @@ import io.natrium.spi.json.JsonException;
 import io.natrium.spi.json.JsonObject;
 import io.natrium.spi.session.HeaderBlock;
 import io.natrium.spi.session.Message;
-import io.natrium.spi.session.NoRespondersException;
 import io.natrium.spi.session.Subscription;
 import io.natrium.spi.subject.Subjects;
-import io.natrium.spi.wire.Quoted;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The consumer that an origin has for a stream that copies it: asks for it, and for another one
- * when it fails or something is missing. Owner: the shard's thread.
+ * when something is missing or an {@link OriginWatch} finds it lost. Owner: the shard's thread.
  */
 final class OriginConsumer {
 
-  private static final Logger LOG = LoggerFactory.getLogger(OriginConsumer.class);
-  private static final Duration LONGEST_ANSWER = Duration.ofSeconds(5);
+  private static final Duration LONGEST_DELETION = Duration.ofSeconds(5);
 
-  /** An origin that says nothing for so long is asked again; it says something every second. */
+  /** A consumer is replaced after so long at the earliest; it says something every second. */
   private static final long SILENCE = TimeUnit.SECONDS.toNanos(5);
 
   /** With a slower heartbeat, so many must be missed, in no less than {@link #SLOW_SILENCE}. */
@@ -47,6 +40,12 @@ final class OriginConsumer {
 
   private static final long SLOW_SILENCE = TimeUnit.SECONDS.toNanos(10);
   private static final long MAX_HEARTBEAT = TimeUnit.MINUTES.toNanos(1);
+
+  /** {@link #patience} doubles so often at most. */
+  private static final int MAX_DOUBLINGS = 4;
+
+  private static final long MIN_INACTIVE = TimeUnit.SECONDS.toNanos(10);
+  private static final long MAX_INACTIVE = TimeUnit.MINUTES.toNanos(30);
 
   private static final long SOON = TimeUnit.MILLISECONDS.toNanos(100);
   private static final long LATEST = TimeUnit.SECONDS.toNanos(5);
@@ -59,14 +58,28 @@ final class OriginConsumer {
 
   private static final int MAX_CLEANUPS = 5;
 
-  /** By then both kinds of reply subject have been tried. */
-  private static final int SILENCES_BEFORE_WARNING = 2;
+  /** So many consumers in a row that say nothing at all are no coincidence. */
+  private static final int MUTE_BEFORE_WARNING = 2;
+
+  private enum State {
+    /** It asks when that is due. */
+    RESTING,
+    ASKING,
+    /** It has subscribed, and nothing has come yet. */
+    SUBSCRIBED,
+    COPYING,
+    /** The consumer's last word was that it lacks an answer to flow control. */
+    STALLED
+  }
 
   private final Shard shard;
   private final CopyingStream copying;
   private final Origin origin;
   private final ConsumerRequest request;
   private final OriginRequests requests;
+  private final OriginProbes probes;
+  private final OriginWatch watch;
+  private final CopyLog log;
   private final Copier copier;
   private final Runnable wake;
   private final String domain;
@@ -88,19 +101,29 @@ final class OriginConsumer {
   /** The copy that has to be stored before a consumer with another name may start behind it. */
   private long barrier;
 
+  private State state = State.RESTING;
+  private OriginRequests.Exchange exchange;
   private Subscription subscription;
   private long heard;
-  private long stallTime = SILENCE;
   private long due;
   private int level = ConsumerRequest.LEVEL;
+  private long askedAt;
 
-  /** Counts requests, so that late answers and deliveries are known. */
+  /** How long the next consumer is to wait for the subscription, which a full link delays. */
+  private long inactive = MIN_INACTIVE;
+
+  /** Counts requests, so that late deliveries are known. */
   private int asked;
 
   private int failures;
-  private int silences;
+
+  /** Consumers in a row that were lost before they said anything. */
+  private int mute;
+
+  /** Consumers that were lost before their first message, since the copy last caught up. */
+  private int fruitless;
+
   private ApiError error;
-  private boolean isClosed;
 
   /**
    * Begins to copy at the next {@link #run}.
@@ -113,7 +136,10 @@ final class OriginConsumer {
     this.origin = origin;
     this.wake = wake;
     request = new ConsumerRequest(copying, origin, domain);
-    requests = new OriginRequests(shard, LONGEST_ANSWER);
+    requests = new OriginRequests(shard, () -> shard.outbox(copying.account()).client());
+    probes = new OriginProbes(requests, request, this::probeAnswered);
+    watch = new OriginWatch(probes);
+    log = new CopyLog(copying, origin);
     this.domain = domain;
     copier = new Copier(copying, origin);
     wantedName = "";
@@ -165,8 +191,7 @@ final class OriginConsumer {
   private CompletionStage<Boolean> delete(String consumer) {
     String subject = origin.api("CONSUMER.DELETE." + origin.source().name() + '.' + consumer);
     return requests
-        .send(
-            shard.outbox(copying.account()).client(), Message.of(subject, null, null, new byte[0]))
+        .send(Message.of(subject, null, null, new byte[0]), LONGEST_DELETION)
         .thenApply(
             answer ->
                 JsonObject.read(new String(answer.payload(), UTF_8))
@@ -179,7 +204,7 @@ final class OriginConsumer {
 
   /** Asks for its consumer only after the deletion of one that may have the same name. */
   void startAfter(CompletionStage<?> deletion) {
-    due = shard.now() + 2 * LONGEST_ANSWER.toNanos();
+    due = shard.now() + 2 * LONGEST_DELETION.toNanos();
     deletion.thenRunAsync(() -> askAt(shard.now()), shard);
   }
 
@@ -206,52 +231,85 @@ final class OriginConsumer {
 
   /** Does what is due. */
   void run(long now) {
-    if (subscription != null && heard + stallTime > now) {
-      due = heard + stallTime;
-    } else if (!copying.hasApplied(barrier)) {
-      due = now + SOON;
-    } else {
-      if (subscription != null) {
-        warnOfSilence("nothing arrives on " + Quoted.of(subscription.subject()));
+    if (state == State.RESTING) {
+      if (copying.hasApplied(barrier)) {
+        ask(now);
+      } else {
+        due = now + SOON;
       }
-      ask(now);
+      return;
+    }
+    switch (watch.check(now)) {
+      case PENDING -> keepWaiting(now);
+      case UNLINKED -> unlinked(now);
+      case LOST -> lost(now);
     }
   }
 
-  /** A leaf node drops what its user may not send or receive, and neither side logs that. */
-  private void warnOfSilence(String what) {
-    if (++silences == SILENCES_BEFORE_WARNING) {
-      LOG.warn(
-          "Stream {} cannot copy {}: {}; over a leaf node, check that its user is allowed that subject",
-          copying.config().name(),
-          escaped(origin.source().name()),
-          escaped(what));
+  private void keepWaiting(long now) {
+    due = watch.due();
+    if (probes.excuse().isPresent()) {
+      error = probes.excuse().get();
+    } else if (watch.isOverdue(now) || (state == State.ASKING && now - askedAt >= SILENCE)) {
+      error = origin.failed("no answer in time");
     }
+    if (watch.isOverdue(now)) {
+      if (requests.wasAnswered()) {
+        log.silence(error);
+      } else {
+        log.noAnswer();
+      }
+    }
+  }
+
+  private void probeAnswered() {
+    watch.answered(shard.now());
+    askAt(watch.due());
+  }
+
+  private void unlinked(long now) {
+    fruitless = 0;
+    fail(origin.failed("nobody answers on " + origin.api("CONSUMER.CREATE")), now);
+    askAt(Math.min(due, now + WHILE_UNLINKED));
+  }
+
+  private void lost(long now) {
+    if (state == State.ASKING) {
+      fail(origin.failed("no answer in time"), now);
+    } else if (state == State.STALLED) {
+      log.noFlowControl();
+      error = ErrorCode.SOURCE_CONSUMER_STALLED.with();
+    } else if (!copier.hasDelivered() && copier.lag() > 0) {
+      fruitless++;
+    }
+    if (state == State.SUBSCRIBED) {
+      inactive = Math.min(MAX_INACTIVE, Math.max(MIN_INACTIVE, 2 * (now - askedAt)));
+      if (++mute >= MUTE_BEFORE_WARNING) {
+        log.noDeliveries(subscription.subject());
+      }
+    }
+    disconnect();
+    askAt(now);
   }
 
   private void ask(long now) {
-    disconnect();
-    Outbox outbox = shard.outbox(copying.account());
-
-    due = now + 2 * LONGEST_ANSWER.toNanos(); // in case the answer cannot be handled
-    int number = ++asked;
-    requests
-        .send(outbox.client(), request.message(copier.begin(), level))
-        .whenComplete(
-            (answer, failure) ->
-                shard.execute(
-                    () -> {
-                      if (number == asked && !isClosed) {
-                        answered(answer, failure, shard.now());
-                      }
-                    }));
+    state = State.ASKING;
+    askedAt = now;
+    watch.begin(SILENCE, SILENCE, now);
+    due = watch.due();
+    exchange = requests.open(answer -> answered(answer, shard.now()));
+    Duration threshold = Duration.ofSeconds(TimeUnit.NANOSECONDS.toSeconds(inactive));
+    if (!exchange.send(request.message(copier.begin(), level, threshold))) {
+      unlinked(now);
+    }
   }
 
-  private void answered(Message answer, Throwable failure, long now) {
-    if (failure != null) {
-      unreachable(failure, now);
-      return;
+  private void answered(Message answer, long now) {
+    if (watch.isOverdue(now)) {
+      log.slowLink(now - askedAt);
     }
+    disconnect();
+    askAt(now + LATEST); // in case the answer cannot be handled
     try {
       String body = new String(answer.payload(), UTF_8);
       JsonFields fields = new JsonFields(JsonObject.read(body));
@@ -266,24 +324,11 @@ final class OriginConsumer {
     }
   }
 
-  private void unreachable(Throwable failure, long now) {
-    Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
-    if (cause instanceof NoRespondersException) {
-      fail(origin.failed("nobody answers on " + origin.api("CONSUMER.CREATE")), now);
-      askAt(Math.min(due, now + WHILE_UNLINKED));
-    } else {
-      warnOfSilence("no answer comes on " + OriginRequests.REPLY_PREFIX + '>');
-      fail(origin.failed("no answer in time"), now);
-    }
-  }
-
   private void rejected(JsonFields rejection, long now) {
     int code = rejection.integer("err_code");
+    inactive = MIN_INACTIVE; // the origin may have a limit for it
     if (code == ErrorCode.CONSUMER_STREAM_IDENTITY_MISMATCH.number()) {
-      LOG.warn(
-          "{}, which stream {} copies, was created anew",
-          escaped(origin.source().name()),
-          copying.config().name());
+      log.createdAnew();
       copier.createdAnew();
       askAt(now);
     } else if (level > 0
@@ -309,6 +354,12 @@ final class OriginConsumer {
       return;
     }
     isDurable = !isOfUser() && !config.text("durable_name").isEmpty();
+    long took = now - askedAt;
+    if (took >= inactive && inactive < MAX_INACTIVE && !isDurable && !isOfUser()) {
+      inactive = Math.min(MAX_INACTIVE, 4 * took);
+      askAt(now); // the consumer has expired while its answer was on the way
+      return;
+    }
     if (isMisnamed()) { // the configuration has changed since the request
       askAt(now + SOON);
       return;
@@ -319,17 +370,27 @@ final class OriginConsumer {
     copier.behind(consumer.number("num_pending"));
     error = null;
     heard = now;
-    stallTime = stallTime(config.number("idle_heartbeat"));
-    askAt(now + stallTime);
+    long limit = silenceLimit(config.number("idle_heartbeat"));
+    watch.begin(limit, patience(limit), now);
+    askAt(watch.due());
     int number = asked;
     subscription =
         shard
             .outbox(copying.account())
             .client()
             .subscribe(to, null, shard.sink(copying.number(), new Deliveries(number)));
+    state = State.SUBSCRIBED;
   }
 
-  private static long stallTime(long heartbeat) {
+  /**
+   * Between clusters, the answer to a probe may take another connection than the deliveries, and
+   * overtake a large message. So each consumer that brings nothing leaves the next one more time.
+   */
+  private long patience(long limit) {
+    return Math.max(limit, SILENCE << Math.min(fruitless, MAX_DOUBLINGS));
+  }
+
+  private static long silenceLimit(long heartbeat) {
     return heartbeat <= ConsumerRequest.HEARTBEAT.toNanos()
         ? SILENCE
         : Math.max(SLOW_SILENCE, MISSED_HEARTBEATS * Math.min(heartbeat, MAX_HEARTBEAT));
@@ -382,10 +443,10 @@ final class OriginConsumer {
 
   /** False if the message has to come again. */
   private boolean take(Message message, long now) {
-    heard = now;
-    silences = 0;
-    switch (copier.take(message, now)) {
-      case FINE -> {
+    Copier.Outcome outcome = copier.take(message, now);
+    hear(outcome == Copier.Outcome.STALLED, outcome != Copier.Outcome.MISSED, now);
+    switch (outcome) {
+      case FINE, STALLED -> {
         failures = 0;
         if (message.payloadLength() == 0) {
           wake.run(); // it may have to be answered
@@ -403,6 +464,26 @@ final class OriginConsumer {
     return true;
   }
 
+  /** A consumer that only repeats that it is stalled makes no progress, so the watch goes on. */
+  private void hear(boolean isStalled, boolean isInOrder, long now) {
+    if (isStalled) {
+      state = State.STALLED;
+    } else {
+      if (isInOrder && watch.isOverdue(now)) {
+        log.slowLink(now - heard);
+      }
+      state = State.COPYING;
+      watch.heard(now);
+      error = null;
+    }
+    heard = now;
+    mute = 0;
+    if (copier.lag() == 0) {
+      fruitless = 0;
+      inactive = MIN_INACTIVE;
+    }
+  }
+
   /** Nothing of what was copied and not applied is stored. */
   void rejected() {
     barrier = 0;
@@ -411,19 +492,9 @@ final class OriginConsumer {
     askAt(shard.now() + SOON);
   }
 
-  /** Tenants and other servers write these texts, and an embedder's log may not escape them. */
-  private static String escaped(String text) {
-    byte[] bytes = text.getBytes(UTF_8);
-    return Quoted.escaped(bytes, 0, bytes.length);
-  }
-
   private void fail(ApiError why, long now) {
     if (++failures == TOLD) {
-      LOG.warn(
-          "Stream {} cannot copy {}: {}",
-          copying.config().name(),
-          escaped(origin.source().name()),
-          escaped(why.description()));
+      log.failed(why);
     }
     error = why;
     disconnect();
@@ -437,6 +508,12 @@ final class OriginConsumer {
 
   private void disconnect() {
     asked++;
+    state = State.RESTING;
+    watch.stop();
+    if (exchange != null) {
+      exchange.close();
+      exchange = null;
+    }
     if (subscription != null) {
       shard.outbox(copying.account()).client().unsubscribe(subscription);
       subscription = null;
@@ -450,7 +527,6 @@ final class OriginConsumer {
 
   /** Ends, and leaves the consumer to whoever goes on with the source. */
   void close() {
-    isClosed = true;
     disconnect();
   }
 
