@@ -10,6 +10,7 @@ import io.natrium.jetstream.consumer.protocol.AddedHeader;
 import io.natrium.jetstream.consumer.protocol.ConsumerAddress;
 import io.natrium.jetstream.consumer.protocol.DomainMark;
 import io.natrium.jetstream.consumer.protocol.Status;
+import io.natrium.jetstream.consumer.receiver.CopyAnswers;
 import io.natrium.jetstream.consumer.receiver.HeldSends;
 import io.natrium.jetstream.consumer.running.ConsumerHost;
 import io.natrium.jetstream.consumer.running.ConsumerLog;
@@ -125,7 +126,8 @@ public final class HostedConsumers implements ShardConsumers {
             record,
             added,
             stream.heap(),
-            shard.clock());
+            shard.clock(),
+            new CopyAnswers());
     long number = stream.number();
     ConsumerHost host = new ConsumerHost(config, number, context, schedule, log);
     StreamConsumers consumers = new StreamConsumers(host, index, retention, () -> serve(number));

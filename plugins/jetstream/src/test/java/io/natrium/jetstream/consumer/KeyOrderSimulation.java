@@ -21,6 +21,7 @@ import io.natrium.jetstream.consumer.protocol.ConsumerAddress;
 import io.natrium.jetstream.consumer.protocol.DomainMark;
 import io.natrium.jetstream.consumer.protocol.Inboxes;
 import io.natrium.jetstream.consumer.protocol.Outlet;
+import io.natrium.jetstream.consumer.receiver.CopyAnswers;
 import io.natrium.jetstream.consumer.running.ConsumerHost;
 import io.natrium.jetstream.consumer.running.ConsumerLog;
 import io.natrium.jetstream.consumer.running.ConsumerSchedule;
@@ -153,7 +154,8 @@ final class KeyOrderSimulation implements Outlet, ConsumerEvents {
             new Record(),
             new AddedHeader(new ScratchBuffer()),
             new HeapBudget(MemoryBudget.of(64 << 20)),
-            clock);
+            clock,
+            new CopyAnswers());
     StreamConfig config =
         StreamConfig.builder().name("S").subjects(List.of(">")).retention(retention).build();
     consumers =

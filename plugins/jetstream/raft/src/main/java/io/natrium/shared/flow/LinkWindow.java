@@ -82,6 +82,9 @@ public final class LinkWindow {
   private long probed;
   private long lastMessage;
 
+  /** With one large message at a time, the link would stand idle for a round trip after each. */
+  private boolean sendsPairs;
+
   /** The bytes that were confirmed or sent before a pause, and since when the link has others. */
   private long delivered;
 
@@ -117,7 +120,8 @@ public final class LinkWindow {
 
   /** Whether one more message may be sent, however large it is. */
   public boolean isOpen() {
-    return inFlight() < limit();
+    return inFlight() < limit()
+        || sendsPairs && phase == Phase.FILLING && inFlight() <= lastMessage;
   }
 
   private long limit() {
@@ -137,6 +141,7 @@ public final class LinkWindow {
       resize(0, initial, now); // the link may have changed
       enter(isStale(baseAt, now) ? Phase.STARTING : phase, now);
       delivered = sent;
+      sendsPairs = false;
     }
     deliveredAt = delivered == sent ? now : deliveredAt;
     sent += bytes;
@@ -222,16 +227,14 @@ public final class LinkWindow {
     }
     best = Math.max(best, carried);
     hadRoom |= rtt <= targetRtt() * 3 / 4;
-    // With one large message at a time, the link would stand idle for a round trip after each.
-    long twoMessages = rtt < NEGLIGIBLE_TRIP * baseRtt ? lastMessage + 1 : 0;
+    sendsPairs = rtt < NEGLIGIBLE_TRIP * baseRtt;
     if (carried >= size) {
-      resize(carried, twoMessages, now);
+      resize(carried, 0, now);
     } else if (now - sizedAt > PERIOD + targetRtt()) {
-      long atLeast = hadRoom ? Math.max(twoMessages, Math.min(size, initial)) : twoMessages;
-      if (!hadRoom && phase == Phase.FILLING && Math.max(best, atLeast) < size / 2) {
+      if (!hadRoom && phase == Phase.FILLING && best < size / 2) {
         drain(now); // the link has become either thinner or longer
       }
-      resize(best, atLeast, now);
+      resize(best, hadRoom ? Math.min(size, initial) : 0, now);
     }
   }
 

@@ -354,7 +354,9 @@ public final class GroupHost {
 
   /** Whether a message of so many bytes may wait for the shard. Thread: any. */
   boolean hasRoomFor(int bytes) {
-    return backlog.used() < (bytes <= SMALL ? 2 * limits.backlog() + lastLarge : limits.backlog());
+    return bytes <= SMALL
+        ? backlog.used() - lastLarge < 2 * limits.backlog()
+        : backlog.used() < limits.backlog();
   }
 
   /** Passes a message to a group. Thread: any. */

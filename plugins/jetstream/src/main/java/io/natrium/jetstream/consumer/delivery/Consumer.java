@@ -103,6 +103,7 @@ public final class Consumer {
                         + name
                         + '.'
                         + DomainMark.beforeQuestion(context.mark().getAsInt()),
+                context.copyAnswers(),
                 context.heap().total(),
                 now);
     receivers = requireNonNull(pull ? requests : subscribers);

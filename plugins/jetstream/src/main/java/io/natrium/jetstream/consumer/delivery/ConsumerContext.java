@@ -3,6 +3,7 @@ package io.natrium.jetstream.consumer.delivery;
 import io.natrium.jetstream.consumer.info.ConsumerEvents;
 import io.natrium.jetstream.consumer.protocol.AddedHeader;
 import io.natrium.jetstream.consumer.protocol.Outlet;
+import io.natrium.jetstream.consumer.receiver.CopyAnswers;
 import io.natrium.jetstream.ingest.HeapBudget;
 import io.natrium.jetstream.messages.StoredMessages;
 import io.natrium.jetstream.time.ShardTime;
@@ -29,6 +30,7 @@ import java.util.function.Supplier;
  * @param added makes messages with one header more during a run
  * @param heap counts what the consumers take
  * @param clock converts between times and dates
+ * @param copyAnswers whether mirrors and sources answer flow control
  */
 public record ConsumerContext(
     String stream,
@@ -44,4 +46,5 @@ public record ConsumerContext(
     Record record,
     AddedHeader added,
     HeapBudget heap,
-    ShardTime clock) {}
+    ShardTime clock,
+    CopyAnswers copyAnswers) {}

@@ -9,8 +9,6 @@ import java.util.concurrent.TimeUnit;
  */
 final class CopyWindow implements FlowWindow {
 
-  private static final long FIRST = 32 << 10;
-
   /**
    * A short link gets a fraction of it. An answer also waits for the copy's disk and processor, and
    * with less room their pauses would shrink the window. A long link gets one more round trip.
@@ -18,9 +16,19 @@ final class CopyWindow implements FlowWindow {
   private static final long LONGEST_QUEUE = TimeUnit.MILLISECONDS.toNanos(1600);
 
   private final LinkWindow link;
+  private final CopyAnswers answers;
+  private boolean wasAnswered;
 
-  CopyWindow(long largest) {
-    link = new LinkWindow(LinkWindow.STEP, FIRST, largest, LONGEST_QUEUE);
+  CopyWindow(long largest, CopyAnswers answers) {
+    this.answers = answers;
+    link = new LinkWindow(LinkWindow.STEP, answers.firstWindow(), largest, LONGEST_QUEUE);
+  }
+
+  /** The copy has left with open questions. */
+  void abandoned() {
+    if (!wasAnswered) {
+      answers.missed();
+    }
   }
 
   @Override
@@ -57,6 +65,10 @@ final class CopyWindow implements FlowWindow {
   @Override
   public void answered(long question, long now) {
     link.answered(question, now);
+    if (!wasAnswered) {
+      wasAnswered = true;
+      answers.came();
+    }
   }
 
   @Override

@@ -36,6 +36,7 @@ public final class PushSubscribers implements Receivers {
   private final DeliveryGate outlet;
   private final ConsumerState state;
   private final Supplier<String> answerPrefix;
+  private final CopyAnswers copyAnswers;
   private final long largestWindow;
   private final FlowQuestions questions = new FlowQuestions();
   private ConsumerConfig config;
@@ -65,11 +66,13 @@ public final class PushSubscribers implements Receivers {
       DeliveryGate outlet,
       ConsumerState state,
       Supplier<String> answerPrefix,
+      CopyAnswers copyAnswers,
       long heap,
       long now) {
     this.outlet = outlet;
     this.state = state;
     this.answerPrefix = answerPrefix;
+    this.copyAnswers = copyAnswers;
     // MQTT reads through a queue on the heap, which drops what does not fit.
     largestWindow =
         Math.min(FlowWindow.LARGEST, MqttQueues.includes(config) ? heap / 64 : Long.MAX_VALUE);
@@ -95,6 +98,9 @@ public final class PushSubscribers implements Receivers {
     if (interest != active) {
       active = interest;
       inactiveSince = now;
+      if (window instanceof CopyWindow ofCopy && questions.isAnyOpen()) {
+        ofCopy.abandoned();
+      }
       restartFlow();
       restartHeartbeat(now);
     }
@@ -112,7 +118,8 @@ public final class PushSubscribers implements Receivers {
     if (window == null) {
       boolean isOfCopy =
           config.direct() || config.sourcing() || config.ackPolicy() == AckPolicy.FLOW_CONTROL;
-      window = isOfCopy ? new CopyWindow(largestWindow) : new ClientWindow(largestWindow);
+      window =
+          isOfCopy ? new CopyWindow(largestWindow, copyAnswers) : new ClientWindow(largestWindow);
     }
     return window;
   }

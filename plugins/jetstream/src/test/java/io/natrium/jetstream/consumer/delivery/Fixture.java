@@ -10,6 +10,7 @@ import io.natrium.jetstream.consumer.protocol.Acknowledgement;
 import io.natrium.jetstream.consumer.protocol.AddedHeader;
 import io.natrium.jetstream.consumer.protocol.DomainMark;
 import io.natrium.jetstream.consumer.protocol.Inboxes;
+import io.natrium.jetstream.consumer.receiver.CopyAnswers;
 import io.natrium.jetstream.consumer.state.ConsumerState;
 import io.natrium.jetstream.consumer.state.Start;
 import io.natrium.jetstream.consumer.state.StartSearches;
@@ -86,7 +87,8 @@ public final class Fixture implements ConsumerEvents {
         new Record(),
         new AddedHeader(new ScratchBuffer()),
         heap,
-        clock);
+        clock,
+        new CopyAnswers());
   }
 
   /** Stores messages with these payloads. */

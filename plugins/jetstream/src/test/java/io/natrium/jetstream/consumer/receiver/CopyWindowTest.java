@@ -83,6 +83,33 @@ class CopyWindowTest {
     return new Transfer(free, longestQueue, lastQueue);
   }
 
+  private int deliveredToNextCopy() {
+    it.inboxes.close("to");
+    it.consumer.subscribers().checkInterest(it.now);
+    it.inboxes.open("to");
+    it.consumer.subscribers().checkInterest(it.now);
+    it.run();
+    return it.inboxes.take("to").stream().mapToInt(got -> got.payload().length()).sum();
+  }
+
+  @Test
+  void copyThatCannotAnswerGetsTwoMegabytesFromEachFurtherConsumer() {
+    subscribe(AckPolicy.NONE);
+    store(2000, 3900);
+    assertFalse(questions().isEmpty());
+    assertTrue(deliveredToNextCopy() > 2_000_000);
+    assertTrue(deliveredToNextCopy() > 2_000_000);
+  }
+
+  @Test
+  void copyThatHasAnsweredBeginsSmallAgain() {
+    subscribe(AckPolicy.NONE);
+    store(2000, 3900);
+    it.consumer.flowed(questions().get(0), 0, 0, it.now);
+    questions();
+    assertTrue(deliveredToNextCopy() < 40_000);
+  }
+
   @Test
   void fillsAThinLinkAndKeepsItsQueueShort() {
     subscribe(AckPolicy.NONE);
