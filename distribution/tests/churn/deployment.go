@@ -32,7 +32,7 @@ type deployment struct {
 	idleClients []*nats.Conn
 	authority   authority // only with -logins
 	leaf        *server   // only in a supercluster and with -large
-	wan         rig.Relay
+	wan         *rig.Relay
 	// settings replaces the configuration of a server, apart from its cluster block. Only with -workload.
 	settings func(*server) string
 	// declared has the jetstream blocks of the accounts that declare a stream. The serverLock guards it.
@@ -55,7 +55,7 @@ func newDeployment(executable string) (*deployment, error) {
 	if _, err := os.Stat(filepath.Join(home, "bin", "natrium")); err != nil {
 		return nil, fmt.Errorf("%s is not part of a Natrium installation: %w", executable, err)
 	}
-	d := &deployment{}
+	d := &deployment{wan: rig.MachineNetwork().Gateway()}
 	if d.directory, err = os.MkdirTemp("", "churn-"); err != nil {
 		return nil, err
 	}

@@ -6,6 +6,8 @@ import (
 	"net"
 	"sync/atomic"
 	"time"
+
+	"natrium.io/tests/rig"
 )
 
 // network relays the routes. A cut direction holds its bytes back, as TCP does in a partition.
@@ -23,7 +25,7 @@ func newNetwork(d *deployment) *network {
 			if to != from {
 				listener := must(net.Listen("tcp", "127.0.0.1:0"))
 				n.listeners, s.relayedRoutes = append(n.listeners, listener), append(s.relayedRoutes, listener.Addr().String())
-				go n.relay(listener, target.route, from, to)
+				go n.relay(listener, rig.MachineNetwork().Route(s.route, target.route), from, to)
 			}
 		}
 	}

@@ -89,7 +89,7 @@ func (s *server) config() []byte {
 		text = append(text, "include queues.conf\n"...)
 	}
 	if s.relayedRoutes != nil {
-		text = append(text, rig.ClusterBlock(s.cluster, s.route, s.relayedRoutes, "advertise: "+s.deadEnd)...)
+		text = append(text, rig.RelayedClusterBlock(s.cluster, s.route, s.relayedRoutes, s.deadEnd)...)
 	} else if isCluster() {
 		routes := d.addresses(s.cluster, func(s *server) string { return s.route })
 		text = append(text, rig.ClusterBlock(s.cluster, s.route, routes)...)
@@ -98,7 +98,7 @@ func (s *server) config() []byte {
 		text = append(text, s.linkConfig()...)
 	}
 	if hasLargeMessages() {
-		text = fmt.Appendf(text, "leafnodes { listen: %s }\n", s.leafnodes)
+		text = fmt.Appendf(text, "leafnodes { %s }\n", rig.MachineNetwork().HubKeys(s.leafnodes))
 	}
 	return text
 }

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/nats-io/nats.go"
+	"natrium.io/tests/rig"
 )
 
 // East has the streams and the majority of the meta group. West has the leaf node.
@@ -19,7 +20,7 @@ include accounts.conf
 include remotes.conf
 `
 
-const linkConfig = `leafnodes { listen: %s }
+const linkConfig = `leafnodes { %s }
 gateway { name: %s, listen: %s, advertise: %q, gateways: [{name: %s, urls: [nats://%s]}] }
 `
 
@@ -55,7 +56,11 @@ func (d *deployment) joinClusters() error {
 		if err := d.ports.Assign(&s.gateway, &s.relay, &s.leafnodes); err != nil {
 			return err
 		}
-		if err := d.wan.Forward(s.relay, s.gateway); err != nil {
+		forward := d.wan.Forward
+		if s.cluster == east {
+			forward = d.wan.ForwardBack
+		}
+		if err := forward(s.relay, s.gateway); err != nil {
 			return err
 		}
 	}
@@ -95,7 +100,7 @@ func (d *deployment) addresses(cluster string, addressOf func(*server) string) (
 func (s *server) linkConfig() string {
 	other := map[string]string{east: west, west: east}[s.cluster]
 	relays := s.deployment.addresses(other, func(s *server) string { return s.relay })
-	return fmt.Sprintf(linkConfig, s.leafnodes, s.cluster, s.gateway, s.relay, other, strings.Join(relays, ", nats://"))
+	return fmt.Sprintf(linkConfig, rig.MachineNetwork().HubKeys(s.leafnodes), s.cluster, s.gateway, s.relay, other, strings.Join(relays, ", nats://"))
 }
 
 // writeRemotes connects the leaf node, if there is one, in an account.
@@ -103,7 +108,9 @@ func (d *deployment) writeRemotes(account string) error {
 	if d.leaf == nil {
 		return nil
 	}
-	urls := d.addresses(clusterOf(len(d.servers)-1), func(s *server) string { return fmt.Sprintf(`"nats://%s:%[1]s@%s"`, account, s.leafnodes) })
+	urls := d.addresses(clusterOf(len(d.servers)-1), func(s *server) string {
+		return fmt.Sprintf(`"nats://%s:%[1]s@%s"`, account, rig.MachineNetwork().Hub(s.leafnodes))
+	})
 	content := fmt.Appendf(nil, "leafnodes { remotes: [{account: %s, urls: [%s]}] }\n", account, strings.Join(urls, ", "))
 	if hasLargeMessages() {
 		content = fmt.Appendf(content, edgeAccounts, account)

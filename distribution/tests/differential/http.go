@@ -87,14 +87,14 @@ func (w *site) start() {
 		if *fromLeaf {
 			must(w.ports.Assign(&hub))
 			n.jetStreamConfig = "domain: hub"
-			n.otherConfig += fmt.Sprintf("leafnodes { listen: %q, share_object_stores: true }\n", hub)
+			n.otherConfig += fmt.Sprintf("leafnodes { %s, share_object_stores: true }\n", rig.MachineNetwork().HubKeys(hub))
 		}
 	}
 	fronts := w.nodes
 	if *fromLeaf {
 		leaf := w.newNode("leaf", *candidatePath)
 		leaf.jetStreamConfig = "domain: edge"
-		leaf.otherConfig = fmt.Sprintf("leafnodes { remotes: [{url: \"nats://%s\"}], share_object_stores: true }\n", hub)
+		leaf.otherConfig = fmt.Sprintf("leafnodes { remotes: [{url: \"nats://%s\"}], share_object_stores: true }\n", rig.MachineNetwork().Hub(hub))
 		w.nodes, fronts = append(w.nodes, leaf), []*node{leaf}
 	}
 	for _, n := range fronts {

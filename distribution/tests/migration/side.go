@@ -56,7 +56,7 @@ func (r *run) newSide(name, program string, size int) *side {
 	for _, n := range s.nodes {
 		config := fmt.Sprintf(serverConfig, n.name, n.client, n.monitor, s.path(n, ".store"), domain+shards, s.password, accounts)
 		if *flowCount > 0 {
-			config += fmt.Sprintf("leafnodes { listen: %s, authorization { timeout: 60 } }\n", n.leaf)
+			config += fmt.Sprintf("leafnodes { %s, authorization { timeout: 60 } }\n", rig.MachineNetwork().HubKeys(n.leaf))
 		}
 		if size > 1 {
 			config += rig.ClusterBlock(name, n.route, routes, "no_advertise: true") // or the command would go around the relay

@@ -118,7 +118,7 @@ func (t *trial) attachSite(hub *side) {
 		must(n.process.Stop(syscall.SIGTERM, *patience))
 	}
 	if hub != nil {
-		remote = fmt.Sprintf(`{url: "nats://%s:%s@%s"}`, t.accounts[0].name, hub.password, hub.nodes[0].leaf)
+		remote = fmt.Sprintf(`{url: "nats://%s:%s@%s"}`, t.accounts[0].name, hub.password, rig.MachineNetwork().Hub(hub.nodes[0].leaf))
 	}
 	config := fmt.Appendf(nil, siteConfig, n.name, n.client, n.monitor, leaf.path(n, ".store"), remote)
 	must(os.WriteFile(leaf.path(n, ".conf"), config, 0o600))

@@ -4,25 +4,27 @@
 set -euo pipefail
 here=$(cd "$(dirname "$0")" && pwd)
 usage() {
-  echo "usage: $0 standard|device|pod|large|slow-disk TESTER INSTALLATION/bin/nats-server [ARGUMENT...]" >&2
+  echo "usage: $0 standard|device|pod|large|slow-disk|far TESTER INSTALLATION/bin/nats-server [ARGUMENT...]" >&2
   exit 2
 }
 if [ $# -lt 3 ] || [ ! -f "$3" ] || [ ! -x "$3" ]; then usage; fi
 machine=$1 tester=$2 installation=$(dirname "$(dirname "$(realpath "$3")")")
 
-# machine/nats-server reads these settings, except for the shards, which the testers put into their configurations.
+# machine/nats-server reads these settings, except for the shards and the link, which the testers put into their configurations.
 case $machine in
   standard) exec "${@:2}" ;;
   device) settings=(heap_mib=60) ;;
   pod) settings=(processors=32 memory_mib=384 cluster_memory_mib=448) ;;
   large) settings=(processors=32) && export RIG_FILE_SHARDS=8 ;;
   slow-disk) settings=(fsync_us=5000) ;;
+  far) settings=() && export RIG_LINK='60 ms 20 Mbit/s' ;;
   *) usage ;;
 esac
 
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 home=$work/natrium
+export RIG_CARRIED=$work
 if [ "$machine" = device ]; then
   NATRIUM_CACHE=off "$installation/bin/natrium" bundle --small --output "$home"
 else
@@ -37,6 +39,11 @@ printf '%s\n' "${settings[@]}" "work='$work'" >"$home/machine/settings"
 status=0
 "$tester" "$home/bin/nats-server" "${@:4}" || status=$?
 [ -f "$work/used" ] || echo "not tried $machine: $tester has started no server on this machine"
+if [ "$machine" = far ]; then
+  carried=$(find "$work" -maxdepth 1 -name '*.bytes' -exec cat {} + |
+    awk '$2 > 0 { sum[$1] += $2 } END { for (kind in sum) printf "far: the links have carried %.0f bytes of %s\n", sum[kind], kind }' | sort)
+  echo "${carried:-not tried far: $tester has sent nothing over a link between servers}"
+fi
 # A tester that kills servers itself could overlook one that the limit has killed.
 if [ -s "$work/killed" ]; then
   sed "s/^/FAILED $machine: /" "$work/killed"

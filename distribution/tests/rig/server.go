@@ -72,8 +72,17 @@ func Health(address, query string, timeout time.Duration) error {
 	return err
 }
 
-// ClusterBlock is the configuration of a member of a cluster, with routes to the given addresses.
+// ClusterBlock is the configuration of a member of a cluster, with routes to the given addresses over the machine's network.
 func ClusterBlock(name, listen string, routes []string, options ...string) string {
+	return MachineNetwork().ClusterBlock(name, listen, routes, options...)
+}
+
+// RelayedClusterBlock is for routes that lead to relays. It advertises a dead end, so that gossip opens no way around them.
+func RelayedClusterBlock(name, listen string, relays []string, deadEnd string, options ...string) string {
+	return clusterBlock(name, listen, relays, append([]string{"advertise: " + deadEnd}, options...)...)
+}
+
+func clusterBlock(name, listen string, routes []string, options ...string) string {
 	return fmt.Sprintf("cluster {\nname: %s\nlisten: %s\nroutes: [nats://%s]\n%s\n}\n",
 		name, listen, strings.Join(routes, ", nats://"), strings.Join(options, "\n"))
 }

@@ -26,7 +26,7 @@ type deployment struct {
 const memberConfig = `server_tags: [s%d]
 jetstream { store_dir: %q, max_file: 4GB, max_mem: 192MB, domain: %s, balance: leaders%s }
 mqtt { listen: %s, stream_replicas: 3, ack_wait: "2s" }
-leafnodes { listen: %s }
+leafnodes { %s }
 plugins { store-s3 { archives {
   lasting { directory: %q, accounts: "*", chunk_size: 64KB, upload_delay: "2s", delete_after: "10s", sweep_interval: "30s" }
   cold %s
@@ -86,7 +86,7 @@ func (d *deployment) writeConfigs() (err error) {
 	remotes := ""
 	for _, s := range d.cluster {
 		routes = append(routes, s.route)
-		remotes += fmt.Sprintf("\"nats://%s:%[1]s@%s\"\n", loadAccount, s.leafnodes)
+		remotes += fmt.Sprintf("\"nats://%s:%[1]s@%s\"\n", loadAccount, rig.MachineNetwork().Hub(s.leafnodes))
 	}
 	for i, s := range d.all {
 		text := fmt.Sprintf("server_name: %s, listen: %s, http: %s\nwebsocket { listen: %s, no_tls: true }\ninclude accounts.conf\n",
@@ -99,8 +99,8 @@ func (d *deployment) writeConfigs() (err error) {
 		if s == d.leaf {
 			text += fmt.Sprintf("leafnodes { remotes: [{account: %s, urls: [%s]}] }\n", loadAccount, remotes)
 		} else {
-			text += fmt.Sprintf(memberConfig, i, s.files("store"), domain, rig.FileShardsKey(), s.mqtt, s.leafnodes, d.path("data/lasting"),
-				fmt.Sprintf(churnArchive, d.path("data/archive"))) + rig.ClusterBlock("east", s.route, routes)
+			text += fmt.Sprintf(memberConfig, i, s.files("store"), domain, rig.FileShardsKey(), s.mqtt, rig.MachineNetwork().HubKeys(s.leafnodes),
+				d.path("data/lasting"), fmt.Sprintf(churnArchive, d.path("data/archive"))) + rig.ClusterBlock("east", s.route, routes)
 			text += fmt.Sprintf("http_api { listen: %q }\n", s.api)
 		}
 		err = errors.Join(err, os.MkdirAll(s.files("tmp"), 0o755), os.WriteFile(d.path(s.name+".conf"), []byte(text), 0o644),
