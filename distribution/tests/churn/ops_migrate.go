@@ -1,11 +1,14 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"math"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/nats-io/nats.go"
@@ -93,7 +96,7 @@ func (t turn) expectMigrated(target *client) {
 		if err = t.migrate("copy", "--accept-loss", t.name); err != nil {
 			return err
 		}
-		if c.entries, err = target.getAll(t.name); err != nil {
+		if c.entries, err = target.getAll(t.name, c.state.Last); err != nil {
 			return err
 		}
 		c.end = now()
@@ -106,8 +109,27 @@ func (t turn) expectMigrated(target *client) {
 }
 
 // getAll needs no direct gets, which a copy need not serve before the switch.
-func (c *client) getAll(stream string) (entries []entry, err error) {
-	for next := 1; ; {
+// A get in a cluster may cross a long link, so it reads several ranges at once. The last one has no end.
+func (c *client) getAll(stream string, expectedLast int) ([]entry, error) {
+	count := 1
+	if isCluster() {
+		count = 16
+	}
+	parts, problems, length := make([][]entry, count), make([]error, count), expectedLast/count+1
+	var readers sync.WaitGroup
+	for i := range count {
+		last := (i + 1) * length
+		if i == count-1 {
+			last = math.MaxInt
+		}
+		readers.Go(func() { parts[i], problems[i] = c.getRange(stream, i*length+1, last) })
+	}
+	readers.Wait()
+	return slices.Concat(parts...), cmp.Or(problems...)
+}
+
+func (c *client) getRange(stream string, next, last int) (entries []entry, err error) {
+	for {
 		var answer struct {
 			Message struct {
 				Seq        int
@@ -117,7 +139,7 @@ func (c *client) getAll(stream string) (entries []entry, err error) {
 			}
 		}
 		err = c.api("STREAM.MSG.GET."+stream, object{"seq": next, "next_by_subj": ">"}, &answer)
-		if hasCode(err, codeNoMessage) {
+		if hasCode(err, codeNoMessage) || err == nil && answer.Message.Seq > last {
 			return entries, nil
 		}
 		m, header := answer.Message, nats.Header{}
