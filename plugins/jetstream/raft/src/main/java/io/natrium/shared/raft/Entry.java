@@ -1,6 +1,7 @@
 package io.natrium.shared.raft;
 
 import io.natrium.shared.log.Packed;
+import java.util.List;
 
 /** An entry of a Raft log: records, or a change of the members. Owner: the shard. */
 final class Entry {
@@ -60,6 +61,14 @@ final class Entry {
 
   long size() {
     return (long) body.length + OVERHEAD;
+  }
+
+  static long size(List<Entry> entries) {
+    long bytes = 0;
+    for (Entry entry : entries) {
+      bytes += entry.size();
+    }
+    return bytes;
   }
 
   boolean hasMessages() {

@@ -25,6 +25,9 @@ final class GroupJournal {
   /** The version of these records. A server does not start on a later one. */
   static final int VERSION = 1;
 
+  /** A quiet group goes on beside one that has outrun the sealing; a resend takes round trips. */
+  private static final long THROTTLED_BYTES = 8 << 10;
+
   private static final Logger LOG = LoggerFactory.getLogger(GroupJournal.class);
 
   /** What a record of a group says. The order is part of the file format: add at the end. */
@@ -86,6 +89,9 @@ final class GroupJournal {
 
   /** Entries that are written and not stored yet. */
   private final ArrayDeque<Entry> flying = new ArrayDeque<>();
+
+  /** Of the entries in a row that were written while the journal was throttled. */
+  private long throttledBytes;
 
   private long written;
   private long landed;
@@ -170,7 +176,8 @@ final class GroupJournal {
    */
   boolean hasRoomFor(List<Entry> entries) {
     return entries.isEmpty()
-        || !isBehind()
+        || journal.waiting() < group.host().limits().backlog()
+            && (!journal.isThrottled() || throttledBytes + Entry.size(entries) <= THROTTLED_BYTES)
             && (!journal.isFull() && group.state().hasRoom()
                 || entries.stream().noneMatch(Entry::hasMessages));
   }
@@ -228,6 +235,7 @@ final class GroupJournal {
   void writeEntry(Entry entry) {
     log.checkNext(entry.position);
     writeHistory();
+    throttledBytes = journal.isThrottled() ? throttledBytes + entry.size() : 0;
     log.recent().add(entry);
     flying.add(entry);
     entry.write(begin(Kind.ENTRY), Records.NONE);

@@ -32,11 +32,7 @@ sealed interface PeerMessage {
       implements PeerMessage {
     @Override
     public long bulk() {
-      long bytes = 0;
-      for (Entry entry : entries) {
-        bytes += entry.size();
-      }
-      return bytes;
+      return Entry.size(entries);
     }
   }
 
