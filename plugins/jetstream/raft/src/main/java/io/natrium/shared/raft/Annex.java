@@ -25,7 +25,8 @@ sealed interface Annex {
           new OfFollower(
               from.getCount(Integer.MAX_VALUE),
               Need.ALL[from.getCount(Need.ALL.length - 1)],
-              from.hasMore() ? from.get() : 0);
+              from.hasMore() ? from.get() : 0,
+              from.hasMore() && from.getFlag());
       case OfPiece.KIND -> new OfPiece(from.get(), from.get());
       case OfVoter.KIND ->
           new OfVoter(
@@ -73,8 +74,13 @@ sealed interface Annex {
    * Comes with a follower's answers until the logs match, and with fetches.
    *
    * @param room bytes of pieces that it can hold until it stores them; 0 before 0.7.0
+   * @param hasPiece whether the piece of a fetch has arrived, so that the fetch only confirms
+   *     others
    */
-  record OfFollower(int store, Need need, long room) implements Annex {
+  record OfFollower(int store, Need need, long room, boolean hasPiece) implements Annex {
+    /** Stands for a follower that has sent no annex. */
+    static final OfFollower UNKNOWN = new OfFollower(History.NO_STORE, Need.NOTHING, 0, false);
+
     private static final int KIND = 2;
 
     @Override
@@ -83,6 +89,7 @@ sealed interface Annex {
       to.put(store);
       to.put(need.ordinal());
       to.put(room);
+      to.putFlag(hasPiece);
     }
   }
 

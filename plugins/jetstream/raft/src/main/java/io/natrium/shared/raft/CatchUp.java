@@ -61,6 +61,10 @@ final class CatchUp {
     }
   }
 
+  boolean hasPiece() {
+    return !arrived.isEmpty();
+  }
+
   private void write() {
     if (group.journal().isBehind()) {
       if (!isAlarmed) {
@@ -77,6 +81,7 @@ final class CatchUp {
       isWriting = true;
     } else {
       dropArrived(); // the wait may be long, and the other groups need the backlog
+      lastStamp = 0;
     }
   }
 
@@ -111,9 +116,9 @@ final class CatchUp {
       return;
     }
     if ((askAt == 0 || host.now() >= askAt && arrived.isEmpty()) && host.beginFetch(group)) {
-      // An older leader sends the piece again for each request, which would clog a slow link.
+      // An older leader repeats its piece for each request, and so does any after a refusal.
       patience = askAt == 0 ? patience : Math.min(patience * 2, 4 * host.timeout());
-      askAt = host.now() + patience;
+      askAt = host.now() + (lastStamp == 0 ? patience : host.heartbeat());
       group.following().fetch(leader, new Fetch(term, id, log.committed(), group.state().wish()));
     }
     if (askAt != 0 && !arrived.isEmpty()) {

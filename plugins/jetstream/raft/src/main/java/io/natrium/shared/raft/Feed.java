@@ -55,7 +55,7 @@ final class Feed {
   /** The last entry that has crossed the link, whether or not the follower has taken it. */
   private long arrived;
 
-  private Annex.OfFollower follower = new Annex.OfFollower(History.NO_STORE, Annex.Need.NOTHING, 0);
+  private Annex.OfFollower follower = Annex.OfFollower.UNKNOWN;
   private Marks toldMarks;
   private boolean hasTurn;
 
@@ -205,7 +205,10 @@ final class Feed {
 
   /** Takes a fetch, whose annex may be null. */
   void take(Fetch fetch, Annex annex) {
-    pieces.take(fetch, annex instanceof Annex.OfFollower given ? given.room() : 0, confirmedAt);
+    pieces.take(
+        fetch,
+        annex instanceof Annex.OfFollower given ? given : Annex.OfFollower.UNKNOWN,
+        confirmedAt);
   }
 
   private void restarted() {

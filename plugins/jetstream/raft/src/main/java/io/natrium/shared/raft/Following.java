@@ -193,7 +193,8 @@ final class Following {
   }
 
   private OfFollower annex(Need need) {
-    return new OfFollower(log.history().store(), need, host.roomForPieces());
+    long room = group.journal().takesMessages() ? host.roomForPieces() : 0;
+    return new OfFollower(log.history().store(), need, room, catchUp != null && catchUp.hasPiece());
   }
 
   void take(Piece piece, @Nullable Annex annex) {

@@ -52,7 +52,14 @@ public final class GroupHost {
 
     /** Limits without any for the meta group. */
     public Limits(long retained, long backlog, int piece, long entry) {
-      this(retained, backlog, piece, (long) MOST_FETCHES * piece, entry, 0, 0);
+      this(
+          retained,
+          backlog,
+          piece,
+          Math.min(backlog / 2, (long) MOST_FETCHES * piece),
+          entry,
+          0,
+          0);
     }
 
     /** Most bytes in flight to one peer: what a peer like this server and a route can hold. */

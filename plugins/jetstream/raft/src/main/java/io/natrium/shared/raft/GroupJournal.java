@@ -178,8 +178,12 @@ final class GroupJournal {
     return entries.isEmpty()
         || journal.waiting() < group.host().limits().backlog()
             && (!journal.isThrottled() || throttledBytes + Entry.size(entries) <= THROTTLED_BYTES)
-            && (!journal.isFull() && group.state().hasRoom()
-                || entries.stream().noneMatch(Entry::hasMessages));
+            && (takesMessages() || entries.stream().noneMatch(Entry::hasMessages));
+  }
+
+  /** False while the disk or the heap is full. */
+  boolean takesMessages() {
+    return !journal.isFull() && group.state().hasRoom();
   }
 
   /** Whether the disk has to do some work before it takes more. */

@@ -282,7 +282,7 @@ final class Leadership {
     watchDisk();
   }
 
-  /** A transfer gets its time anew for as long as the entries before it get on. */
+  /** The time of a transfer begins again for as long as the entries before it advance. */
   private void progressed() {
     progressAt = host.now();
     transferEnd = phase == Phase.WITHDRAWN ? progressAt + host.timeout() : transferEnd;

@@ -22,9 +22,8 @@ final class SnapshotFeed {
   private final Throttle throttle;
   private final ArrayDeque<Sent> unstored = new ArrayDeque<>(0);
   private long unstoredBytes;
-  private long askedId;
 
-  /** The bytes that the follower can hold; 0 for a release that takes one piece at a time. */
+  /** The bytes that the follower can hold; 0 if it takes one piece at a time. */
   private long room;
 
   /** The piece that is to be read next, null for none. */
@@ -45,15 +44,13 @@ final class SnapshotFeed {
    *
    * @param confirmedAt the stamp of the last heartbeat that the follower has answered
    */
-  void take(Fetch fetch, long followerRoom, long confirmedAt) {
-    boolean isRepeated = fetch.id() == askedId;
-    askedId = fetch.id();
-    room = followerRoom;
+  void take(Fetch fetch, Annex.OfFollower follower, long confirmedAt) {
+    room = follower.room();
     while (!unstored.isEmpty() && unstored.getFirst().id() != fetch.id()) {
       unstoredBytes -= unstored.removeFirst().bytes();
     }
     // A piece is lost only if a heartbeat has overtaken it, however long it takes.
-    if (unstored.isEmpty() || isRepeated && confirmedAt > unstored.getFirst().stamp()) {
+    if (unstored.isEmpty() || !follower.hasPiece() && confirmedAt > unstored.getFirst().stamp()) {
       end();
       next = fetch;
     }

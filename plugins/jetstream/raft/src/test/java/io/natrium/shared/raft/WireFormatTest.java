@@ -70,8 +70,10 @@ class WireFormatTest {
 
   @Test
   void takesAFollowerWithoutRoomInItsAnnexForOneThatWaitsForEachPiece() {
-    assertEquals(new Annex.OfFollower(7, Annex.Need.NOTHING, 0), Annex.read(packed("02 07 00")));
-    assertEquals(new Annex.OfFollower(7, Annex.Need.NOTHING, 9), Annex.read(packed("02 07 00 09")));
+    assertEquals(
+        new Annex.OfFollower(7, Annex.Need.NOTHING, 0, false), Annex.read(packed("02 07 00")));
+    assertEquals(
+        new Annex.OfFollower(7, Annex.Need.NOTHING, 9, true), Annex.read(packed("02 07 00 09 01")));
   }
 
   @Test
