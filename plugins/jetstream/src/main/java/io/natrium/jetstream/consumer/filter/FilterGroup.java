@@ -217,7 +217,7 @@ public final class FilterGroup {
     }
   }
 
-  /** Many messages up to the last one have changed: consumers search and count anew. */
+  /** Many messages up to the last one have changed: consumers search and count again. */
   public void onPurged(long last) {
     follow(last);
     for (Upcoming each : counted) {
