@@ -120,8 +120,8 @@ public final class LinkWindow {
 
   /** Whether one more message may be sent, however large it is. */
   public boolean isOpen() {
-    return inFlight() < limit()
-        || sendsPairs && phase == Phase.FILLING && inFlight() <= lastMessage;
+    boolean isSecond = sendsPairs && phase == Phase.FILLING && inFlight() <= lastMessage;
+    return inFlight() < (isSecond ? max : limit());
   }
 
   private long limit() {

@@ -315,7 +315,7 @@ public final class GroupHost {
 
   /** The bytes of pieces that one of the groups that fetch may be sent ahead. */
   long roomForPieces() {
-    return limits.catchUp() / Math.max(1, fetching.size());
+    return limits.catchUp() / Math.max(1, fetching.size() + waitingToFetch.size());
   }
 
   /** Counts bytes of pieces that wait for the disk. */

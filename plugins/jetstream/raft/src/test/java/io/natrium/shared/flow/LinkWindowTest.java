@@ -234,6 +234,15 @@ class LinkWindowTest {
   }
 
   @Test
+  void sendsNoSecondMessageBeyondItsMaximum() {
+    LinkWindow window = new LinkWindow(LinkWindow.STEP, INITIAL, INITIAL, QUEUE);
+    window.probed(1, now);
+    window.answered(1, now + rtt);
+    window.sent(INITIAL, now + rtt);
+    assertFalse(window.isOpen());
+  }
+
+  @Test
   void staysBelowItsMaximum() {
     mbit = 100_000;
     messageBytes = 64_000;
