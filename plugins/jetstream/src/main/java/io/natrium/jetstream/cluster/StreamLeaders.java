@@ -30,6 +30,8 @@ public final class StreamLeaders {
   private static final String REVISION = "revision";
   private static final String ANY_REPLICA = "any_replica";
 
+  private static final long BARRIER_MILLIS = 1000;
+
   /** What a call needs. */
   public enum Need {
     /** The leader, at most once. */
@@ -44,7 +46,7 @@ public final class StreamLeaders {
 
   /** How the leader orders a call. */
   public enum Kind {
-    /** It waits for the entries in flight, and a transfer of leadership waits for it. */
+    /** It waits up to a second for the entries in flight, and a transfer waits for it. */
     ORDINARY,
     /** It waits for its own record if it needs one, so the lease is enough to begin it. */
     SELF_COMMITTING,
@@ -113,15 +115,37 @@ public final class StreamLeaders {
     if (kind == Kind.SELF_COMMITTING && group.get().hasLease()) {
       return CompletableFuture.completedStage(null);
     }
-    return group
-        .get()
-        .barrier()
+    return barrierOrLease(group.get())
         .handleAsync(
             (confirmed, failure) -> {
               ErrorCode.CLUSTER_NOT_LEADER.when(failure != null);
               return null;
             },
             node.control());
+  }
+
+  /**
+   * On a thin link, the entries in flight can take longer than a caller waits. None of them is
+   * acknowledged yet, so the lease is proof enough that the state is current.
+   */
+  private CompletionStage<Void> barrierOrLease(ConsensusGroup group) {
+    CompletableFuture<Void> confirmed = group.barrier().toCompletableFuture().copy();
+    lookAtLeaseLater(group, confirmed, BARRIER_MILLIS);
+    return confirmed;
+  }
+
+  private void lookAtLeaseLater(
+      ConsensusGroup group, CompletableFuture<Void> confirmed, long millis) {
+    node.control()
+        .after(
+            millis,
+            () -> {
+              if (group.hasLease()) {
+                confirmed.complete(null);
+              } else if (!confirmed.isDone()) {
+                lookAtLeaseLater(group, confirmed, BARRIER_MILLIS / 10);
+              }
+            });
   }
 
   /** Calls a service, and waits for an election if one can succeed. */

@@ -56,6 +56,9 @@ final class LocalStreams implements AccountStreams {
   /** For so long stream info waits for the exact time of the first message. */
   private static final long FIRST_TIME_MILLIS = 250;
 
+  /** How long an info waits for the earlier publishes of a replicated stream. */
+  private static final long QUORUM_MILLIS = 1000;
+
   /** Gives the shard for a new stream, which is opened if need be. */
   @FunctionalInterface
   interface Shards {
@@ -304,14 +307,18 @@ final class LocalStreams implements AccountStreams {
   @Override
   public <T> CompletionStage<T> info(
       String name, Preparation preparation, BiFunction<StreamInfo, StoredMessages, T> body) {
-    return with(
-        name,
+    Function<StreamPlace, CompletionStage<T>> describe =
         place -> {
           StoredMessages messages = place.stream().messages().queries();
           Supplier<CompletionStage<T>> answer =
               () -> reading(() -> body.apply(place.shard().info(place.stream(), false), messages));
           return withFirstTime(place, () -> prepared(place, preparation, answer));
-        });
+        };
+    StreamPlace known = place(name);
+    return known == null || known.stream().replica() == null || !offline(name).isEmpty()
+        ? with(name, describe)
+        : known.askUnlessLate(
+            task -> timer.after(QUORUM_MILLIS, task), () -> describe.apply(known));
   }
 
   /** Listings and usage wait for every stream, so a slow read costs only precision. */

@@ -12,6 +12,7 @@ import io.natrium.spi.session.MessageSink;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 
 /**
@@ -38,6 +39,21 @@ record StreamPlace(
   /** Runs a request behind the publishes and changes that came before it. */
   <T> CompletionStage<T> ask(Supplier<CompletionStage<T>> body) {
     return run(request -> shard.follow(stream, request), body);
+  }
+
+  /**
+   * As {@link #ask}, but stops waiting for the publishes when a timer fires. On a thin link they
+   * can take longer than a client waits.
+   */
+  <T> CompletionStage<T> askUnlessLate(Executor timer, Supplier<CompletionStage<T>> body) {
+    return run(
+        request -> {
+          AtomicReference<Runnable> waiting = new AtomicReference<>(request);
+          Runnable once = () -> waiting.getAndSet(() -> {}).run();
+          shard.follow(stream, once);
+          timer.execute(() -> shard.execute(once));
+        },
+        body);
   }
 
   /** Runs the next step of a request, ahead of the publishes that wait for it. */

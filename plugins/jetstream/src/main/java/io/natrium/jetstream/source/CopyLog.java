@@ -89,7 +89,8 @@ final class CopyLog {
   void noFlowControl() {
     warnOnce(
         Cause.NO_FLOW_CONTROL,
-        "it answers requests, but does not get what is sent to $JS.FC.>" + PERMISSION);
+        "it answers requests, but does not get what is sent to $JS.FC.>, so it stalls every 2 MiB"
+            + PERMISSION);
   }
 
   void failed(ApiError why) {

@@ -466,7 +466,10 @@ final class OriginConsumer {
 
   /** A consumer that only repeats that it is stalled makes no progress, so the watch goes on. */
   private void hear(boolean isStalled, boolean isInOrder, long now) {
-    if (isStalled) {
+    if (isStalled && state == State.STALLED) {
+      watch.suspect(now);
+      askAt(watch.due());
+    } else if (isStalled) {
       state = State.STALLED;
     } else {
       if (isInOrder && watch.isOverdue(now)) {

@@ -76,6 +76,11 @@ final class OriginWatch {
     stop();
   }
 
+  /** The origin is alive and sends nothing, so the silence counts as having reached its limit. */
+  void suspect(long now) {
+    heardAt = phase == Phase.LISTENING ? Math.min(heardAt, now - limit) : heardAt;
+  }
+
   void stop() {
     if (phase != Phase.LISTENING) {
       phase = Phase.LISTENING;

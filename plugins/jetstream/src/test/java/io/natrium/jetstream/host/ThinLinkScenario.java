@@ -91,6 +91,14 @@ final class ThinLinkScenario implements SimulatedWorld.Node {
     world.carried.clear();
     long began = world.now();
     burst();
+    world.pass(100 * MILLISECOND);
+    SimulatedServer busy =
+        cluster.members().stream()
+            .filter(each -> each.group().orElseThrow().status().isLeader())
+            .findAny()
+            .orElseThrow();
+    world.await(busy.ask(busy.streams.info("S")));
+    assertTrue(world.now() - began < 2 * SECOND, "an info has waited for the burst");
     long longestWait = awaitBeside("the burst", () -> acknowledged == published);
     assertEquals(terms, terms(), "a leader has changed");
     assertCrossedOnce(burstMessages, began);
