@@ -315,10 +315,14 @@ final class LocalStreams implements AccountStreams {
           return withFirstTime(place, () -> prepared(place, preparation, answer));
         };
     StreamPlace known = place(name);
-    return known == null || known.stream().replica() == null || !offline(name).isEmpty()
+    return known == null || !isReplicated(known) || !offline(name).isEmpty()
         ? with(name, describe)
         : known.askUnlessLate(
             task -> timer.after(QUORUM_MILLIS, task), () -> describe.apply(known));
+  }
+
+  private static boolean isReplicated(StreamPlace place) {
+    return place.stream().replica() != null;
   }
 
   /** Listings and usage wait for every stream, so a slow read costs only precision. */
@@ -336,7 +340,8 @@ final class LocalStreams implements AccountStreams {
         .whenComplete((found, failure) -> loaded.complete(null));
     return loaded.isDone()
         ? answer.get()
-        : orTimeout(loaded).thenCompose(done -> place.ask(answer));
+        : orTimeout(loaded)
+            .thenCompose(done -> isReplicated(place) ? place.peek(answer) : place.ask(answer));
   }
 
   private <T> CompletionStage<T> prepared(
