@@ -195,7 +195,8 @@ class ArchiveTest {
             new String(stream.client().request("s.x", large).get().getData(), UTF_8)
                 .contains("10023"));
     await("the report", () -> stream.archive().text("error").contains("503"));
-    assertTrue(stream.archive().number("lag_bytes") > 500_000);
+    // The first upload can fail before the review that counts the later messages.
+    await("the lag", () -> stream.archive().number("lag_bytes") > 500_000);
     cold.resume();
     stream.api("STREAM.PURGE.S", "{'filter':'s.x'}");
     stream.publish(300, 10_000);
