@@ -7,7 +7,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Arrays to use again, so that a long replay leaves no garbage in the old generation. Thread: any.
+ * Arrays to use again, for content that outlives a young collection and would leave garbage in the
+ * old generation. Thread: any.
  */
 public final class ArrayPool {
 
@@ -23,6 +24,7 @@ public final class ArrayPool {
   // guarded by this
   private final Map<Integer, ArrayDeque<byte[]>> spare = new HashMap<>();
   private long size;
+  private boolean isUsed;
 
   /** Makes a pool that keeps at most so many bytes, while the share of its cache has room. */
   public ArrayPool(long capacity, HeapMeter meter) {
@@ -42,6 +44,7 @@ public final class ArrayPool {
   }
 
   private synchronized byte @Nullable [] poll(int length) {
+    isUsed = true;
     ArrayDeque<byte[]> same = spare.get(length);
     byte[] array = same == null ? null : same.poll();
     if (array != null) {
@@ -62,6 +65,14 @@ public final class ArrayPool {
         size += array.length;
       }
     }
+  }
+
+  /** Frees the arrays unless one was asked for since the last call. */
+  public synchronized void trim() {
+    if (!isUsed) {
+      clear();
+    }
+    isUsed = false;
   }
 
   /** Frees the arrays. */

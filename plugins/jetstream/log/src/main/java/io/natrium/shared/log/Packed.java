@@ -112,7 +112,8 @@ public final class Packed {
 
   /** Reads a text. */
   public String getText() {
-    return new String(getBlock(), UTF_8);
+    int length = skipBlock();
+    return new String(bytes, at - length, length, UTF_8);
   }
 
   /** Reads a flag. */
@@ -152,9 +153,14 @@ public final class Packed {
 
   /** Reads a block. */
   public byte[] getBlock() {
+    int length = skipBlock();
+    return Arrays.copyOfRange(bytes, at - length, at);
+  }
+
+  /** Passes over a block, and returns its length. It ends at the new {@link #position}. */
+  public int skipBlock() {
     int length = (int) Math.max(0, Math.min(get(), end - at));
-    byte[] block = Arrays.copyOfRange(bytes, at, at + length);
     at += length;
-    return block;
+    return length;
   }
 }

@@ -2,6 +2,7 @@ package io.natrium.shared.raft;
 
 import io.natrium.shared.log.Packed;
 import java.util.List;
+import java.util.function.IntFunction;
 
 /** An entry of a Raft log: records, or a change of the members. Owner: the shard. */
 final class Entry {
@@ -14,8 +15,7 @@ final class Entry {
   /** The members from this entry on, null if they stay. */
   Members members;
 
-  /** The {@link Records}. */
-  byte[] body;
+  Body body;
 
   /** For each record its position in the journal if it is a message, else -1. */
   long[] places;
@@ -29,30 +29,38 @@ final class Entry {
   /** Whether damage may have hidden an entry that takes its place. */
   boolean isDoubtful;
 
+  /** Whether the state has taken its records, so that only a follower can still need them. */
+  boolean isApplied;
+
   /** Bytes of this entry and of those before it since the server started. */
   long total;
 
-  Entry(LogPosition position, Members members, byte[] body) {
+  Entry(LogPosition position, Members members, Body body) {
     this.position = position;
     this.members = members;
     this.body = body;
   }
 
   static Entry read(Packed from) {
+    return read(from, byte[]::new);
+  }
+
+  /** Reads an entry into an array of at least the length that it asks for. */
+  static Entry read(Packed from, IntFunction<byte[]> arrays) {
     return new Entry(
         LogPosition.read(from),
         from.getFlag() ? Members.read(from) : null,
-        Records.checked(from.getBlock()));
+        Body.read(from, arrays));
   }
 
   /** Writes the entry with a body, which may be shorter than its own. */
-  void write(Packed to, byte[] records) {
+  void write(Packed to, Body records) {
     position.write(to);
     to.putFlag(members != null);
     if (members != null) {
       members.write(to);
     }
-    to.put(records);
+    records.write(to);
   }
 
   long index() {
@@ -61,6 +69,11 @@ final class Entry {
 
   long size() {
     return (long) body.length + OVERHEAD;
+  }
+
+  /** Bytes of heap, which may be a seventh more than its size. */
+  long heap() {
+    return (long) body.bytes.length + OVERHEAD;
   }
 
   static long size(List<Entry> entries) {

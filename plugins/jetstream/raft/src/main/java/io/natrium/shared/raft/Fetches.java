@@ -18,14 +18,14 @@ final class Fetches {
    *
    * @param send takes the body of the piece
    */
-  void serve(String peer, Fetch fetch, PieceSource source, Consumer<byte[]> send) {
+  void serve(String peer, Fetch fetch, PieceSource source, Consumer<Body> send) {
     Fetch former = loading.get(peer);
     if (former == null || former.id() != fetch.id() || former.term() != fetch.term()) {
       fill(peer, fetch, source, send);
     }
   }
 
-  private void fill(String peer, Fetch fetch, PieceSource source, Consumer<byte[]> send) {
+  private void fill(String peer, Fetch fetch, PieceSource source, Consumer<Body> send) {
     loading.remove(peer);
     Runnable whenLoaded =
         () -> {

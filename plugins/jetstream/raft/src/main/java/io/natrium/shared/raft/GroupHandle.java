@@ -75,7 +75,7 @@ final class GroupHandle implements ConsensusGroup {
           }
           return group.hasLease() && leadership.proposals().isEmpty()
               ? CompletableFuture.completedStage(null)
-              : replicate(leadership, Records.NONE).thenRun(() -> {});
+              : replicate(leadership, Body.EMPTY).thenRun(() -> {});
         });
   }
 
@@ -106,7 +106,7 @@ final class GroupHandle implements ConsensusGroup {
     return isInTransfer;
   }
 
-  private static CompletionStage<Object> replicate(Leadership leadership, byte[] body) {
+  private static CompletionStage<Object> replicate(Leadership leadership, Body body) {
     CompletableFuture<Object> result = new CompletableFuture<>();
     leadership.proposals().add(body, result);
     return result;

@@ -1,5 +1,6 @@
 package io.natrium.shared.raft;
 
+import io.natrium.shared.log.ArrayPool;
 import io.natrium.shared.log.RecordLog;
 import io.natrium.spi.memory.HeapMeter;
 import io.natrium.spi.memory.MemoryBudget;
@@ -133,12 +134,12 @@ public final class GroupHost {
   private final ArrayDeque<Link> opened = new ArrayDeque<>();
   private final Set<Group> fetching = new HashSet<>();
   private final Set<Group> waitingToFetch = new LinkedHashSet<>();
-  private final ArrayDeque<Records> spareRecords = new ArrayDeque<>();
+  private final ArrayPool arrays;
   private final HeapMeter entries;
   private final HeapMeter backlog;
   private UncleanElection.Policy uncleanElections = UncleanElection.Policy.SILENT;
   private long retained;
-  private long spareBytes;
+  private long trimDue;
   private long metered;
   private long proposed;
   private long spaceDue;
@@ -162,6 +163,9 @@ public final class GroupHost {
     this.random = random;
     this.limits = limits;
     entries = memory.meter("raft_entries", HeapMeter.Kind.CACHE, limits.retained());
+    HeapMeter spare = memory.meter("spare_entries", HeapMeter.Kind.CACHE, limits.retained() / 2);
+    arrays = new ArrayPool(spare.max(), spare);
+    spare.onExcess(arrays::clear);
     backlog = memory.meter("raft_backlog", HeapMeter.Kind.TRANSIENT, 2 * limits.backlog());
     frames = new Frames(exchange, Math.min(4 << 20, limits.backlog() / 2));
     heartbeat = exchange.local().heartbeat().toNanos();
@@ -254,7 +258,7 @@ public final class GroupHost {
   }
 
   private void meter() {
-    long bytes = retained + spareBytes & -STEP;
+    long bytes = retained & -STEP;
     if (bytes != metered) {
       entries.add(bytes - metered);
       metered = bytes;
@@ -269,23 +273,9 @@ public final class GroupHost {
     return Math.max(limits.retained() / 4, entries.limit());
   }
 
-  /** Lends a leader the memory in which it gathers the records of an entry. */
-  Records takeRecords() {
-    Records records = spareRecords.poll();
-    if (records == null) {
-      return new Records();
-    }
-    spareBytes -= records.capacity();
-    return records;
-  }
-
-  /** Takes it back empty. */
-  void giveRecords(Records records) {
-    if (spareBytes + records.capacity() <= maxRetained() / 4) {
-      spareBytes += records.capacity();
-      spareRecords.push(records);
-    }
-    meter();
+  /** Lends the arrays of entries, which live too long for the young generation. Thread: any. */
+  ArrayPool arrays() {
+    return arrays;
   }
 
   /** Whether a group that keeps so many applied entries and bytes has to drop one. */
@@ -293,7 +283,7 @@ public final class GroupHost {
     boolean isOverMeta =
         limits.metaEntries() > 0 && entries > limits.metaEntries()
             || limits.metaBytes() > 0 && bytes > limits.metaBytes();
-    return retained + spareBytes > maxRetained() || number == ReplicatedLog.META && isOverMeta;
+    return retained > maxRetained() || number == ReplicatedLog.META && isOverMeta;
   }
 
   /** Counts bytes that leaders have taken and not applied. */
@@ -408,6 +398,10 @@ public final class GroupHost {
 
   void fireTimers() {
     long now = now();
+    if (now >= trimDue) {
+      trimDue = now + timeout();
+      arrays.trim();
+    }
     while (!timers.isEmpty() && timers.firstKey() <= now) {
       for (Timer timer : timers.pollFirstEntry().getValue()) {
         guard(timer.group(), timer.task());

@@ -242,24 +242,24 @@ final class GroupJournal {
     throttledBytes = journal.isThrottled() ? throttledBytes + entry.size() : 0;
     log.recent().add(entry);
     flying.add(entry);
-    entry.write(begin(Kind.ENTRY), Records.NONE);
+    entry.write(begin(Kind.ENTRY), Body.EMPTY);
     addWith(entry.body);
   }
 
   void writePiece(Entry piece, LogPosition promise) {
     writeHistory();
     writeVote(log.term(), log.vote()); // damage may have taken the former record
-    piece.write(begin(Kind.PIECE), Records.NONE);
+    piece.write(begin(Kind.PIECE), Body.EMPTY);
     promise.write(packed);
     addWith(piece.body);
   }
 
-  void writeSalvage(byte[] parts) {
+  void writeSalvage(Body parts) {
     begin(Kind.SALVAGE);
     addWith(parts);
   }
 
-  private void addWith(byte[] body) {
+  private void addWith(Body body) {
     long lastSequence = 0;
     long lastTime = 0;
     Records.Cursor at = new Records.Cursor(body, group.number());

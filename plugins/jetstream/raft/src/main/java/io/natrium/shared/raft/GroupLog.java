@@ -285,6 +285,7 @@ final class GroupLog {
     applied = entry.position;
     members = entry.members == null ? members : entry.members;
     entry.places = null;
+    entry.isApplied = true;
     group.applied(entry.index(), result);
   }
 

@@ -247,7 +247,7 @@ final class Leadership {
   /** Gives an idle group something to confirm. */
   void addEmptyEntry() {
     if (phase == Phase.SERVING && proposals.isEmpty()) {
-      proposals.add(Records.NONE, null);
+      proposals.add(Body.EMPTY, null);
     }
   }
 
@@ -467,7 +467,7 @@ final class Leadership {
 
   private void drain() {
     drained = new CompletableFuture<>();
-    proposals.add(Records.NONE, drained);
+    proposals.add(Body.EMPTY, drained);
   }
 
   private void handOver() {

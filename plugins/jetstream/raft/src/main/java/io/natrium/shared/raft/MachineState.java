@@ -25,7 +25,7 @@ final class MachineState implements ReplicatedState {
   private long checkpointedCommands;
 
   /** The body of an entry with a command. */
-  static byte[] body(byte[] command) {
+  static Body body(byte[] command) {
     Records records = new Records();
     records.add(record(1, command));
     return records.take();
@@ -82,7 +82,7 @@ final class MachineState implements ReplicatedState {
 
   @Override
   public byte[] wish() {
-    return Records.NONE;
+    return new byte[0];
   }
 
   @Override

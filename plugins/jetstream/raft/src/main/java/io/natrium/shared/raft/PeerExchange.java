@@ -158,7 +158,8 @@ public final class PeerExchange {
         }
         Group group = groups.get(name);
         int start = from.position();
-        PeerMessage message = WireFormat.read(from);
+        PeerMessage message =
+            WireFormat.read(from, group == null ? byte[]::new : group.host().arrays()::take);
         if (name.equals(WireFormat.CLOCK) && message instanceof PeerMessage.Appended clock) {
           delay(owner.orElse(""), sender).arrived(clock.stamp(), now());
         } else if (group != null && (owner.isEmpty() || owner.get().equals(group.account()))) {

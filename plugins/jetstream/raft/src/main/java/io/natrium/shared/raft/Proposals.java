@@ -20,14 +20,14 @@ final class Proposals {
   private static final int MOST_FLYING = 768;
 
   private static final class Proposal {
-    final byte[] body;
+    final Body body;
 
     /** Null if nobody waits. */
     final CompletableFuture<Object> result;
 
     long index;
 
-    Proposal(byte[] body, CompletableFuture<Object> result) {
+    Proposal(Body body, CompletableFuture<Object> result) {
       this.body = body;
       this.result = result;
     }
@@ -38,8 +38,11 @@ final class Proposals {
   private final ArrayDeque<Proposal> ready = new ArrayDeque<>();
   private final ArrayDeque<Proposal> flying = new ArrayDeque<>();
 
-  /** The records of the next entry, null if there is none. Borrowed from the host. */
+  /** The records of the next entry, null if there is none. */
   private Records open;
+
+  /** The bytes that recent entries had, so that the next one seldom outgrows its first array. */
+  private int expected;
 
   private long bytes;
 
@@ -62,7 +65,7 @@ final class Proposals {
       cut(); // such as among many schedules that are due at once; no atomic batch is that long
     }
     if (open == null) {
-      open = group.host().takeRecords();
+      open = new Records(group.host().arrays(), expected);
     }
     int before = open.size();
     open.add(record);
@@ -70,7 +73,7 @@ final class Proposals {
   }
 
   /** Adds an entry of its own, behind the records that were added. */
-  void add(byte[] body, CompletableFuture<Object> result) {
+  void add(Body body, CompletableFuture<Object> result) {
     cut();
     ready.add(new Proposal(body, result));
     count(body.length);
@@ -85,8 +88,8 @@ final class Proposals {
 
   private void cut() {
     if (open != null) {
+      expected = Math.min(2 * FULL, Math.max(open.size(), expected - expected / 4));
       ready.add(new Proposal(open.take(), null));
-      group.host().giveRecords(open);
       open = null;
     }
   }

@@ -68,7 +68,7 @@ final class RaftEngine {
   private RaftMessage answer;
 
   /** The body of the entry that is being proposed. */
-  private byte[] proposed = Records.NONE;
+  private Body proposed = Body.EMPTY;
 
   private RaftGroupMembers knownMembers;
   private Members members;
@@ -148,10 +148,10 @@ final class RaftEngine {
   }
 
   /** Appends an entry on the leader; false if the library refuses. */
-  boolean propose(byte[] body) {
+  boolean propose(Body body) {
     proposed = body;
-    boolean isTaken = run(node.replicate(Records.NONE));
-    proposed = Records.NONE;
+    boolean isTaken = run(node.replicate(Body.EMPTY));
+    proposed = Body.EMPTY;
     return isTaken;
   }
 
@@ -313,7 +313,7 @@ final class RaftEngine {
 
     @Override
     public void takeSnapshot(long index, Consumer<Object> chunks) {
-      chunks.accept(Records.NONE);
+      chunks.accept(Body.EMPTY);
     }
 
     @Override
@@ -323,7 +323,7 @@ final class RaftEngine {
 
     @Override
     public Object getNewTermOperation() {
-      return Records.NONE;
+      return Body.EMPTY;
     }
   }
 

@@ -129,13 +129,13 @@ final class RaftModels {
    *
    * @param proposed the body, if this member makes the entry
    */
-  static Entry entry(LogEntry entry, byte[] proposed) {
+  static Entry entry(LogEntry entry, Body proposed) {
     if (entry.getOperation() instanceof Entry received) {
       return received;
     }
     LogPosition position = new LogPosition(entry.getTerm(), entry.getIndex());
     return entry.getOperation() instanceof UpdateRaftGroupMembersOp change
-        ? new Entry(position, members(change.getMembers(), change.getVotingMembers()), Records.NONE)
+        ? new Entry(position, members(change.getMembers(), change.getVotingMembers()), Body.EMPTY)
         : new Entry(position, null, proposed);
   }
 

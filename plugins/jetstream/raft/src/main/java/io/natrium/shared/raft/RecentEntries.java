@@ -57,12 +57,12 @@ final class RecentEntries {
     entry.total = total(entry.index() - 1) + entry.size();
     entries.put(entry.index(), entry);
     last = entry.position;
-    host.retain(entry.size());
+    host.retain(entry.heap());
   }
 
   private Entry remove(long index) {
     Entry entry = entries.remove(index);
-    host.retain(-entry.size());
+    host.retain(-entry.heap());
     return entry;
   }
 
@@ -74,13 +74,16 @@ final class RecentEntries {
       Entry entry = remove(base.index() + 1);
       base = entry.position;
       baseTotal = entry.total;
-      entry.body = Records.NONE; // MicroRaft keeps the entry until its next snapshot
+      if (entry.isApplied) {
+        entry.body.release(host.arrays());
+      }
+      entry.body = Body.EMPTY; // MicroRaft keeps the entry until its next snapshot
     }
   }
 
   /** Drops all entries and goes on behind a position. */
   void reset(LogPosition newBase) {
-    host.retain(-bytes(base.index(), last.index()));
+    entries.values().forEach(entry -> host.retain(-entry.heap()));
     entries.clear();
     base = newBase;
     last = newBase;

@@ -1,12 +1,13 @@
 package io.natrium.shared.raft;
 
+import io.natrium.shared.log.ArrayPool;
 import io.natrium.shared.log.Record;
 import io.natrium.shared.log.RecordType;
 import io.natrium.spi.session.Message;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
-import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Records of one stream in one array: the body of an entry or of a piece of a snapshot. A record
@@ -15,8 +16,6 @@ import java.util.Arrays;
  * has its own. Belongs to one thread.
  */
 public final class Records {
-
-  static final byte[] NONE = {};
 
   private static final int HEAD = 29;
 
@@ -30,8 +29,23 @@ public final class Records {
   private static final VarHandle LONG =
       MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
 
-  private byte[] bytes = NONE;
+  /** Null if its arrays are left to the garbage collector. */
+  private final @Nullable ArrayPool pool;
+
+  private final int expected;
+  private byte[] bytes = Body.EMPTY.bytes;
   private int size;
+
+  /** Begins without records. */
+  public Records() {
+    this(null, 0);
+  }
+
+  /** Begins likewise, and borrows room for the expected bytes with the first record. */
+  Records(@Nullable ArrayPool pool, int expected) {
+    this.pool = pool;
+    this.expected = expected;
+  }
 
   /** Bytes that a record takes in a body. */
   static int length(Record record) {
@@ -47,7 +61,7 @@ public final class Records {
     int payload = message.payloadLength();
     int length = length(record);
     if (bytes.length - size < length) {
-      bytes = Arrays.copyOf(bytes, Math.max(size + length, size * 2));
+      resize(Math.max(size + length, Math.max(expected, size * 2)));
     }
     bytes[size] = (byte) record.type().ordinal();
     INT.set(bytes, size + 1, subject);
@@ -64,10 +78,19 @@ public final class Records {
   /** Copies the records of another body. */
   public void addAll(Records other) {
     if (bytes.length - size < other.size) {
-      bytes = Arrays.copyOf(bytes, size + other.size + SLACK);
+      resize(size + other.size + SLACK);
     }
     System.arraycopy(other.bytes, 0, bytes, size, other.size);
     size += other.size;
+  }
+
+  private void resize(int least) {
+    byte[] former = bytes;
+    bytes = pool == null ? new byte[least] : pool.take(least);
+    System.arraycopy(former, 0, bytes, 0, size);
+    if (pool != null) {
+      pool.give(former);
+    }
   }
 
   private void copy(Message from, int offset, int length) {
@@ -82,35 +105,34 @@ public final class Records {
     return size;
   }
 
-  /** Returns the records and begins anew. */
-  byte[] take() {
-    byte[] body = Arrays.copyOf(bytes, size);
+  /** Returns the records and begins anew. They stay in their array if they nearly fill it. */
+  Body take() {
+    if (size < bytes.length - bytes.length / 8) {
+      resize(size);
+    }
+    Body body = new Body(bytes, size);
+    bytes = Body.EMPTY.bytes;
     size = 0;
     return body;
   }
 
-  /** Bytes of its buffer. */
-  int capacity() {
-    return bytes.length;
-  }
-
   /**
-   * Checks a body from a peer and returns it.
+   * Checks a body from a peer.
    *
    * @throws IllegalArgumentException if it is malformed or has a record that no group replicates
    */
-  static byte[] checked(byte[] body) {
-    for (int at = 0; at < body.length; ) {
-      require(body.length - at >= HEAD && body[at] >= 0 && body[at] < TYPES.length);
+  static void check(Body records) {
+    byte[] body = records.bytes;
+    for (int at = 0; at < records.length; ) {
+      require(records.length - at >= HEAD && body[at] >= 0 && body[at] < TYPES.length);
       require(TYPES[body[at]] != RecordType.GROUP && TYPES[body[at]] != RecordType.STREAM_DELETED);
       int subject = (int) INT.get(body, at + 1);
       int headers = (int) INT.get(body, at + 5);
       int payload = (int) INT.get(body, at + 9);
       long end = (long) at + HEAD + subject + headers + payload;
-      require((subject | headers | payload) >= 0 && subject <= 0xffff && end <= body.length);
+      require((subject | headers | payload) >= 0 && subject <= 0xffff && end <= records.length);
       at = (int) end;
     }
-    return body;
   }
 
   private static void require(boolean condition) {
@@ -123,19 +145,21 @@ public final class Records {
   static final class Cursor {
 
     private final byte[] body;
+    private final int length;
     private final long stream;
     private final Record record = new Record();
     private int at;
     private int ordinal = -1;
 
-    Cursor(byte[] body, long stream) {
-      this.body = body;
+    Cursor(Body records, long stream) {
+      body = records.bytes;
+      length = records.length;
       this.stream = stream;
     }
 
     /** Goes to the next record; false at the end. */
     boolean next() {
-      if (at == body.length) {
+      if (at == length) {
         return false;
       }
       int subject = at + HEAD;

@@ -39,7 +39,7 @@ final class Salvage {
 
   /** Answers a fetch of a salvage. After a failed read it stays silent, and is asked again. */
   static void supply(Group group, String sender, Fetch fetch) {
-    Consumer<byte[]> send =
+    Consumer<Body> send =
         parts -> {
           Entry content = new Entry(LogPosition.NONE, null, parts);
           group.send(sender, new Piece(TERM, fetch.id(), LogPosition.NONE, content));
@@ -79,7 +79,7 @@ final class Salvage {
   }
 
   /** A peer that fills more gaps than damage has made has yet to apply some removals. */
-  private boolean hasRemovedParts(byte[] parts) {
+  private boolean hasRemovedParts(Body parts) {
     long count = 0;
     for (Records.Cursor at = new Records.Cursor(parts, group.number()); at.next(); ) {
       count++;

@@ -84,7 +84,7 @@ final class SnapshotFeed {
     group.fetches().serve(peer, fetch, source, body -> send(fetch, after, body, source.rest()));
   }
 
-  private void send(Fetch fetch, long after, byte[] body, byte @Nullable [] rest) {
+  private void send(Fetch fetch, long after, Body body, byte @Nullable [] rest) {
     GroupLog log = group.log();
     Fetch wanted = reading == null ? next : reading;
     if (wanted == null || wanted.id() != fetch.id() || log.isPartial()) {

@@ -15,6 +15,7 @@ import io.natrium.shared.raft.PeerMessage.Slice;
 import io.natrium.shared.raft.PeerMessage.Step;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.IntFunction;
 
 /**
  * The bytes between servers. A frame has the version, the sender's peer id, and messages of any
@@ -146,6 +147,11 @@ final class WireFormat {
    * @throws RuntimeException if it is malformed
    */
   static PeerMessage read(Packed from) {
+    return read(from, byte[]::new);
+  }
+
+  /** Reads likewise, and asks for the arrays of entries. */
+  static PeerMessage read(Packed from, IntFunction<byte[]> arrays) {
     int kind = from.getCount(RELAYED);
     int term = from.getCount(Integer.MAX_VALUE - 1);
     return switch (kind) {
@@ -157,7 +163,7 @@ final class WireFormat {
               from.get(),
               from.get(),
               from.get(),
-              entries(from));
+              entries(from, arrays));
       case APPENDED ->
           new Appended(term, OUTCOMES[from.getCount(OUTCOMES.length - 1)], from.get(), from.get());
       case BALLOT ->
@@ -188,10 +194,10 @@ final class WireFormat {
     };
   }
 
-  private static List<Entry> entries(Packed from) {
+  private static List<Entry> entries(Packed from, IntFunction<byte[]> arrays) {
     List<Entry> entries = new ArrayList<>();
     for (int left = from.getCount(MOST_ENTRIES); left > 0; left--) {
-      entries.add(Entry.read(from));
+      entries.add(Entry.read(from, arrays));
     }
     return entries;
   }

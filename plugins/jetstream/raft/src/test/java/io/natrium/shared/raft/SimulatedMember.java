@@ -209,7 +209,7 @@ final class SimulatedMember implements Simulator.Node {
 
     @Override
     public byte[] wish() {
-      return Records.NONE;
+      return Body.EMPTY;
     }
 
     @Override

@@ -58,7 +58,7 @@ class WireFormatTest {
     assertBytes("0903 0101", new PeerMessage.Relayed(3, new byte[] {1}));
     assertBytes(
         "0603 04 0209 0209 01 02 016101 016200 00",
-        new Piece(3, 4, AT, new Entry(AT, MEMBERS, Records.NONE)));
+        new Piece(3, 4, AT, new Entry(AT, MEMBERS, Body.EMPTY)));
   }
 
   @Test
