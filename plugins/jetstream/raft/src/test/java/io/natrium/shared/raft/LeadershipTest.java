@@ -31,6 +31,12 @@ class LeadershipTest {
 
   @Test
   void electsAnotherLeaderWithinFourSecondsInTheMedian() {
+    long[] times = failoverTimes();
+    assertTrue(times[10] < 4 * SECOND, Arrays.toString(times));
+  }
+
+  /** Crashes the leader 20 times, and returns the sorted times until there was another one. */
+  private long[] failoverTimes() {
     long[] times = new long[20];
     for (int i = 0; i < times.length; i++) {
       members.awaitEverywhere((String) members.propose("."));
@@ -42,7 +48,7 @@ class LeadershipTest {
       members.restart(former.name());
     }
     Arrays.sort(times);
-    assertTrue(times[10] < 4 * SECOND, Arrays.toString(times));
+    return times;
   }
 
   /** How the clock in the frames of a leader's server goes on, while its group says nothing. */
@@ -107,17 +113,7 @@ class LeadershipTest {
   @Test
   void electsOverARoundTripOf600Milliseconds() {
     world.latency = 300 * MILLISECOND;
-    long[] times = new long[20];
-    for (int i = 0; i < times.length; i++) {
-      members.awaitEverywhere((String) members.propose("."));
-      SimulatedMember former = members.leader();
-      former.crash();
-      long crashed = world.now();
-      members.leader();
-      times[i] = world.now() - crashed;
-      members.restart(former.name());
-    }
-    Arrays.sort(times);
+    long[] times = failoverTimes();
     assertTrue(times[10] < 8 * SECOND && times[19] < 20 * SECOND, Arrays.toString(times));
   }
 
