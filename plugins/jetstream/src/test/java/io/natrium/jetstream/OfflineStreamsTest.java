@@ -13,6 +13,9 @@ import io.natrium.shared.log.RecordType;
 import io.natrium.shared.log.encryption.Encryption;
 import io.natrium.shared.log.tool.NewStore;
 import io.natrium.spi.json.JsonObject;
+import io.natrium.spi.json.JsonOut;
+import io.natrium.spi.monitor.MonitorRequest;
+import io.natrium.spi.monitor.Monitoring;
 import io.natrium.spi.session.Message;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -30,17 +33,23 @@ class OfflineStreamsTest {
   private static final String LEVEL = "unsupported - required API level: 99, current API level: 5";
   private static final String NEWER = "'metadata':{'_nats.req.level':'99'}";
 
+  /** Characters in the description of a consumer. */
+  private static final int DESCRIPTION = 4000;
+
   private StoreServer server;
+  private Monitoring monitoring;
 
   @BeforeEach
   void write(@TempDir Path directory) throws IOException {
-    server = new StoreServer(directory);
+    server =
+        new StoreServer(directory).with("observer", context -> monitoring = context.monitoring());
     try (NewStore store = new NewStore(server.store(), Encryption.NONE)) {
       stream(store, 1, "LEVEL", "'max_age':100000000,'novelty':1," + NEWER);
       stream(store, 2, "WORD", "'retention':'eternal'");
       stream(store, 3, "HELD", "'retention':'interest'");
-      consumer(store, 1, "OLD", "'ack_policy':'explicit'");
-      consumer(store, 2, "NEW", "'ack_policy':'telepathy'," + NEWER);
+      String described = "'description':'" + "d".repeat(DESCRIPTION) + "'";
+      consumer(store, 1, "OLD", "'ack_policy':'explicit'," + described);
+      consumer(store, 2, "NEW", "'ack_policy':'telepathy'," + described + "," + NEWER);
       store.finish();
     }
     server.start("");
@@ -103,6 +112,24 @@ class OfflineStreamsTest {
     assertTrue(server.api("STREAM.DELETE.WORD", "").flag("success"));
     assertEquals(
         List.of("HELD", "LEVEL"), server.start("").api("STREAM.NAMES", "").texts("streams"));
+  }
+
+  private long counted() {
+    JsonOut varz = new JsonOut();
+    monitoring.byName("VARZ").orElseThrow().answer(MonitorRequest.EMPTY, varz);
+    return JsonObject.read(new String(varz.bytes(), UTF_8)).object("jetstream_heap").number("used");
+  }
+
+  @Test
+  void countsTheirConsumersInTheHeapBudgetUntilTheyAreDeleted() throws Exception {
+    long withBoth = counted();
+    assertTrue(server.api("CONSUMER.DELETE.HELD.NEW", "").flag("success"));
+    await(() -> counted() < withBoth - DESCRIPTION);
+
+    for (String stream : List.of("HELD", "LEVEL", "WORD")) {
+      assertTrue(server.api("STREAM.DELETE." + stream, "").flag("success"));
+    }
+    await(() -> counted() == 0);
   }
 
   @Test

@@ -23,6 +23,7 @@ import io.natrium.jetstream.consumer.running.ScheduledConsumer;
 import io.natrium.jetstream.consumer.running.StreamConsumers;
 import io.natrium.jetstream.consumer.state.ConsumerRecord;
 import io.natrium.jetstream.heap.CappedHeap;
+import io.natrium.jetstream.ingest.HeapBudget;
 import io.natrium.jetstream.messages.StreamListener;
 import io.natrium.jetstream.shard.Shard;
 import io.natrium.jetstream.stream.AccountStreams;
@@ -66,6 +67,9 @@ public final class HostedConsumers implements ShardConsumers {
   private final Map<String, AccountOutlet> accounts = new HashMap<>();
   private final Map<Long, ReplicatedConsumers> replicas = new ConcurrentHashMap<>();
   private final Map<Long, RecoveredConsumers> offline = new HashMap<>();
+
+  /** Bytes that the budget counts for the consumers of each offline stream. */
+  private final Map<Long, Long> offlineBytes = new HashMap<>();
 
   /** The logs of replicated streams that have something to write. */
   private final Set<ConsumerLog> dueLogs = new LinkedHashSet<>();
@@ -261,6 +265,8 @@ public final class HostedConsumers implements ShardConsumers {
 
   @Override
   public void remove(long stream, boolean deleted) {
+    offline.remove(stream);
+    countOffline(stream);
     Hosted gone = streams.remove(stream);
     if (gone != null) {
       directory.streams().remove(gone.consumers().host().messages());
@@ -270,7 +276,6 @@ public final class HostedConsumers implements ShardConsumers {
       gone.consumers().close(deleted ? Status.CONSUMER_DELETED : Status.SERVER_SHUTDOWN);
     }
     release(replicas.remove(stream));
-    offline.remove(stream);
     if (found != null && deleted) {
       found.forget(stream);
     }
@@ -296,6 +301,7 @@ public final class HostedConsumers implements ShardConsumers {
     if (found == null) {
       if (stored.type() == RecordType.CONSUMER_DELETED && offline.containsKey(stored.stream())) {
         offline.get(stored.stream()).take(stored);
+        countOffline(stored.stream());
       }
       log.onApplied(stored.sequence());
     } else {
@@ -322,7 +328,21 @@ public final class HostedConsumers implements ShardConsumers {
           .streams()
           .put(none.host().messages(), new ConsumerDirectory.Place(none, shard, null, stopped));
     }
+    countOffline(stream);
     return reason;
+  }
+
+  /** Follows a change of {@link #offline}. */
+  private void countOffline(long stream) {
+    RecoveredConsumers kept = offline.get(stream);
+    Long counted = offlineBytes.remove(stream);
+    if (kept != null || counted != null) {
+      HeapBudget heap = streams.get(stream).consumers().host().context().heap();
+      long bytes = heap.follow(counted == null ? 0 : counted, kept == null ? 0 : kept.memory());
+      if (bytes > 0) {
+        offlineBytes.put(stream, bytes);
+      }
+    }
   }
 
   @Override
