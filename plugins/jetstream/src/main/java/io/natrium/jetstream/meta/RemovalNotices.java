@@ -12,6 +12,10 @@ import org.slf4j.LoggerFactory;
  * reaches a server that was away when it was removed, so the heartbeats of all members name it.
  * That needs no leader.
  *
+ * <p>Revisions order only the changes of one history. A notice that seems outdated may be true, if
+ * the group has lost changes that this server has. So it only makes the server ask for the log,
+ * which the leader sends if the server is removed, and which shows whether it has diverged.
+ *
  * <p>Owner: the control thread; any thread may call {@link #isRemoved}.
  */
 @NullMarked
@@ -29,6 +33,9 @@ public final class RemovalNotices {
 
   /** The id of the server whose heartbeat had the notice. */
   private String informant = "";
+
+  /** Whether a current heartbeat names this server, at any revision. */
+  private boolean isNamed;
 
   RemovalNotices(MetaGroup meta, Peers peers) {
     this.meta = meta;
@@ -61,11 +68,15 @@ public final class RemovalNotices {
       sender = group;
       notice = Peer.Removed.NOBODY;
     }
-    for (Peer peer : peers.online()) {
+    List<Peer> naming =
+        peers.online().stream()
+            .filter(peer -> peer.meta().group().equals(group))
+            .filter(peer -> peer.meta().removed().peers().contains(peers.self()))
+            .toList();
+    isNamed = !naming.isEmpty();
+    for (Peer peer : naming) {
       Peer.Removed heard = peer.meta().removed();
-      if (peer.meta().group().equals(group)
-          && heard.peers().contains(peers.self())
-          && heard.revision() >= Math.max(notice.revision(), state.revision())) {
+      if (heard.revision() >= Math.max(notice.revision(), state.revision())) {
         if (!isTold()) {
           LOG.warn(
               "Server {} says that this server was removed from the JetStream cluster. It gives up the streams that are no longer its own",
@@ -118,8 +129,13 @@ public final class RemovalNotices {
     return isAhead() && notice.peers().contains(meta.leader());
   }
 
-  /** Whether this server is removed, and has yet to get the current state or give up a replica. */
+  /**
+   * Whether this server is removed, and has yet to get the current state or give up a replica; or
+   * whether it is said to be removed, and has no leader that could show otherwise.
+   */
   public boolean needsCatchUp() {
-    return isRemoved() && (!meta.hasSynced() || meta.hasStreamsHere());
+    return isRemoved()
+        ? !meta.hasSynced() || meta.hasStreamsHere()
+        : isNamed && (!meta.hasSynced() || meta.leader().isEmpty());
   }
 }

@@ -60,7 +60,7 @@ public record Peer(
    * @param discarded the revision up to which the server has deleted the replicas that it had to
    * @param durablesSince the revision since which its state has durable consumers, 0 for never
    * @param removed the removed servers that it hears
-   * @param needsCatchUp whether it is removed itself and needs the current state
+   * @param needsCatchUp whether it is removed itself, or may be, and needs the current state
    * @param isEmpty whether it has joined the group and got nothing of it yet
    */
   public record Meta(

@@ -91,7 +91,8 @@ class ReplicationSimulationTest {
         1546, // a sole voter is empty, and its learner has diverged
         1623, // a purge overtakes a get by time
         2470, // a dismissed voter outlives a removed one, with unclean elections off
-        8072 // a sole voter restarts before it has applied the removal of the other
+        8072, // a sole voter restarts before it has applied the removal of the other
+        403604 // a removed server has a lost history, with a higher revision than its removal
       })
   void passesRareRaces(long seed) {
     Seeds.only(seed).run(ReplicationSimulationTest::replicate);
