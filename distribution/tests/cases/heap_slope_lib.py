@@ -20,6 +20,7 @@ UPKEEP = 5  # seconds between two passes of the server over its idle caches
 MATCHES, SPARES = "match_results", "spare_arrays"  # shares of the budget that the upkeep empties
 POOL = "transport_pool"  # like a cache, it belongs to no instance
 LOOP_POOL = 4 << 20  # direct memory that Netty's pool keeps for each loop, and fills only after many uses
+MEMORY_SHARDS, BLOCK = 16, 256 << 10  # the most shards for memory streams, and the size of the blocks in which they keep messages
 # What zlib holds outside the heap for each of these objects.
 NATIVE = {"java.util.zip.Deflater": 256 << 10, "java.util.zip.Inflater": 40 << 10}
 # A complete collection may otherwise leave dead objects in place, and the histogram shows them as arrays.
@@ -77,9 +78,20 @@ class Slope:
             varz(site.http)
         self.levellers = [site.client("plain").listen(f"level.{n}") for n in range(site.processors)]
         self.things = [Thing(site.mqtt, f"level{n}", "plain", qos=1) for n in range(site.processors) if site.name == "mqtt"]
-        self.streams = [f"LEVEL{n}" for n in range(site.processors + 1) if site.has_jetstream]
+        # The hash of its name chooses a memory stream's shard, so names that end in consecutive letters reach each shard.
+        self.streams = [f"LEVEL{chr(ord('A') + n)}" for n in range(min(site.processors, MEMORY_SHARDS) + 1) if site.has_jetstream]
         for n, name in enumerate(self.streams):
-            self.levellers[0].api(f"STREAM.CREATE.{name}", name=name, storage="memory" if n else "file", allow_direct=True)
+            self.levellers[0].api(f"STREAM.CREATE.{name}", name=name, subjects=[name, name + ".filler"], storage="memory" if n else "file", allow_direct=True)
+        for name in self.streams[1:]:
+            self.compact(name)
+
+    def compact(self, stream: str) -> None:
+        """Leaves one message in a full block of a memory shard. The shard moves it to a second block, which it keeps from then on."""
+        client, size = self.levellers[0], BLOCK // 16
+        client.ask(stream, payload(SMALL))
+        for _ in range(BLOCK // size):
+            client.ask(stream + ".filler", payload(size))
+        client.api(f"STREAM.PURGE.{stream}", filter=stream + ".filler")
 
     def level(self):
         """A loop or shard may keep buffers of its own. The same last messages on each make them the same in each census."""
@@ -120,6 +132,10 @@ class Slope:
             # Brief uses send other sizes, and a loop's pool keeps up to 32 KiB of heap for each size that it has seen.
             scenario.grow(max(2, self.site.processors), True)
             scenario.shrink(scenario.kept[-1])  # the first deletion loads classes
+        if self.streams and not self.site.is_short:
+            # A file shard frees its last write buffer at first, but once it has been quiet, it keeps that until the next fsync.
+            self.level()
+            self.rest()
         self.level()
         self.rest()
         first = last = self.census()
