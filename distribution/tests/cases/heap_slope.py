@@ -1,7 +1,9 @@
 """Each further client, link, account, stream or consumer that has been used holds at most 2 KiB that the memory budget does not count. Natrium only."""
 # case: gate=always seconds=70 cpu=30 needs=jcmd part=short args="short"
 # case: gate=release seconds=500 cpu=300 needs=jcmd,openssl part=2 args="--processors 2"
-# case: gate=release seconds=600 cpu=400 needs=jcmd,openssl part=64 args="--processors 64"
+# case: gate=release seconds=1100 cpu=300 needs=jcmd,openssl part=64-clients args="clients tls accounts --processors 64"
+# case: gate=release seconds=1100 cpu=300 needs=jcmd part=64-links args="mqtt leaves routes --processors 64"
+# case: gate=release seconds=1100 cpu=300 needs=jcmd part=64-streams args="streams consumers replicas --processors 64"
 
 import argparse
 import copy
