@@ -55,7 +55,10 @@ elif [ "$best_major" -ge 25 ]; then
 fi
 tuning="$tuning -XX:CompileCommand=quiet"
 is_decided CompileThresholdScaling ||
-  tuning="$tuning -XX:CompileThresholdScaling=$others -XX:CompileCommand=CompileThresholdScaling,io.*::*,$ours"
+  for package in io net.openhft sun.nio.ch; do
+    tuning="$tuning -XX:CompileCommand=CompileThresholdScaling,$package.*::*,$ours"
+  done
+prefer -XX:CompileThresholdScaling=$others
 
 # The threads of all plugins stay in these methods for life. Compiled, they can refer to a class of one
 # plugin, and the threads of the others would then keep all its classes after it is unloaded.

@@ -3,10 +3,13 @@ package io.natrium.launcher.cache;
 import io.natrium.kernel.NatsServer;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -40,6 +43,13 @@ public final class Training {
       accounts { APP { users: [{user: app, password: secret}], limits { max_connections: 9 } } }
       cluster { name: C, listen: '127.0.0.1:-1', routes: [%s], authorization { timeout: 60 } }
       """;
+  private static final String REPLICA =
+      """
+      server_name: %s
+      jetstream { store_dir: '%s', file_shards: 8 }
+      cluster { name: R, listen: '127.0.0.1:%s', routes: ['nats://127.0.0.1:%s'] }
+      """;
+
   private static final String TLS =
       """
       tls { cert_file: '%s', key_file: '%s', ca_file: '%s', verify: %s, timeout: 60 }
@@ -87,6 +97,9 @@ public final class Training {
       if (hasJetStream) {
         attempt(() -> training.useStore(hasMqtt));
         attempt(training::sealSegments);
+      }
+      if (hasJetStream && hasCluster && KEEPS_PROFILES) {
+        attempt(training::replicate);
       }
       if (hasLeafNodes) {
         attempt(training::joinHub);
@@ -199,6 +212,29 @@ public final class Training {
         TrainingClient client = connect(server)) {
       client.exchangeMessages(0);
       new TrainingStreams(client).sealSegments();
+    }
+  }
+
+  /** Two servers run the code of a leader and of a follower. */
+  private void replicate() throws IOException {
+    Path stores = Files.createTempDirectory(folder, "replicas");
+    int first = freePort();
+    int second = freePort();
+    try (NatsServer one = start(REPLICA.formatted("a", stores.resolve("a"), first, second));
+        NatsServer other = start(REPLICA.formatted("b", stores.resolve("b"), second, first));
+        TrainingClient near = connect(one);
+        TrainingClient far = connect(other)) {
+      for (TrainingClient client : List.of(near, far)) {
+        client.exchangeMessages(0);
+        new TrainingStreams(client).replicate();
+      }
+    }
+  }
+
+  /** A JetStream cluster needs its routes in advance. If the port gets taken, the step repeats. */
+  private static int freePort() throws IOException {
+    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      return socket.getLocalPort();
     }
   }
 

@@ -7,14 +7,17 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.net.Socket;
+import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import javax.net.ssl.SSLContext;
 
 /** A client of the server of a training. Every method blocks. Thread: the main thread. */
 final class TrainingClient implements AutoCloseable {
 
   private static final int PATIENCE_MILLIS = 60_000;
+  private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
   private static final int STORED_BATCH = 100;
   private static final String BATCH =
       "PUB training.a 5\r\nhello\r\nHPUB training.b reply 12 17\r\nNATS/1.0\r\n\r\nhello\r\n"
@@ -84,6 +87,30 @@ final class TrainingClient implements AutoCloseable {
     await("MSG ");
   }
 
+  /** Repeats a request until a reply has a text. It may go unanswered during an election. */
+  void requestUntil(String subject, String payload, String text) throws IOException {
+    long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(PATIENCE_MILLIS);
+    while (System.nanoTime() - deadline < 0) {
+      send("PUB " + subject + " _INBOX.until " + payload.length() + "\r\n" + payload);
+      LockSupport.parkNanos(PAUSE_NANOS);
+      send("PING");
+      if (await("PONG", text)) {
+        return;
+      }
+    }
+    throw new SocketTimeoutException("no reply on " + subject + " has " + text);
+  }
+
+  /** Sends so many requests together, and waits for the reply to the last one. */
+  void requestMany(String subject, String payload, int count) throws IOException {
+    String rest = payload.length() + "\r\n" + payload;
+    String last = "_INBOX." + ++requests;
+    send(
+        ("PUB " + subject + " _INBOX.many " + rest + "\r\n").repeat(count - 1)
+            + ("PUB " + subject + " " + last + " " + rest));
+    await("MSG " + last + " ");
+  }
+
   /** Sends a request with one header likewise. */
   void request(String subject, String header, String payload) throws IOException {
     String headers = "NATS/1.0\r\n" + header + "\r\n\r\n";
@@ -140,9 +167,16 @@ final class TrainingClient implements AutoCloseable {
   }
 
   private void await(String verb) throws IOException {
+    await(verb, verb);
+  }
+
+  /** Reads up to a line with a verb; gives whether one of the lines had a text. */
+  private boolean await(String verb, String text) throws IOException {
+    boolean hasText = false;
     for (String line = in.readLine(); line != null; line = in.readLine()) {
+      hasText |= line.contains(text);
       if (line.contains(verb)) {
-        return;
+        return hasText;
       }
     }
     throw new EOFException("the server closed the connection before " + verb);

@@ -15,6 +15,9 @@ final class TrainingStreams {
   private static final long LOADED_WITHIN_NANOS = TimeUnit.SECONDS.toNanos(10);
   private static final int SEALED_MESSAGES = 12_000;
   private static final int SEALED_PAYLOAD = 1 << 10;
+  private static final int REPLICATED_ROUNDS = 150;
+  private static final int DOCUMENT = 4 << 10;
+  private static final int OBJECT_CHUNK = 128 << 10;
   private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
   /** The fields that the official clients send whatever the user has set. */
@@ -126,6 +129,30 @@ final class TrainingStreams {
       }
     }
     client.request("$JS.API.STREAM.DELETE.L", "");
+  }
+
+  /**
+   * Stores messages of all sizes in a stream with two replicas, which drops its oldest ones, and
+   * reads some. The second client of a cluster finds the stream there.
+   */
+  void replicate() throws IOException {
+    client.requestUntil(
+        "$JS.API.STREAM.CREATE.R",
+        "{\"name\":\"R\",\"num_replicas\":2,\"max_bytes\":8000000}",
+        "\"created\"");
+    client.requestUntil(
+        "$JS.API.CONSUMER.CREATE.R.C",
+        "{\"stream_name\":\"R\",\"config\":{\"durable_name\":\"C\"}}",
+        "\"ack_floor\"");
+    String document = "x".repeat(DOCUMENT);
+    String chunk = "x".repeat(OBJECT_CHUNK);
+    for (int i = 0; i < REPLICATED_ROUNDS; i++) {
+      client.request("R", "hello");
+      client.requestMany("R", document, 16);
+      client.request("R", chunk);
+      client.request("$JS.API.CONSUMER.MSG.NEXT.R.C", "{\"batch\":1}");
+    }
+    client.request("$JS.API.STREAM.INFO.R", "");
   }
 
   /** A server sees too few watches to compile their code soon. */

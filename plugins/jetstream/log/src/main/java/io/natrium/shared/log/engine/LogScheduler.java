@@ -120,6 +120,7 @@ final class LogScheduler implements GroupCommit.Listener {
     if (activity == Activity.QUIET || writer.written() - reviewed >= settings.segmentSize() / 32) {
       activity = Activity.WRITING;
       review();
+      idleAlarm.after(IDLE_MILLIS); // with sync_interval, the next fsync may be minutes away
     }
   }
 
