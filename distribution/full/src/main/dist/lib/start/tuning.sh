@@ -33,7 +33,8 @@ case $best_major in 17) since=17000012 ;; 21) since=21000004 ;; *) since=2300000
 [ "$best_rank" -ge $since ] && prefer -XX:TrimNativeHeapInterval=10000
 
 # Half of a start's processor time would go into compiling code of the JDK that only a start runs.
-# So the compilers wait ten times as long as usual, except for io.natrium, io.netty, io.microraft.
+# So the compilers wait ten times as long as usual, except for our code, Netty, MicroRaft, and
+# what each commit runs of Chronicle Queue and FileChannel.
 # With less inlining the optimizing compiler takes half the time, and its code is as fast.
 prefer -XX:FreqInlineSize=120 -XX:MaxInlineLevel=7 -XX:InlineSmallCode=1000
 others=10 ours=0.1
@@ -48,17 +49,19 @@ elif [ "$role" = jetstream ] && ! is_decided CompileThresholdScaling; then
   others=4 ours=0.25
   prefer -XX:Tier3InvocationThreshold=20 -XX:Tier3MinInvocationThreshold=5 -XX:Tier3CompileThreshold=400
   prefer -XX:Tier0InvokeNotifyFreqLog=4
-  [ "$best_major" -ge 25 ] && prefer -XX:Tier0ProfileDelayFactor=1
+  # What the training has run begins in code without profiling. Optimizing it pays after 50,000 calls.
+  [ "$best_major" -ge 25 ] && prefer -XX:Tier0ProfileDelayFactor=1 -XX:Tier2ProfileDelayFactor=2500
 elif [ "$best_major" -ge 25 ]; then
   # What was cold in the training would stay slow for 100 to 250 times as many calls as usual.
   prefer -XX:Tier0ProfileDelayFactor=1 -XX:Tier2ProfileDelayFactor=25
 fi
 tuning="$tuning -XX:CompileCommand=quiet"
-is_decided CompileThresholdScaling ||
+if ! is_decided CompileThresholdScaling; then
+  tuning="$tuning -XX:CompileThresholdScaling=$others"
   for package in io net.openhft sun.nio.ch; do
     tuning="$tuning -XX:CompileCommand=CompileThresholdScaling,$package.*::*,$ours"
   done
-prefer -XX:CompileThresholdScaling=$others
+fi
 
 # The threads of all plugins stay in these methods for life. Compiled, they can refer to a class of one
 # plugin, and the threads of the others would then keep all its classes after it is unloaded.

@@ -7,8 +7,8 @@ import java.util.concurrent.Executor;
 
 /**
  * Lets the shard's own thread run the fsync of a small commit when it has nothing else to do, which
- * saves two thread handoffs. Nobody waits for that: it gives up its {@link Turn} meanwhile. The
- * commit stays in flight until it is back, so no other thread appends to the journal.
+ * saves two thread handoffs. Nobody waits for that: it gives up its {@link Turn} meanwhile. The log
+ * writes nothing until it is back, so no other thread appends to the journal.
  *
  * <p>Owner: the shard.
  */

@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.natrium.cluster.ClusterPlugin;
+import io.natrium.jetstream.JetStreamPlugin;
+import io.natrium.junit.ClusterUnderTest;
 import io.natrium.spi.session.InternalClient;
 import io.natrium.testkit.Await;
 import io.natrium.testkit.EmbeddedServer;
@@ -12,7 +14,10 @@ import io.natrium.testkit.RawClient;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * The budget of the whole path, from the publisher's socket to the receivers': half a byte for a
@@ -157,6 +162,60 @@ class AllocationBudgetTest {
     try (EmbeddedServer near = member("");
         EmbeddedServer far = member('"' + near.server().ports().of("cluster").get(0) + '"')) {
       assertRequests(near, far, INBOX, true, 2 * PER_READ_AND_FLUSH);
+    }
+  }
+
+  /**
+   * No server allocates room for a stored payload. What is left are the index and some objects for
+   * each entry of the Raft log, so a large message costs a small part of its size.
+   */
+  @Nested
+  class Streams {
+    private static final int IN_FLIGHT = 512 << 10;
+    private static final int BYTES_PER_ROUND = 8 << 20;
+
+    @ParameterizedTest
+    @CsvSource({"1, 4096, 256", "1, 131072, 4096", "3, 4096, 768", "3, 131072, 16384"})
+    void shouldStayInTheBudgetOfEachReplica(int replicas, int size, int budget) throws Exception {
+      try (ClusterUnderTest cluster = ClusterUnderTest.of(3, "jetstream {}")) {
+        for (int i = 0; i < 3; i++) {
+          cluster.server(i).plugin("jetstream", JetStreamPlugin::new);
+        }
+        try (RawClient client = RawClient.greeted(cluster.start().server(0).server())) {
+          client.subscribe("ack", "1");
+          String config = "{\"name\":\"S\",\"num_replicas\":" + replicas + "}";
+          client.send(
+              "PUB $JS.API.STREAM.CREATE.S ack " + config.length() + "\r\n" + config + "\r\n");
+          assertReply(client, "created");
+          double bytes = leastPerMessage(client, size, replicas * budget) / replicas;
+          assertTrue(bytes <= budget, () -> bytes + " B per message and replica");
+        }
+      }
+    }
+
+    private static double leastPerMessage(RawClient client, int size, int enough)
+        throws IOException {
+      int batch = IN_FLIGHT / size;
+      String message = "PUB S ack " + size + "\r\n" + "x".repeat(size) + "\r\n";
+      byte[] bytes = message.repeat(batch).getBytes(ISO_8859_1);
+      double least = Double.MAX_VALUE;
+      for (int round = 0; round < ROUNDS && least > enough; round++) {
+        ServerAllocation allocation = new ServerAllocation(); // pools start threads when needed
+        long before = allocation.bytes();
+        for (int sent = 0; sent < BYTES_PER_ROUND; sent += IN_FLIGHT) {
+          client.send(bytes);
+          for (int i = 0; i < batch; i++) {
+            assertReply(client, "seq");
+          }
+        }
+        least = Math.min(least, (double) (allocation.bytes() - before) * size / BYTES_PER_ROUND);
+      }
+      return least;
+    }
+
+    private static void assertReply(RawClient client, String field) throws IOException {
+      String reply = new String(client.message().body(), ISO_8859_1);
+      assertTrue(reply.contains('"' + field + '"') && !reply.contains("error"), reply);
     }
   }
 

@@ -298,10 +298,13 @@ class ProgramTest {
     assertEquals(0, training.awaitEnd(), () -> "" + training.log());
     List<String> log = training.log();
     // plain, configured, two of a cluster, a new, a used and a sealed store, a hub and its leaf
-    // node, two with TLS
+    // node, two with TLS; where the cache keeps profiles, also two replicas
     assertEquals(
-        11, log.stream().filter(line -> line.contains("Server is ready")).count(), "" + log);
+        Runtime.version().feature() >= 25 ? 13 : 11,
+        log.stream().filter(line -> line.contains("Server is ready")).count(),
+        "" + log);
     assertTrue(log.stream().noneMatch(line -> line.contains("will be incomplete")), "" + log);
+    assertTrue(log.stream().noneMatch(line -> line.contains("training fails")), "" + log);
     assertEquals(4, log.stream().filter(line -> line.contains("Created MQTT stream")).count());
   }
 

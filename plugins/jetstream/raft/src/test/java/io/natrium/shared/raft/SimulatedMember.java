@@ -209,7 +209,7 @@ final class SimulatedMember implements Simulator.Node {
 
     @Override
     public byte[] wish() {
-      return Body.EMPTY;
+      return new byte[0];
     }
 
     @Override

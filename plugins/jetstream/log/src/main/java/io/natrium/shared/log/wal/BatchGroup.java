@@ -141,6 +141,15 @@ public final class BatchGroup {
     return batches;
   }
 
+  /** Bytes that it takes in the journal. */
+  long bytes() {
+    long bytes = 0;
+    for (int i = 0; i < batches.size(); i++) {
+      bytes += batches.get(i).end();
+    }
+    return bytes;
+  }
+
   /** Number of records. */
   public int count() {
     return count;

@@ -8,8 +8,10 @@ final class Commit {
   enum State implements Lifecycle<State> {
     /** It takes records. */
     OPEN,
-    /** It is to be written, and takes records until the commit before it is durable. */
+    /** It is to be written, and takes records until it is large or those before it are durable. */
     REQUESTED,
+    /** Its early write has failed. It takes records until those before it are durable. */
+    POSTPONED,
     /** It is in the journal, and waits for an fsync. */
     SYNCING,
     /** It is as durable as the log promises. */
@@ -22,7 +24,8 @@ final class Commit {
     public boolean canBecome(State next) {
       return switch (this) {
         case OPEN -> next == REQUESTED || next == REJECTED;
-        case REQUESTED -> next == SYNCING || next == STORED || next == REJECTED;
+        case REQUESTED -> next == POSTPONED || POSTPONED.canBecome(next);
+        case POSTPONED -> next == SYNCING || next == STORED || next == REJECTED;
         case SYNCING -> next == STORED || next == REJECTED;
         case STORED -> next == APPLIED;
         case APPLIED -> next == OPEN; // for the next records
@@ -34,12 +37,19 @@ final class Commit {
   final BatchGroup records;
   private State state = State.OPEN;
 
+  /** The number of its last batch, once it is written. */
+  long lastBatch;
+
   Commit(BatchGroup records) {
     this.records = records;
   }
 
   boolean is(State expected) {
     return state == expected;
+  }
+
+  boolean awaitsWrite() {
+    return is(State.REQUESTED) || is(State.POSTPONED);
   }
 
   void become(State next) {

@@ -49,6 +49,9 @@ final class Fsyncs implements DeferredFsync {
   /** The last batch that the running fsync covers. */
   private long covered;
 
+  /** Whether the thread that appends to the journal is away in {@link #await}. */
+  private boolean isAppenderAway;
+
   /** Begins; {@code whenEnded} gets each result on the owner's thread, empty for success. */
   Fsyncs(
       StoreFiles files,
@@ -64,6 +67,10 @@ final class Fsyncs implements DeferredFsync {
 
   boolean isRunning() {
     return state == State.RUNNING || state == State.RUNNING_AND_DUE;
+  }
+
+  boolean isAppenderAway() {
+    return isAppenderAway;
   }
 
   /** Fsyncs what is written, after the fsync that runs. */
@@ -101,7 +108,9 @@ final class Fsyncs implements DeferredFsync {
 
   @Override
   public void await(Executor blocking) {
+    isAppenderAway = true;
     blocking.execute(call);
+    isAppenderAway = false;
     report();
   }
 

@@ -19,10 +19,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Writes, fsyncs and applies commits in order. While one waits for its fsync the next one gathers,
- * so the busier the disk is, the larger they are.
+ * so the busier the disk is, the larger they are. A large one is written during that fsync, so that
+ * the disk need not wait for its copy into the page cache.
  *
- * <p>At most one commit is in flight. A checkpoint or a change of the journal happens only when all
- * that is written is applied. Owner: the log's thread.
+ * <p>One fsync runs at a time. A checkpoint or a change of the journal happens only when all that
+ * is written is applied. Owner: the log's thread.
  */
 public final class GroupCommit {
 
@@ -71,6 +72,9 @@ public final class GroupCommit {
   /** With more records in a commit, it pays to apply one commit during the fsync of the next. */
   private static final int MAX_DEFERRED = 128;
 
+  /** From so many bytes, the copy takes long beside the system calls of one more commit. */
+  private static final long LARGE = 256 << 10;
+
   private final StoreFiles files;
   private final JournalWriter writer;
   private final StoredBatches stored;
@@ -78,20 +82,17 @@ public final class GroupCommit {
   private final Consumer<Batch> onAppended;
   private final Timers timers;
   private final long segmentSize;
+  private final long largeBytes;
   private final long syncMillis;
   private final Fsyncs fsyncs;
   private final Alarm delayedFsync;
   private final ArrayDeque<Waiter> waiters = new ArrayDeque<>();
+  private final ArrayDeque<Commit> inFlight = new ArrayDeque<>();
   private final ArrayDeque<Commit> spare = new ArrayDeque<>();
   private final Runnable requestOpen = this::requestOpen;
 
   private Listener listener = new Listener() {};
   private Commit open;
-  private @Nullable Commit inFlight;
-
-  /** The last batch of the commit in flight. */
-  private long inFlightEnd;
-
   private @Nullable Commit applying;
   private @Nullable JournalChange journalChange;
   private Deferral deferral = Deferral.NONE;
@@ -118,6 +119,7 @@ public final class GroupCommit {
     this.onAppended = onAppended;
     this.timers = timers;
     this.segmentSize = segmentSize;
+    largeBytes = Math.min(LARGE, segmentSize / 8);
     this.syncMillis = syncMillis;
     open = new Commit(empty);
     fsyncs = new Fsyncs(files, writer, timers, this::synced);
@@ -144,7 +146,7 @@ public final class GroupCommit {
 
   /** Whether no commit is in flight or requested. */
   public boolean isIdle() {
-    return inFlight == null && !open.is(State.REQUESTED);
+    return inFlight.isEmpty() && !open.awaitsWrite();
   }
 
   /** Has the open commit stored. */
@@ -154,7 +156,7 @@ public final class GroupCommit {
 
   /** Commits likewise, and returns the fsync if that is left to the caller. */
   public @Nullable DeferredFsync commitAndDefer() {
-    boolean isSmall = open.records.count() <= MAX_DEFERRED;
+    boolean isSmall = open.records.count() <= MAX_DEFERRED && !isLarge(open);
     deferral = isSmall ? Deferral.OFFERED : Deferral.NONE;
     try {
       commit();
@@ -173,34 +175,68 @@ public final class GroupCommit {
 
   /** Writes what is due, until a commit waits for the disk or nothing is left. */
   public void advance() {
-    while (inFlight == null && applying == null) {
+    while (inFlight.isEmpty() && applying == null) {
       if (journalChange != null && !tryChange(journalChange)) {
         return;
       }
       if (checkpoints.isDue()) {
         writeCheckpoint();
       }
-      if (!open.is(State.REQUESTED)) {
+      if (!open.awaitsWrite()) {
         return;
       }
       Commit next = open;
       conclude(next, write());
     }
+    if (applying == null && !fsyncs.isAppenderAway() && isLarge(open)) {
+      writeEarly();
+    }
+  }
+
+  /**
+   * Writes the open commit behind those in flight. After a failure it gets another try behind their
+   * fsync, since only then can it be rejected without them.
+   */
+  private void writeEarly() {
+    Segment current = writer.current();
+    if (open.is(State.REQUESTED)
+        && needsFsync(open)
+        && current != null
+        && current.size() < segmentSize
+        && !isInterrupted()
+        && write() != null) {
+      open.become(State.POSTPONED);
+    }
+  }
+
+  private boolean isLarge(Commit commit) {
+    return commit.records.bytes() >= largeBytes;
+  }
+
+  /** Whether something else is due that needs all commits to be applied. */
+  private boolean isInterrupted() {
+    return journalChange != null || checkpoints.isDue();
+  }
+
+  /** A bucket acts on the records of an archive, so no power loss may take them back. */
+  private boolean needsFsync(Commit commit) {
+    return (syncMillis == 0 || commit.records.hasArchives()) && !commit.records.isAsync();
   }
 
   private void writeCheckpoint() {
     SlowStep step = SlowStep.begin();
     timers.owner().run("write a checkpoint", () -> checkpoints.write(open.records));
     step.end("checkpoint");
-    if (!open.is(State.REQUESTED) || syncMillis != 0) {
+    // A small commit shares the checkpoint's fsync, and a large one is written during it.
+    if (!open.awaitsWrite() || syncMillis != 0 || isLarge(open)) {
       fsyncs.request();
     }
   }
 
   /** Writes the open commit, and begins its fsync if it needs one. Returns a failure, or null. */
   private @Nullable IOException write() {
-    if (inFlight != null || applying != null) {
-      throw StoreError.violation("commits overlap");
+    if (applying != null) {
+      throw StoreError.violation("a commit is written while another one is applied");
     }
     Commit commit = open;
     SlowStep step = SlowStep.begin();
@@ -214,11 +250,10 @@ public final class GroupCommit {
     open = spare.isEmpty() ? new Commit(commit.records.another()) : spare.pop();
     commit.records.batches().forEach(onAppended);
     listener.written();
-    // A bucket acts on the records of an archive, so no power loss may take them back.
-    if (syncMillis > 0 && !commit.records.hasArchives() || commit.records.isAsync()) {
-      commit.become(State.STORED);
-    } else {
+    if (needsFsync(commit)) {
       beginFsync(commit);
+    } else {
+      commit.become(State.STORED);
     }
     return null;
   }
@@ -241,8 +276,8 @@ public final class GroupCommit {
 
   private void beginFsync(Commit commit) {
     commit.become(State.SYNCING);
-    inFlight = commit;
-    inFlightEnd = writer.last();
+    commit.lastBatch = writer.last();
+    inFlight.add(commit);
     if (fsyncs.claim()) {
       if (deferral == Deferral.OFFERED) {
         deferral = Deferral.TAKEN;
@@ -271,23 +306,37 @@ public final class GroupCommit {
       timers.callBack(waiters.remove().task());
     }
     listener.synced();
-    if (inFlight != null && writer.durable() >= inFlightEnd) {
-      applyDurable(inFlight);
+    if (isDurable(inFlight.peekFirst())) {
+      applyDurable();
     }
     fsyncs.startDue();
     advance();
   }
 
-  /** Writes the next commit first, so that the disk works while this one is applied. */
-  private void applyDurable(Commit durable) {
-    durable.become(State.STORED);
-    inFlight = null;
-    if (open.is(State.REQUESTED) && journalChange == null && !checkpoints.isDue()) {
+  private boolean isDurable(@Nullable Commit commit) {
+    return commit != null && commit.lastBatch <= writer.durable();
+  }
+
+  /** Begins the next fsync first, so that the disk works while the durable commits are applied. */
+  private void applyDurable() {
+    if (!isDurable(inFlight.peekLast())) {
+      writeEarly();
+      fsyncs.startDue();
+      applyEachDurable();
+    } else if (open.awaitsWrite() && !isInterrupted()) {
       Commit next = open;
       IOException failure = write();
-      apply(durable);
+      applyEachDurable();
       conclude(next, failure);
     } else {
+      applyEachDurable();
+    }
+  }
+
+  private void applyEachDurable() {
+    while (isDurable(inFlight.peekFirst())) {
+      Commit durable = inFlight.remove();
+      durable.become(State.STORED);
       apply(durable);
     }
   }
@@ -308,13 +357,11 @@ public final class GroupCommit {
 
   /** Drops all that was added and not applied, since later records may rely on the failed ones. */
   private void reject(IOException cause) {
-    if (inFlight != null) {
-      if (!writer.hasFailed()) {
-        throw StoreError.violation("a written commit is rejected, but the log goes on");
-      }
-      inFlight.become(State.REJECTED);
-      inFlight = null;
+    if (!inFlight.isEmpty() && !writer.hasFailed()) {
+      throw StoreError.violation("a written commit is rejected, but the log goes on");
     }
+    inFlight.forEach(commit -> commit.become(State.REJECTED));
+    inFlight.clear();
     open.become(State.REJECTED);
     open.records.clear();
     open = new Commit(open.records);
