@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Measures the figures of docs/reference/performance.md, and rewrites that page's table and chart. It needs Linux, Go and an idle machine."""
+"""Measures the figures of docs/reference/performance.md, and rewrites that page's table and chart. It needs Linux, Go, the nats CLI and an idle machine."""
 from __future__ import annotations
 
 import argparse
@@ -46,12 +46,17 @@ FIGURES = [
     Figure("Connecting and disconnecting", "churn rate", "k/s", 1e-3, "churn cpu"),
     Figure("JetStream publishes, 4,000 in flight", "js-pub-4000 rate", "k/s", 1e-3, "js-pub-4000 cpu"),
     Figure("JetStream publishes, 64 in flight", "js-pub-64 rate", "k/s", 1e-3, "js-pub-64 cpu"),
+    Figure("JetStream publishes of 4 KiB on a new server", "bytes 4096 mb_per_s", "MB/s", 1, "bytes 4096 cpu_s"),
+    Figure("JetStream publishes of 64 KiB on a new server", "bytes 65536 mb_per_s", "MB/s", 1, "bytes 65536 cpu_s"),
     Figure("One JetStream publish at a time", "serial publish call_us", "µs", 1, "serial publish cpu_us"),
     Figure("One at a time, when both call fsync", "synced publish call_us", "µs", 1, "synced publish cpu_us"),
+    Figure("The same after only 5 s of warm-up", "young publish call_us", "µs", 1, "young publish cpu_us"),
+    Figure("The same with three replicas, after 15 s", "young replicas publish call_us", "µs", 1, "young replicas publish cpu_us"),
     Figure("p99 of a publish under a steady load, when both call fsync", "steady publish p99_us", "ms", 1e-3, "steady servers cores"),
     Figure("p99 of a request under that load", "steady request p99_us", "ms", 1e-3),
     Figure("A work queue with 100 workers", "js-workers-100 rate", "k/s", 1e-3, "js-workers-100 cpu"),
     Figure("Publishes to three replicas, 4,000 in flight", "1x4000 messages/s", "k/s", 1e-3, "1x4000 us/message"),
+    Figure("Publishes of 4 kB to three new servers, 2 ms apart", "flood mb_per_s", "MB/s"),
     Figure("From killing the leader to the next PubAck", "failover s", "s"),
     Figure("MQTT with QoS 1 and a persistent session", "qos1-stored deliveries_per_s", "k/s", 1e-3, "qos1-stored cpu_ns_per_delivery"),
     Figure("Storing an object of 1 GB on a new server", "objects put_ms", "s", 1e-3, "objects put_cpu_ms"),
@@ -108,6 +113,15 @@ class Measurements:
         for line in run(["./replication.py", "--rounds", str(self.rounds), "--warmup", "12", "--time", "1.5", "1x4000,failover", *self.labelled]):
             mode, server = line.split()[:2]
             self.add(mode, server, [(unit, value.replace(",", "")) for value, unit in re.findall(r"([\d,.]+) (\S+) \(", line)])
+
+    def large_messages(self) -> None:
+        for line in run(["store/bytes.py", "--rounds", str(self.rounds), *self.labelled]):
+            server, size = line.split()[:2]
+            self.add(f"bytes {size}", server, re.findall(r"(\w+)=([\d.]+)", line))
+
+    def flood(self) -> None:
+        for line in run(["go", "run", ".", "-rtt", "2ms", "-size", "4000", "-time", "45s", "flood", *self.labelled * self.rounds], "distance"):
+            self.add("flood", line.split()[0], re.findall(r"(\w+)=([\d.]+)", line))
 
     def scale(self, scenario: str, size: int) -> None:
         for line in run(["go", "run", ".", "-size", str(size), scenario, *self.labelled * self.rounds], "scale"):
@@ -179,6 +193,10 @@ def main() -> None:
     measured.bench(f"compare --rounds {rounds} --warm 3 --time 1 --modes js-(pub-64|pub-4000|workers-100)")
     measured.everyday("serial", "-warm 10s -time 1s -only ^publish$ serial")
     measured.everyday("synced", "-sync always -warm 10s -time 1s -only ^publish$ serial")
+    measured.everyday("young", "-sync always -warm 5s -time 1s -only ^publish$ serial")
+    measured.everyday("young replicas", "-servers 3 -sync always -warm 15s -time 1s -only ^publish$ serial")
+    measured.large_messages()
+    measured.flood()
     measured.everyday("steady", "-sync always -warm 25s -time 15s steady")
     measured.replication()
     measured.bench(f"mqtt --rounds {rounds} --warm 5 --time 1 --modes qos1-stored")
