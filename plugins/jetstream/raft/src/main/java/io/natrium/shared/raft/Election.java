@@ -34,6 +34,9 @@ final class Election {
   private long servesFrom;
   private long leavesUnreadableFrom;
 
+  /** The term in which a rival with the better claim has split the vote, 0 for none. */
+  private int splitTerm;
+
   /** The last request for votes, for members that were not there yet. */
   private Ballot request;
 
@@ -171,12 +174,33 @@ final class Election {
     if (census
         .ownAnnex()
         .accepts(ballot.last(), annex == null ? Lineage.UNKNOWN : annex.lineage())) {
+      noteSplit(candidate, ballot);
       group.engine().vote(candidate, ballot);
     } else if (group.recovery().backs(candidate, ballot.term(), annex)) {
       // The library must not compare the candidate's log with this one.
       Ballot best = new Ballot(ballot.term(), ballot.step(), LogPosition.UNKNOWN, ballot.flag());
       group.engine().vote(candidate, best);
     }
+  }
+
+  /** Of two candidates of one term, the longer log goes first, or else the lower peer id. */
+  private void noteSplit(String rival, Ballot ballot) {
+    if (ballot.step() == Step.VOTE
+        && ballot.term() == log.term()
+        && log.vote().equals(host.self())
+        && (!log.last().reaches(ballot.last()) || rival.compareTo(host.self()) < 0)) {
+      splitTerm = ballot.term();
+    }
+  }
+
+  /**
+   * Whether this candidate waits for one more timeout, so that its rival stands alone in the next
+   * term. Over a long link, random timeouts alone split many votes in a row.
+   */
+  boolean yieldsToRival() {
+    boolean yields = splitTerm == log.term();
+    splitTerm = 0;
+    return yields;
   }
 
   /** Asks the other voters what they have. A leader answers with a heartbeat. */

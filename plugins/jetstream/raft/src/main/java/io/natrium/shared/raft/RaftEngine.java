@@ -264,10 +264,21 @@ final class RaftEngine {
                 schedule(task, delay, unit); // it would elect itself without a ballot
                 forgetSilentLeader();
               } else if (!isStale(task, term)) {
-                tasks.add(task);
-                drain();
+                fire(task, delay, unit);
               }
             });
+      }
+    }
+
+    private void fire(Runnable task, long delay, TimeUnit unit) {
+      if (!isClosed
+          && task instanceof LeaderElectionTimeoutTask
+          && leader().isEmpty()
+          && group.election().yieldsToRival()) {
+        schedule(task, delay, unit);
+      } else {
+        tasks.add(task);
+        drain();
       }
     }
 

@@ -114,7 +114,7 @@ class LeadershipTest {
   void electsOverARoundTripOf600Milliseconds() {
     world.latency = 300 * MILLISECOND;
     long[] times = failoverTimes();
-    assertTrue(times[10] < 8 * SECOND && times[19] < 20 * SECOND, Arrays.toString(times));
+    assertTrue(times[10] < 7 * SECOND && times[19] < 12 * SECOND, Arrays.toString(times));
   }
 
   @Test
