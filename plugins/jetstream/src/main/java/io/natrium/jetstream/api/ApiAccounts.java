@@ -2,6 +2,7 @@ package io.natrium.jetstream.api;
 
 import io.natrium.jetstream.cluster.ApiCounts;
 import io.natrium.jetstream.config.ArchivePolicy;
+import io.natrium.jetstream.config.ConfiguredStreams;
 import io.natrium.jetstream.config.Storage;
 import io.natrium.jetstream.stream.StreamLifecycle.Access;
 import io.natrium.spi.account.AccountSpec;
@@ -102,15 +103,24 @@ final class ApiAccounts implements ToLongFunction<Storage> {
   /** Bytes that streams of a kind may take by their {@code max_bytes}, in all accounts. */
   @Override
   public long applyAsLong(Storage storage) {
-    return accounts.keySet().stream()
-        .flatMap(name -> served(name).stream())
-        .mapToLong(account -> reserved(account, storage))
+    return accounts.values().stream()
+        .flatMap(account -> withCreations(account).stream())
+        .mapToLong(streams -> reserved(streams, storage))
         .sum();
+  }
+
+  private Optional<ConfiguredStreams> withCreations(ApiAccount account) {
+    return served(account.name())
+        .map(served -> account.changes().beside(served.streams().as(Access.SERVER)));
   }
 
   /** Bytes that streams of a kind may take in one account. */
   static long reserved(JetStreamAccount account, Storage storage) {
-    return account.streams().as(Access.SERVER).configs().stream()
+    return reserved(account.streams().as(Access.SERVER), storage);
+  }
+
+  private static long reserved(ConfiguredStreams streams, Storage storage) {
+    return streams.configs().stream()
         .filter(config -> config.storage() == storage)
         .mapToLong(ArchivePolicy::reservedBytes)
         .filter(bytes -> bytes > 0)

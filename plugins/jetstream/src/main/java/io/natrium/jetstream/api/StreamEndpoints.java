@@ -100,14 +100,19 @@ final class StreamEndpoints {
     return new StreamRules(
         call.options().limits(),
         call.served().limits(),
-        call.served().streams().as(Access.SERVER),
+        call.account().changes().beside(call.served().streams().as(Access.SERVER)),
         reserved);
   }
 
   private CompletionStage<Consumer<JsonOut>> create(ApiCall call) {
     Wanted wanted = Wanted.forCreation(call);
     wanted.checkArchive(call, archiving);
-    return call.inTurn(() -> create(call, rules(call).create(wanted.config(), wanted.pedantic())))
+    return call.account()
+        .changes()
+        .addCreation(
+            call.stream(),
+            () -> rules(call).create(wanted.config(), wanted.pedantic()),
+            config -> create(call, config))
         .thenApply(
             info -> {
               if (info.isNew()) {

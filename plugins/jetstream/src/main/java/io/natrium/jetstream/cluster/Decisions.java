@@ -28,12 +28,14 @@ final class Decisions {
   private final MetaMembership membership;
   private final StreamPlanner streams;
   private final PeerPlanner peers;
+  private final Creations creations;
 
   Decisions(Node node, MetaMembership membership) {
     this.node = node;
     this.membership = membership;
     this.streams = new StreamPlanner(node);
     this.peers = new PeerPlanner(node);
+    this.creations = new Creations(node, streams);
     for (Decision decision : Decision.values()) {
       node.calls().serve(decision.name(), arguments -> decide(decision, arguments));
     }
@@ -65,9 +67,17 @@ final class Decisions {
     return node.control()
         .await(isPrepared, node.environment().deadline(PATIENCE))
         .thenComposeAsync(prepared -> measure(decision, arguments), node.control())
-        .thenCompose(
-            measured -> node.meta().change(change -> !plan(decision, arguments, change).isEmpty()))
+        .thenCompose(measured -> commit(decision, arguments))
         .thenApply(changed -> Map.of("changed", changed, REVISION, node.state().revision()));
+  }
+
+  /** Completes with whether the state has changed. */
+  private CompletionStage<Boolean> commit(Decision decision, JsonObject arguments) {
+    if (decision == Decision.CREATE) {
+      return creations.add(arguments);
+    }
+    creations.close();
+    return node.meta().change(change -> !plan(decision, arguments, change).isEmpty());
   }
 
   /** A decision that copies messages must count those that were stored a moment ago. */
@@ -85,7 +95,7 @@ final class Decisions {
     StreamId id = StreamId.read(arguments);
     String peer = arguments.text("peer");
     return switch (decision) {
-      case CREATE -> streams.create(id, arguments).map(change::put).orElse(change);
+      case CREATE -> throw new IllegalArgumentException("creations are planned in batches");
       case UPDATE ->
           change.put(
               streams.update(

@@ -5,6 +5,7 @@ import io.natrium.jetstream.config.ConfiguredStreams;
 import io.natrium.jetstream.config.ErrorCode;
 import io.natrium.jetstream.config.Feature;
 import io.natrium.jetstream.config.JsonFields;
+import io.natrium.jetstream.config.PlannedStreams;
 import io.natrium.jetstream.config.Storage;
 import io.natrium.jetstream.config.StreamConfig;
 import io.natrium.jetstream.config.StreamConfigJson;
@@ -20,6 +21,7 @@ import io.natrium.spi.json.JsonObject;
 import io.natrium.spi.subject.AccountHash;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -35,10 +37,14 @@ final class StreamPlanner {
   }
 
   StreamRules rules(StreamId id) {
+    return rules(id, new Assigned(node.state(), id.account()));
+  }
+
+  private StreamRules rules(StreamId id, ConfiguredStreams streams) {
     return new StreamRules(
         node.options().get().limits(),
         node.local().limits(id.account()).orElseThrow(ErrorCode.NOT_ENABLED_FOR_ACCOUNT::exception),
-        new Assigned(node.state(), id.account()),
+        streams,
         Optional.empty());
   }
 
@@ -50,13 +56,20 @@ final class StreamPlanner {
     return config;
   }
 
-  /** Empty if the stream is there with the same configuration. */
-  Optional<Assignment> create(StreamId id, JsonObject arguments) {
-    StreamConfig config = rules(id).create(config(arguments), arguments.flag("pedantic"));
-    return node.state().stream(id).isPresent()
+  /**
+   * Empty if the stream is there with the same configuration.
+   *
+   * @param planned the streams of the account that the same entry creates, by name
+   * @param placer has counted all streams of that entry
+   */
+  Optional<Assignment> create(
+      StreamId id, JsonObject arguments, Map<String, StreamConfig> planned, Placer placer) {
+    ConfiguredStreams streams =
+        new PlannedStreams(new Assigned(node.state(), id.account()), planned);
+    StreamConfig config = rules(id, streams).create(config(arguments), arguments.flag("pedantic"));
+    return streams.config(id.name()).isPresent()
         ? Optional.empty()
-        : Optional.of(
-            found(id, config, new Placer(node).place(id, config, arguments.text("cluster"))));
+        : Optional.of(found(id, config, placer.place(id, config, arguments.text("cluster"))));
   }
 
   /** The stream begins on one server. The update at the end of the restore adds the others. */

@@ -221,10 +221,14 @@ final class LocalStreams implements AccountStreams {
           ? info(config.name())
           : CompletableFuture.failedStage(ErrorCode.STREAM_NAME_IN_USE.exception());
     }
-    bytes.heap().require(weight(config));
+    long weight = weight(config);
+    bytes.heap().require(weight);
     Shard shard = shards.of(config);
     ErrorCode.STREAM_OFFLINE_REASON.when(!shard.failure().isEmpty(), shard.failure());
     CompletableFuture<Long> created = shard.newResult();
+    // Further creations may be checked before this one is stored.
+    bytes.heap().add(weight);
+    created.whenComplete((number, failure) -> bytes.heap().add(-weight));
     // Before the task, so that the thread of the shard reads the state.
     CompletionStage<StreamInfo> info =
         created.thenApply(number -> shard.info(shard.table().get(number), true));
