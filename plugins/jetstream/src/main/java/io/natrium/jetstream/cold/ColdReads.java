@@ -167,8 +167,7 @@ public final class ColdReads {
   public ColdReads(Buckets buckets, Executor shard, int shards, MemoryBudget memory) {
     this.buckets = buckets;
     this.shard = shard;
-    long all = CachedHeap.ARCHIVE_CACHE.of(memory.total());
-    long most = Math.max(MIN_CAPACITY, all / shards);
+    long most = Math.max(MIN_CAPACITY, CachedHeap.ARCHIVE_CACHE.ofShard(memory.total(), shards));
     meter = CachedHeap.ARCHIVE_CACHE.meterOf(memory, most + most / 4);
     arrays = new ArrayPool(most / 4, meter);
     run = (int) Math.max(1, Math.min(MAX_RUN, most / 10 / Spans.BYTES));

@@ -94,7 +94,8 @@ public final class HostedConsumers implements ShardConsumers {
     this.domain = domain;
     this.ackForms = ackForms;
     heldSends =
-        new HeldSends.Pool(CappedHeap.HELD_DELIVERIES.of(shard.heapSize()) / shard.fileShards());
+        new HeldSends.Pool(
+            CappedHeap.HELD_DELIVERIES.ofShard(shard.heapSize(), shard.fileShards()));
     log = new ConsumerLog(shard.log());
   }
 

@@ -25,14 +25,14 @@ public enum CachedHeap {
     max = maxMib << 20;
   }
 
-  /** Its bytes for all shards of a kind, of a budget of so many. */
-  public long of(long heap) {
-    return Math.min(max, heap / divisor);
+  /** Its bytes in one of so many shards. They divide the heap, and the max is for each. */
+  public long ofShard(long heap, int shards) {
+    return Math.min(max, heap / shards / divisor);
   }
 
   /** Its meter in the scope of one of so many shards. */
   public HeapMeter meter(MemoryBudget memory, int shards) {
-    return meterOf(memory, of(memory.total()) / shards);
+    return meterOf(memory, ofShard(memory.total(), shards));
   }
 
   /** Its meter in the scope of a shard whose part has so many bytes. */

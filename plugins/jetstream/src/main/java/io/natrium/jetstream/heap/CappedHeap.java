@@ -40,4 +40,9 @@ public enum CappedHeap {
   public long of(long heap) {
     return Math.min(max, heap / divisor);
   }
+
+  /** Its bytes in one of so many shards. They divide the heap, and the max is for each. */
+  public long ofShard(long heap, int shards) {
+    return of(heap / shards);
+  }
 }

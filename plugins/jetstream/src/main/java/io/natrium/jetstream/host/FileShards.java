@@ -38,6 +38,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
@@ -58,7 +59,6 @@ final class FileShards {
   /** The number of the meta group's shard, which gets no streams. */
   private static final int META = -1;
 
-  private static final long MIN_SEGMENT = 2 << 20;
   private static final long MAX_CHECKPOINT_MINUTES = 2;
 
   /**
@@ -75,6 +75,7 @@ final class FileShards {
   private final StoreGuard guard;
   private final StoreOwner process;
   private final JetStreamOptions options;
+  private final ShardLayout layout;
   private final PluginExecutors executors;
   private final ShardSettings settings;
   private final ShardPlacement placement;
@@ -93,9 +94,7 @@ final class FileShards {
   /** Names a stream that two shards have, empty if there is none. */
   private volatile String conflict = "";
 
-  /** Shards of streams, among which heap and write-ahead log are divided. */
-  private int sharing = 1;
-
+  /** Chooses the layout of the store. Blocks. */
   FileShards(
       Path store,
       StoreGuard guard,
@@ -104,17 +103,34 @@ final class FileShards {
       ScheduledExecutorService readers,
       ShardSettings settings,
       JournalProvider chunks,
-      DiskBudget budget) {
+      LongSupplier maxBytes)
+      throws IOException {
     this.guard = guard;
     this.chunks = guard.around(chunks);
-    this.budget = budget;
     this.readers = readers;
     this.store = store;
     process = new StoreOwner(store);
     this.options = options;
     this.executors = executors;
     this.settings = settings;
-    placement = new ShardPlacement(options.fileShards());
+    layout = chooseLayout(store, options, settings.memory().total());
+    budget = new DiskBudget(maxBytes, layout.allowance());
+    placement = new ShardPlacement(layout.count());
+  }
+
+  private static ShardLayout chooseLayout(Path store, JetStreamOptions options, long heap)
+      throws IOException {
+    Set<Integer> existing = StoreShards.existing(store);
+    boolean hasSeveral = existing.size() > 1 || options.fileShards() > 1;
+    ShardRoom room = ShardRoom.measure(store, heap, options.limits().maxStorage(), hasSeveral);
+    ShardLayout layout = ShardLayout.of(room, options.fileShards(), existing);
+    if (layout.sharing() > 1) {
+      LOG.info("JetStream has {} file shards", layout.sharing());
+    }
+    if (options.fileShards() == 0) {
+      layout.advice(room).ifPresent(LOG::info);
+    }
+    return layout;
   }
 
   /**
@@ -187,8 +203,7 @@ final class FileShards {
   private void recoverAll(JournalProvider journals, Groups groups) throws IOException {
     SortedSet<Integer> existing = StoreShards.numbers(store);
     int[] missing =
-        IntStream.range(0, options.fileShards()).filter(at -> !existing.contains(at)).toArray();
-    sharing = existing.size() + missing.length;
+        IntStream.range(0, layout.count()).filter(at -> !existing.contains(at)).toArray();
     List<Integer> lost = StoreShards.lost(store);
     for (int number : existing) {
       expectFiles(number, lost);
@@ -240,15 +255,19 @@ final class FileShards {
   }
 
   private void recover(int number, Log log, @Nullable HostedReplicas replicas) throws IOException {
-    int share = number == META ? JetStreamOptions.MAX_FILE_SHARDS : sharing;
     Shard shard =
         new Shard(
-            settings.ofFiles(log, replicas, share),
+            settings.ofFiles(log, replicas, sharing(number)),
             false,
             executors.threads("files" + suffix(number)));
     shard.recover();
     shard.losses().orElseThrow().saveOn(log.workers);
     open.put(number, new Open(shard, Objects.requireNonNull(log.opened)));
+  }
+
+  /** The number by which a shard divides the heap. */
+  private int sharing(int number) {
+    return number == META ? JetStreamOptions.MAX_FILE_SHARDS : layout.sharing();
   }
 
   private static String suffix(int number) {
@@ -285,9 +304,11 @@ final class FileShards {
 
   /** The shard that has a stream, or is to create it. */
   Shard place(String account, String stream) {
+    boolean takesAll = settings.options().get().fileShards() != 1; // a reload may have set that
     return shard(
         placement.place(
-            new ShardPlacement.Name(account, stream), at -> failure(shard(at)).isEmpty()));
+            new ShardPlacement.Name(account, stream),
+            at -> (takesAll || at == 0) && failure(shard(at)).isEmpty()));
   }
 
   /** Why a shard stores nothing any more, empty while it does. Thread: any. */
@@ -397,9 +418,13 @@ final class FileShards {
     }
 
     @Override
+    public long segmentSize() {
+      return number == META ? ShardLayout.MIN_SEGMENT : layout.segmentSize();
+    }
+
+    @Override
     public JournalLog open(Executor owner) throws IOException {
-      long whole = JournalLog.Settings.durable().segmentSize();
-      long segmentSize = number == META ? MIN_SEGMENT : Math.max(MIN_SEGMENT, whole / sharing);
+      long heap = settings.memory().total();
       // The meta group is small, and must not wait for the compaction of streams.
       DiskBudget limit = number == META ? new DiskBudget(() -> -1) : budget;
       guard.checkDirectories();
@@ -408,7 +433,7 @@ final class FileShards {
               directory(number),
               guard.around(Objects.requireNonNull(journals)),
               new JournalLog.Settings(
-                  segmentSize,
+                  segmentSize(),
                   options.syncInterval().toMillis(),
                   options.scrubInterval().toMillis(),
                   options.encryption()),
@@ -416,9 +441,9 @@ final class FileShards {
                   chunks,
                   limit,
                   readers,
-                  CappedHeap.BLOCK_CACHE.of(settings.memory().total()) * segmentSize / whole,
+                  CappedHeap.BLOCK_CACHE.ofShard(heap, sharing(number)),
                   settings.memory(),
-                  settings.memory().total() / sharing),
+                  heap / layout.sharing()),
               owner,
               workers);
       if (number == 0) {

@@ -53,6 +53,8 @@ record ShardSettings(
 
     RecordLog open(Executor owner) throws IOException;
 
+    long segmentSize();
+
     /** A stream is there; may be told again. */
     void added(Stream stream);
 
@@ -81,6 +83,11 @@ record ShardSettings(
       @Override
       public int fileShards() {
         return sharing;
+      }
+
+      @Override
+      public long segmentSize() {
+        return log.segmentSize();
       }
 
       @Override

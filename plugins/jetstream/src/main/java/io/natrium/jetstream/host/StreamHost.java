@@ -23,7 +23,6 @@ import io.natrium.jetstream.stream.StreamLosses;
 import io.natrium.jetstream.time.ClockSteps;
 import io.natrium.jetstream.time.ShardClock;
 import io.natrium.shared.log.FailureText;
-import io.natrium.shared.log.files.DiskBudget;
 import io.natrium.shared.log.journal.ChunkJournals;
 import io.natrium.shared.log.journal.FileJournals;
 import io.natrium.shared.log.journal.StoreGuard;
@@ -329,7 +328,7 @@ public final class StreamHost extends ReplicaHost implements HealthCheck {
             readers,
             settings,
             chunkJournals,
-            new DiskBudget(() -> limit(Storage.FILE)));
+            () -> limit(Storage.FILE));
     opened.open(journals, new FileShards.Groups(replicas, this::formerReplicas));
     opened.eachSecond(clients::findMissing);
     opened.eachSecond(opened::updateLosses);

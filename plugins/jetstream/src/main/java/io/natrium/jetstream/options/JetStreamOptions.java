@@ -13,7 +13,8 @@ import java.util.List;
  * @param storeDir directory of streams in files, empty for the server's {@code store_dir}
  * @param foreignStore what to do with streams of nats-server in that directory
  * @param journal kind of journal for streams in files, empty for the default
- * @param fileShards how many shards take new streams in files
+ * @param fileShards how many shards take new streams in files, 0 for what suits the store and the
+ *     machine
  * @param syncInterval how long acknowledged messages may wait until they are on stable storage,
  *     zero for not at all
  * @param scrubInterval the time within which the whole store is read to find damage, zero for never
@@ -66,7 +67,7 @@ public record JetStreamOptions(
         "",
         ForeignStorePolicy.REFUSE,
         "",
-        1,
+        0,
         Duration.ZERO,
         Duration.ofDays(1),
         Encryption.NONE,

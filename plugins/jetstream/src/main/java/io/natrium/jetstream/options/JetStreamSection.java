@@ -91,7 +91,7 @@ public final class JetStreamSection implements ConfigSection<JetStreamOptions> {
             fields.text("store", "store_dir", "storedir").orElse(""),
             foreignStore(fields),
             fields.text("journal").orElse(""),
-            fileShards(fields, standard.fileShards()),
+            fileShards(fields),
             syncInterval(fields),
             fields.durationOrSeconds("scrub_interval").orElse(standard.scrubInterval()),
             encryption(fields),
@@ -167,15 +167,18 @@ public final class JetStreamSection implements ConfigSection<JetStreamOptions> {
     }
   }
 
-  private static int fileShards(ConfigFields fields, int standard) {
+  private static int fileShards(ConfigFields fields) {
     String key = "file_shards";
-    long count = fields.integer(key).orElse(standard);
+    if (!fields.has(key)) {
+      return 0;
+    }
+    long count = fields.integer(key).orElse(1);
     if (count < 1 || count > JetStreamOptions.MAX_FILE_SHARDS) {
       fields.error(
           key,
           "%s must be from 1 to %d, got %d"
               .formatted(key, JetStreamOptions.MAX_FILE_SHARDS, count));
-      return standard;
+      return 0;
     }
     return (int) count;
   }
@@ -366,7 +369,7 @@ public final class JetStreamSection implements ConfigSection<JetStreamOptions> {
                 fixed(
                     "JetStreamMaxCatchup", from.cluster().maxCatchup(), to.cluster().maxCatchup()))
         .or(() -> fixed("raft_heartbeat", from.cluster().heartbeat(), to.cluster().heartbeat()))
-        .or(() -> fixed("file_shards", from.fileShards(), to.fileShards()))
+        .or(() -> fileShards(from.fileShards(), to.fileShards()))
         .or(() -> fixed("SyncInterval", from.syncInterval(), to.syncInterval()))
         .or(() -> fixed("scrub_interval", from.scrubInterval(), to.scrubInterval()))
         .or(() -> fixed("JetStreamCipher", from.encryption().cipher(), to.encryption().cipher()))
@@ -378,6 +381,13 @@ public final class JetStreamSection implements ConfigSection<JetStreamOptions> {
         .or(() -> fixed("JetStreamInfoQueueLimit", from.infoQueueLimit(), to.infoQueueLimit()))
         .or(() -> fixed("StreamMaxBufferedMsgs", from.maxBufferedMsgs(), to.maxBufferedMsgs()))
         .or(() -> fixed("StreamMaxBufferedSize", from.maxBufferedSize(), to.maxBufferedSize()));
+  }
+
+  /** Every store has one shard, so a reload may add or remove {@code file_shards: 1}. */
+  private static Optional<String> fileShards(int from, int to) {
+    return Math.max(from, to) <= 1
+        ? Optional.empty()
+        : fixed("file_shards", from == 0 ? "unset" : from, to == 0 ? "unset" : to);
   }
 
   private static Optional<String> fixed(String option, Object from, Object to) {

@@ -24,13 +24,19 @@ public final class MachineLimits implements Supplier<JetStreamOptions> {
   public MachineLimits(Supplier<JetStreamOptions> configured, Path directory, long heap) {
     memory = CappedHeap.MEMORY_STREAMS.of(heap);
     this.configured = configured;
+    long volume = volume(directory);
+    // A disk that is full now may have room later, and some do not tell.
+    storage = volume == 0 ? -1 : volume / 4 * 3;
+  }
+
+  /** Bytes that are free on the disk or in a store; 0 if none are free. Blocks. */
+  public static long volume(Path directory) {
     File present = directory.toAbsolutePath().toFile();
     while (!present.exists() && present.getParentFile() != null) {
       present = present.getParentFile();
     }
     long free = present.getUsableSpace();
-    // A disk that is full now may have room later, and some do not tell.
-    storage = free == 0 ? -1 : (free + size(directory.toFile())) / 4 * 3;
+    return free == 0 ? 0 : free + size(directory.toFile());
   }
 
   private static long size(File file) {

@@ -349,6 +349,7 @@ final class StreamReplica implements ReplicatedState, Replica {
 
   @Override
   public void applied() {
+    shard.table().countApplied();
     if (group.hasLease()) {
       answers.send();
     }

@@ -113,7 +113,7 @@ public final class Shard implements Executor {
     closed.whenComplete((ended, failed) -> memory.close());
     buffers = new ShardBuffers(memory, shards);
     answers = new Answers(buffers);
-    limits = ShardLimits.of(heapSize(), shards, fileShards());
+    limits = ShardLimits.of(heapSize(), shards, fileShards(), setting.segmentSize());
     HeapMeter waiting = CountedHeap.STREAM_QUEUES.meter(setting.memory());
     HeapMeter spares = limits.spareParcels(memory);
     queues = new StreamQueues(limits, waiting, spares, readers.meter(), setting.overload());
@@ -405,6 +405,7 @@ public final class Shard implements Executor {
   }
 
   private void endRound() {
+    table.countApplied();
     outboxes.flush();
     buffers.release();
     readers.records().release();

@@ -31,13 +31,18 @@ record ShardLimits(long inbox, long message, long refusals, long parking, long i
     return (int) Math.max(1, Math.min(processors, fitting));
   }
 
-  static ShardLimits of(long heap, int inboxes, int fileShards) {
+  /**
+   * The limits of one of so many shards.
+   *
+   * @param segmentSize of its log. The bound on the disk has room for half of that in flight
+   */
+  static ShardLimits of(long heap, int inboxes, int fileShards, long segmentSize) {
     return new ShardLimits(
         Math.max(MIN_INBOX, CountedHeap.STREAM_QUEUES.of(heap) / inboxes),
         CappedHeap.STREAM_MESSAGE.of(heap),
-        CappedHeap.REFUSALS.of(heap) / fileShards,
-        Math.min(64 << 20, CountedHeap.STREAM_QUEUES.of(heap)) / fileShards,
-        CappedHeap.IN_FLIGHT.of(heap) / fileShards);
+        CappedHeap.REFUSALS.ofShard(heap, fileShards),
+        Math.min(64 << 20, CountedHeap.STREAM_QUEUES.of(heap) / fileShards),
+        Math.min(segmentSize / 2, CappedHeap.IN_FLIGHT.ofShard(heap, fileShards)));
   }
 
   /** Bytes that may wait before the publishers of the longest queues do. */

@@ -48,6 +48,11 @@ public interface ShardSetting {
     return 1;
   }
 
+  /** Bytes of a segment of its log; unlimited in memory. */
+  default long segmentSize() {
+    return Long.MAX_VALUE;
+  }
+
   /** Makes the limit for the index entries of sealed messages. */
   default IndexCache indexCache() {
     return IndexCache.forHeap(memory().total(), fileShards());

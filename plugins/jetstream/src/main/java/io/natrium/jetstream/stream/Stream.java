@@ -27,6 +27,7 @@ import io.natrium.jetstream.objects.ObjectVersions;
 import io.natrium.jetstream.time.ShardTime;
 import io.natrium.shared.log.Record;
 import io.natrium.shared.log.RecordLog;
+import io.natrium.shared.log.RecordType;
 import io.natrium.spi.session.Message;
 import java.time.Instant;
 import java.util.List;
@@ -374,6 +375,10 @@ public final class Stream implements PublishTarget {
     return usage.bytes();
   }
 
+  StreamUsage usage() {
+    return usage;
+  }
+
   /** Brings the usage of its account up to date. */
   public void count() {
     usage.count(config, messages.catalog().localOf(messages.bytes()));
@@ -407,7 +412,7 @@ public final class Stream implements PublishTarget {
     applied.endRecord();
     if (isRecovering) {
       messages.deferred().finish();
-    } else {
+    } else if (stored.type() != RecordType.MESSAGE) { // the table counts messages once per commit
       count();
     }
     return result;

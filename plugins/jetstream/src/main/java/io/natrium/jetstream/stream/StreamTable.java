@@ -85,6 +85,9 @@ public final class StreamTable implements RecordLog.Applier {
   /** Streams of whose messages the log has some that consumers have settled. */
   private final Set<Stream> settled = new LinkedHashSet<>();
 
+  /** Streams with applied messages that the usage of their account lacks. */
+  private final List<Stream> uncounted = new ArrayList<>();
+
   private ShardConsumers consumers;
   private Consumer<Stream> onAdded = stream -> {};
   private Stream[] streams = new Stream[8];
@@ -367,8 +370,7 @@ public final class StreamTable implements RecordLog.Applier {
       if (stream == null) { // deleted while it was in flight
         log.release(position);
       } else {
-        stream.apply(stored, position);
-        alarm(stream);
+        put(stream, stored, position);
       }
       return;
     }
@@ -390,9 +392,23 @@ public final class StreamTable implements RecordLog.Applier {
   /** Puts a record of a stream into effect, and returns its result. */
   public long put(Stream stream, Record stored, long position) {
     long result = stream.apply(stored, position);
-    follow(stream, stored.type());
+    if (stored.type() != RecordType.MESSAGE) {
+      follow(stream, stored.type());
+    } else if (!isRecovering && stream.usage().fallBehind()) {
+      uncounted.add(stream);
+    }
     alarm(stream);
     return result;
+  }
+
+  /**
+   * Adds the applied messages to the counters that all shards share. Called at the end of a commit,
+   * before its acknowledgements and the next decision, so limits are as exact as ever.
+   */
+  public void countApplied() {
+    while (!uncounted.isEmpty()) {
+      uncounted.remove(uncounted.size() - 1).count();
+    }
   }
 
   private void alarm(Stream stream) {
@@ -425,6 +441,7 @@ public final class StreamTable implements RecordLog.Applier {
   @Override
   public void applied() {
     batches++;
+    countApplied();
     answers.send();
     if (!done.isEmpty()) {
       List<Done> all = List.copyOf(done);

@@ -12,6 +12,7 @@ final class StreamUsage {
   private final AtomicLong published = new AtomicLong();
   private long counted;
   private int tier;
+  private boolean isBehind;
 
   StreamUsage(StorageUsage account) {
     this.account = account;
@@ -21,11 +22,19 @@ final class StreamUsage {
     return account.heap();
   }
 
+  /** Notes a change that is counted later; true for the first one since the last count. */
+  boolean fallBehind() {
+    boolean isFirst = !isBehind;
+    isBehind = true;
+    return isFirst;
+  }
+
   /** Brings the account up to date. The tier changes only while nothing is counted. */
   void count(StreamConfig config, long bytes) {
     tier = counted == 0 ? StorageUsage.tierOf(config) : tier;
     account.add(config.storage(), tier, bytes - counted);
     counted = bytes;
+    isBehind = false;
     published.lazySet(bytes);
   }
 

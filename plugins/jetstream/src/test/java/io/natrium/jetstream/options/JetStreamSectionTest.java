@@ -156,8 +156,11 @@ class JetStreamSectionTest {
     JetStreamOptions eight = read(map("file_shards", 8));
     assertEquals(8, eight.fileShards());
     assertEquals(
-        "config reload not supported for file_shards: old=1, new=8",
+        "config reload not supported for file_shards: old=unset, new=8",
         refusal(JetStreamOptions.ENABLED, eight));
+    assertInstanceOf(
+        ReloadPlan.Apply.class,
+        section.plan(JetStreamOptions.ENABLED, read(map("file_shards", 1))));
     assertFalse(problems.hasErrors());
     for (int wrong : new int[] {-1, 0, 9}) {
       read(map("file_shards", wrong));

@@ -66,6 +66,12 @@ public final class HeldLog implements RecordLog {
     log.dropCheckpoint();
   }
 
+  /** Gives the following records to another applier, and forgets the stored ones. */
+  void redirect(Applier receiver) {
+    log = new MemoryLog(1 << 30);
+    recover(receiver);
+  }
+
   /** Has the next recovery take what was added as its checkpoint. */
   void reopen() {
     held.forEach(log::add);

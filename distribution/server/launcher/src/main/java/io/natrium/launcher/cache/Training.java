@@ -191,11 +191,13 @@ public final class Training {
     }
   }
 
-  /** Many shards have small segments, so little has to be written. */
+  /** Many shards of a small store have small segments, so little has to be written. */
   private void sealSegments() throws IOException {
     Path store = folder.resolve("sealed");
     try (NatsServer server =
-            start("jetstream { store_dir: '%s', file_shards: 8 }".formatted(store));
+            start(
+                "jetstream { store_dir: '%s', file_shards: 8, max_file_store: 1GB }"
+                    .formatted(store));
         TrainingClient client = connect(server)) {
       client.exchangeMessages(0);
       new TrainingStreams(client).sealSegments();

@@ -32,6 +32,8 @@ public final class GroupHost {
    * @param backlog bytes from peers that may wait for the shard, and again for its disk
    * @param piece most bytes at which a piece of a snapshot is full
    * @param catchUp bytes of pieces that may be on their way to the shard, or wait there
+   * @param window most bytes in flight to one peer: what a peer like this server and a route can
+   *     hold
    * @param entry most bytes of records that must stay in one entry; a route has to take it whole
    * @param metaEntries most applied entries that the meta group keeps, 0 for no limit of its own
    * @param metaBytes most bytes of these, 0 for no limit of its own
@@ -41,6 +43,7 @@ public final class GroupHost {
       long backlog,
       int piece,
       long catchUp,
+      long window,
       long entry,
       long metaEntries,
       long metaBytes) {
@@ -57,14 +60,10 @@ public final class GroupHost {
           backlog,
           piece,
           Math.min(backlog / 2, (long) MOST_FETCHES * piece),
+          Math.min(backlog, entry / 2),
           entry,
           0,
           0);
-    }
-
-    /** Most bytes in flight to one peer: what a peer like this server and a route can hold. */
-    long window() {
-      return Math.min(backlog, entry / 2);
     }
 
     /**
@@ -77,15 +76,18 @@ public final class GroupHost {
     public static Limits of(
         long maxCatchup, long maxPending, long metaEntries, long metaBytes, int shards, long heap) {
 
-      long retained = Math.min(64 << 20, heap / 16) / shards;
+      long retained = Math.min(64 << 20, heap / shards / 16);
       long piece = maxCatchup > 0 ? maxCatchup / MOST_FETCHES : Math.min(2 << 20, heap / 128);
       long entry = maxPending > 0 ? Math.min(maxPending / 4 * 3, LARGEST_ENTRY) : LARGEST_ENTRY;
-      long backlog = Math.max(MIN_BACKLOG, Math.min(128 << 20, heap / 24) / shards);
+      long backlog = Math.max(MIN_BACKLOG, Math.min(128 << 20, heap / shards / 24));
+      // The shards also share the route to a peer, which does not grow with the heap.
+      long onRoute = Math.min(backlog, (128L << 20) / shards);
       return new Limits(
           retained,
           backlog,
           (int) Math.max(1, Math.min(piece, entry / 6)),
           Math.min(backlog / 2, maxCatchup > 0 ? maxCatchup : Long.MAX_VALUE),
+          Math.min(onRoute, entry / 2),
           entry,
           metaEntries,
           metaBytes);

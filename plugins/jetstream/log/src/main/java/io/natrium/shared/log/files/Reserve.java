@@ -47,7 +47,15 @@ public final class Reserve {
 
   /** Gives space away; false if there is none left for the claim. */
   public synchronized boolean release(Claim claim) throws IOException {
-    long left = size / 4 * claim.quartersLeft;
+    return shrinkTo(size / 4 * claim.quartersLeft);
+  }
+
+  /** Frees what a log with larger segments has left, because the disk budget does not count it. */
+  synchronized void dropSurplus() throws IOException {
+    shrinkTo(size);
+  }
+
+  private boolean shrinkTo(long left) throws IOException {
     if (held <= left || !Files.exists(file) || !directory.isInPlace()) {
       return false;
     }

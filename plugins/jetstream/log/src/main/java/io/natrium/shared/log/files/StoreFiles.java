@@ -87,6 +87,9 @@ public final class StoreFiles implements AutoCloseable {
       if (!Files.notExists(directory.path().resolve(CHUNKS))) {
         chunks();
       }
+      if (!isReadOnly()) {
+        reserve.dropSurplus();
+      }
     } catch (IOException | RuntimeException e) {
       try (directory;
           Journal half = opened;

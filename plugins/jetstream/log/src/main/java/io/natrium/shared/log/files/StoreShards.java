@@ -53,6 +53,12 @@ public final class StoreShards {
     return numbers;
   }
 
+  /** The numbers of the shards that a store has; none if it has never been opened. Blocks. */
+  public static SortedSet<Integer> existing(Path store) throws IOException {
+    SortedSet<Integer> numbers = numbers(store);
+    return numbers.size() == 1 && isBlank(store) ? new TreeSet<>() : numbers;
+  }
+
   /** The directories that may have records: shard 0 first, the meta group's last. Blocks. */
   public static List<Path> written(Path store) throws IOException {
     List<Path> all = new ArrayList<>();
