@@ -40,6 +40,14 @@ public interface PluginExecutors {
     return pool(name, maxThreads);
   }
 
+  /**
+   * How many threads suit a {@link #pool} that checks passwords or signatures: a quarter of the
+   * processors as far as the heap allows, and at least two. Since SPI 1.4.
+   */
+  default int loginThreads() {
+    return LoginThreads.of(Runtime.getRuntime().availableProcessors(), maxHeap());
+  }
+
   /** For libraries that start threads by themselves. */
   ThreadFactory threads(String name);
 

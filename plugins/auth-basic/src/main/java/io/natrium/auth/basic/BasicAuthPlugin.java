@@ -25,8 +25,6 @@ import java.util.concurrent.Executor;
  */
 public final class BasicAuthPlugin implements ServerPlugin {
 
-  private static final int HASHING_THREADS = 2;
-
   private ConfigHandle<AuthorizationOptions> options;
   private ConfigHandle<ProxySection.TrustedKeys> trustedKeys;
   private volatile ConfiguredUsers accounts = ConfiguredUsers.NONE;
@@ -56,7 +54,7 @@ public final class BasicAuthPlugin implements ServerPlugin {
     context.monitoring().describe("proxies", out -> trustedKeys.get().describe(out));
     context.publish(
         PasswordCheck.class, (configured, shown) -> Secret.of(configured).matches(shown));
-    Executor hashing = context.executors().pool("hashing", HASHING_THREADS);
+    Executor hashing = context.executors().pool("hashing", context.executors().loginThreads());
     context.publish(
         UserCheck.class,
         users -> {

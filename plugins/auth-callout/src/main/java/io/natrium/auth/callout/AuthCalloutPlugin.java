@@ -24,8 +24,6 @@ import java.util.concurrent.ScheduledExecutorService;
  */
 public final class AuthCalloutPlugin implements ServerPlugin {
 
-  private static final int THREADS = 2;
-
   private ConfigHandle<CalloutOptions> options;
   private volatile Optional<ConfiguredUsers> accounts = Optional.empty();
   private volatile Optional<TrustedProxies> proxies = Optional.empty();
@@ -60,7 +58,8 @@ public final class AuthCalloutPlugin implements ServerPlugin {
     ServerKeys serverKeys = keys.orElseThrow(() -> new IllegalStateException("no keys to sign by"));
     ServerProfile serverProfile =
         profile.orElseThrow(() -> new IllegalStateException("nothing known of the server"));
-    ScheduledExecutorService workers = context.executors().pool("callout", THREADS);
+    ScheduledExecutorService workers =
+        context.executors().pool("callout", context.executors().loginThreads());
     Callout callout =
         new Callout(
             context.sessions(),

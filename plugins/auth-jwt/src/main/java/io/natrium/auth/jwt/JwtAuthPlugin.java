@@ -41,7 +41,6 @@ public final class JwtAuthPlugin implements ServerPlugin {
 
   private static final Logger LOG = LoggerFactory.getLogger(JwtAuthPlugin.class);
   private static final String DIRECTORY = "auth-jwt.directory";
-  private static final int THREADS = 2;
 
   /** Requests to the web server of a resolver at the same time. */
   private static final int FETCHES = 256;
@@ -84,7 +83,8 @@ public final class JwtAuthPlugin implements ServerPlugin {
     context.whenAvailable(ServerProfile.class, found -> profile = found);
     context.whenAvailable(Handover.class, found -> handover = found);
     Clock clock = Clock.systemUTC();
-    ScheduledExecutorService workers = context.executors().pool("tokens", THREADS);
+    ScheduledExecutorService workers =
+        context.executors().pool("tokens", context.executors().loginThreads());
     ClaimedAccounts accounts =
         new ClaimedAccounts(
             this::rules, context.accounts(), workers, context.executors().strand(workers), clock);
@@ -179,7 +179,7 @@ public final class JwtAuthPlugin implements ServerPlugin {
             context.server().id(),
             new OperatorPlacement(this::rules, accounts, lookup),
             () -> proxies),
-        context.executors().pool("callout", THREADS));
+        context.executors().pool("callout", context.executors().loginThreads()));
   }
 
   private Started resolver(

@@ -11,8 +11,6 @@ import org.jspecify.annotations.Nullable;
 /** Lets clients log in with the token of an OIDC provider. Thread: the plugin's control thread. */
 public final class OidcPlugin implements ServerPlugin {
 
-  private static final int VERIFYING_THREADS = 2;
-
   private @Nullable ConfigHandle<OidcOptions> options;
   private @Nullable Providers providers;
 
@@ -36,7 +34,7 @@ public final class OidcPlugin implements ServerPlugin {
             new OidcAuthenticator(
                 started,
                 context.accounts(),
-                context.executors().pool("verify", VERIFYING_THREADS),
+                context.executors().pool("verify", context.executors().loginThreads()),
                 context.executors().clock()));
   }
 
