@@ -30,9 +30,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Offers the transport {@code tcp}. Of the configuration it reads what concerns OCSP; where to
- * listen and with which TLS material is the server's business, which hands it over in a listen
- * specification.
+ * Offers the transport {@code tcp}. Of the configuration it reads {@code event_loops} and what
+ * concerns OCSP; where to listen and with which TLS material is the server's business, which hands
+ * it over in a listen specification.
  *
  * <p>Thread: the plugin's control thread.
  */
@@ -45,6 +45,7 @@ public final class TcpPlugin implements ServerPlugin {
   private static final Duration LAST_FLUSH = Duration.ofMillis(150);
 
   private final LoopOptions options;
+  private ConfigHandle<Integer> loops;
   private ConfigHandle<StaplingOptions> stapling;
   private ConfigHandle<CacheOptions> cache;
   private volatile Optional<SystemEvents> events = Optional.empty();
@@ -57,13 +58,14 @@ public final class TcpPlugin implements ServerPlugin {
     this(LoopOptions.defaults());
   }
 
-  /** The plugin with loops of the embedder's choice. */
+  /** The plugin with loops of the embedder's choice, unless {@code event_loops} sets a number. */
   public TcpPlugin(LoopOptions options) {
     this.options = Objects.requireNonNull(options, "options");
   }
 
   @Override
   public void declare(Declaration declaration) {
+    loops = declaration.section(new LoopSection());
     stapling =
         declaration.section(
             new StaplingSection(
@@ -93,9 +95,10 @@ public final class TcpPlugin implements ServerPlugin {
   }
 
   private TcpTransport open(PluginContext context) {
+    LoopOptions chosen =
+        loops.get() == 0 ? options : new LoopOptions(loops.get(), options.nativeIo());
     try {
-      return new TcpTransport(
-          options, context.executors(), new Host(), stapling.get(), cache.get());
+      return new TcpTransport(chosen, context.executors(), new Host(), stapling.get(), cache.get());
     } catch (LinkageError missing) {
       throw new OtherNettyException(missing);
     }

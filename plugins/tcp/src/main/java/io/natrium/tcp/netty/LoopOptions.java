@@ -29,6 +29,11 @@ public record LoopOptions(int loops, boolean nativeIo) {
 
   /** The number of loops on a machine, with a memory budget of so many bytes. */
   int count(int processors, long heap) {
-    return loops > 0 ? loops : (int) Math.min(processors, Math.max(2, heap / HEAP_PER_LOOP));
+    return loops > 0 ? loops : (int) Math.min(processors, fitting(heap));
+  }
+
+  /** The number of loops for which a memory budget of so many bytes has room. */
+  static long fitting(long heap) {
+    return Math.max(2, heap / HEAP_PER_LOOP);
   }
 }

@@ -55,6 +55,13 @@ public final class Loops {
         new PooledHeap(
             memory.meter("transport_pool", HeapMeter.Kind.LASTING, memory.total()), accepting);
     int count = options.count(Runtime.getRuntime().availableProcessors(), memory.total());
+    if (count > LoopOptions.fitting(memory.total())) {
+      LOG.warn(
+          "A heap of {} MiB has room for {} event loops, not for {}; it may run out under load",
+          memory.total() >> 20,
+          LoopOptions.fitting(memory.total()),
+          count);
+    }
     this.most = 2 * count;
     List<TcpLoop> made = new ArrayList<>();
     for (int i = 0; i < count; i++) {

@@ -31,7 +31,7 @@ public final class KnownKeys {
 
   private static Map<String, String> owners() {
     Map<String, String> owners = new LinkedHashMap<>();
-    own(owners, "tcp", "ocsp ocsp_cache");
+    own(owners, "tcp", "ocsp ocsp_cache event_loops");
     own(owners, "auth-basic", "authorization no_auth_user proxies");
     own(owners, "auth-callout", "authorization.auth_callout authorization.auth_hook");
     own(
