@@ -92,8 +92,9 @@ public final class HeapKeeper {
     String mode = System.getProperty("natrium.heap.keeper", "");
     LongSupplier used = HeapKeeper::usedHeap;
     if (mode.equals("concurrent")) {
+      long young = Long.getLong("natrium.heap.young", 0) << 20;
       HeapKeeper keeper =
-          new HeapKeeper(HeapRule.concurrent(heap), activity, used, System::gc, () -> false);
+          new HeapKeeper(HeapRule.concurrent(heap, young), activity, used, System::gc, () -> false);
       return Optional.of(() -> keeper.keepPolling(end));
     }
     if (!Boolean.parseBoolean(mode)) {

@@ -26,7 +26,10 @@ final class HeapRule {
 
   private static final long MAX_GARBAGE = 256L << 20;
 
-  /** More than the young generation, which a poll may find full or empty. */
+  /** The young generation of a small machine. A poll may find it full or empty. */
+  private static final long SMALL_YOUNG = 16L << 20;
+
+  /** More than {@link #SMALL_YOUNG}. */
   private static final long MIN_CONCURRENT_GARBAGE = 24L << 20;
 
   /** Garbage beyond this may be an eighth of the live data, not half. */
@@ -52,14 +55,20 @@ final class HeapRule {
     return new HeapRule(live -> Math.max(budget / 4, budget * 7 / 8 - live));
   }
 
-  /** For collections that stop nobody. They come sooner, and must end before the heap is full. */
-  static HeapRule concurrent(long heap) {
+  /**
+   * For collections that stop nobody. They come sooner, and must end before the heap is full.
+   *
+   * @param young bytes of the young generation, whose garbage goes by itself
+   */
+  static HeapRule concurrent(long heap, long young) {
+    long moreYoung = Math.max(0, young - SMALL_YOUNG);
     return new HeapRule(
         live ->
-            Math.max(
-                MIN_CONCURRENT_GARBAGE,
-                Math.min(
-                    Math.min(live / 2, Math.max(LARGE_GARBAGE, live / 8)), (heap - live) / 3)));
+            moreYoung
+                + Math.max(
+                    MIN_CONCURRENT_GARBAGE,
+                    Math.min(
+                        Math.min(live / 2, Math.max(LARGE_GARBAGE, live / 8)), (heap - live) / 3)));
   }
 
   /**

@@ -211,11 +211,19 @@ class HeapKeeperTest {
   }
 
   @Test
+  void shouldNotTakeALargeYoungGenerationForOldGarbage() {
+    HeapRule rule = HeapRule.concurrent(8192 * MIB, 128 * MIB);
+    rule.collected(10 * MIB);
+    assertFalse(rule.hasOutgrown((10 + 128) * MIB));
+    assertTrue(rule.hasOutgrown((10 + 128 + 8) * MIB));
+  }
+
+  @Test
   void shouldStartAConcurrentCollectionEarlierTheFullerTheHeapIs() {
     Map.of(10, 34, 100, 150, 200, 264, 640, 720, 850, 900)
         .forEach(
             (alive, due) -> {
-              HeapRule rule = HeapRule.concurrent(1000 * MIB);
+              HeapRule rule = HeapRule.concurrent(1000 * MIB, 16 * MIB);
               rule.collected(
                   (alive + 90) * MIB); // marking frees little; the next young collections do
               assertFalse(rule.hasOutgrown(alive * MIB));

@@ -89,6 +89,53 @@ class JvmOptionsTest extends ScriptFixture {
     assertEquals(isSerial, result.has("-XX:+UseSerialGC"));
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "2, 64g, 16",
+    "4, 8g, 16",
+    "5, 8g, 20",
+    "32, 256m, 16",
+    "32, 639m, 16",
+    "32, 1g, 32",
+    "8, 8g, 32",
+    "32, 8g, 128",
+    "192, 64g, 128"
+  })
+  void sizesTheYoungGenerationByCoresAndHeap(int cores, String heap, int young) throws Exception {
+    environment.put("NATRIUM_JAVA_OPTS", "-XX:ActiveProcessorCount=" + cores + " -Xmx" + heap);
+    Result serial = run();
+    assertTrue(serial.has("-XX:MaxNewSize=" + young + "m"), serial.lines()::toString);
+    assertTrue(serial.has("-XX:NewSize=" + young + "m"));
+    Result jetstream = run("-js");
+    assertTrue(jetstream.has("-XX:MaxNewSize=" + young + "m"));
+    if (jetstream.has("-XX:+UseG1GC")) {
+      assertTrue(jetstream.has("-Xms" + (young + 24) + "m"));
+      assertTrue(jetstream.has("-Dnatrium.heap.young=" + young));
+    }
+    assertTrue(run("store").has("-XX:MaxNewSize=16m"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "cpu.max, max 100000, 64",
+    "cpu.max, 50000 100000, 16",
+    "cpu.max, 550000 100000, 24",
+    "cpu.max, 9900000 100000, 64",
+    "cpu/cpu.cfs_quota_us, -1, 64",
+    "cpu/cpu.cfs_quota_us, 800000, 32"
+  })
+  void countsOnlyTheCoresWithinACpuQuota(String file, String quota, int young) throws Exception {
+    Path nproc = Files.createDirectory(root.resolve("tools")).resolve("nproc");
+    assertTrue(Files.writeString(nproc, "#!/bin/sh\necho 64\n").toFile().setExecutable(true));
+    environment.put("PATH", nproc.getParent() + ":" + environment.get("PATH"));
+    Path version1 = Files.createDirectory(root.resolve("cpu"));
+    Files.writeString(version1.resolve("cpu.cfs_period_us"), "100000\n");
+    Files.writeString(root.resolve(file), quota + "\n");
+    Result result = run("-js");
+    assertEquals("", result.error());
+    assertEquals("-XX:MaxNewSize=" + young + "m", result.startingWith("-XX:MaxNewSize"));
+  }
+
   @Test
   void setsNoTimeRatioWhereG1WouldShrinkTowardsIt() throws Exception {
     assertTrue(run("-js").has("-XX:GCTimeRatio=1"));

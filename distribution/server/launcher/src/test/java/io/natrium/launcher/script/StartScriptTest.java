@@ -260,6 +260,7 @@ class StartScriptTest extends ScriptFixture {
 
   @Test
   void letsTheHeapShrinkOnEveryJdk() throws Exception {
+    environment.put("NATRIUM_JAVA_OPTS", "-XX:ActiveProcessorCount=2");
     useJdk("17.0.1");
     Result old = run();
     assertTrue(old.has("-XX:MinHeapDeltaBytes=32m"), old.toString());
