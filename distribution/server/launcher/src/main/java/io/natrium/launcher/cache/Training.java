@@ -46,7 +46,7 @@ public final class Training {
   private static final String REPLICA =
       """
       server_name: %s
-      jetstream { store_dir: '%s', file_shards: 8 }
+      jetstream { store_dir: '%s', file_shards: 8, max_file_store: 1GB }
       cluster { name: R, listen: '127.0.0.1:%s', routes: ['nats://127.0.0.1:%s'] }
       """;
 
