@@ -45,17 +45,16 @@ class LostRemovalTest {
         leader.ask(
             Decision.REMOVE_SERVER, Map.of("peer", "a"), leader.environment().requestDeadline()));
     world.pass(10 * SECOND);
-    long termOfRemoval = metaTerm();
-
     cluster.running().forEach(SimulatedServer::crash);
 
     for (String name : List.of("a", "b", "c")) {
       cluster.start(name, volumes.replace(cluster.server(name), Volumes.Kind.OLD));
     }
     world.pass(10 * SECOND);
-    while (metaTerm() <= termOfRemoval) { // else the history with the removal would win
-      SimulatedServer former = operator.metaLeader().orElseThrow();
-      cluster.start(former.name(), former.store);
+    // A removed leader would give its history up, and the removal would stay.
+    while (operator.metaLeader().orElseThrow().name().equals("a")) {
+      cluster.server("a").crash();
+      cluster.start("a", cluster.server("a").store);
       world.pass(10 * SECOND);
     }
     cluster.servers().forEach(server -> cluster.start(server.name(), server.store));
@@ -95,10 +94,6 @@ class LostRemovalTest {
 
     assertTrue(meta("a").state().isRemoved(Peer.idOf("a")));
     assertTrue(operator.isSettled());
-  }
-
-  private long metaTerm() {
-    return meta(operator.metaLeader().orElseThrow().name()).group().orElseThrow().status().term();
   }
 
   private MetaGroup meta(String server) {
