@@ -102,7 +102,7 @@ class FileShardsTest {
 
   @Test
   void shouldKeepEveryStreamWhileTheCountRisesAndFalls() {
-    server.start("");
+    server.start("file_shards: 1");
     create("A");
     server.start("file_shards: 3");
     create("B", "C", "D");
@@ -198,7 +198,7 @@ class FileShardsTest {
 
   @Test
   void shouldNotStartWithoutAShardThatItCannotOpen() throws IOException {
-    server.start("");
+    server.start("file_shards: 1");
     create("A");
     server.close();
     Path blocked = Files.createFile(server.store().resolve("shard-1"));

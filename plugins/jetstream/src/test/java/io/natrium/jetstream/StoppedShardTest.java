@@ -63,7 +63,7 @@ class StoppedShardTest {
   })
   void shouldAnswerAndRecoverAtTheNextStart(String call, String request, @TempDir Path directory) {
     try (StoreServer server = new StoreServer(directory).with("broken", new Disk())) {
-      server.start("journal: broken");
+      server.start("journal: broken, file_shards: 1");
       server.api("STREAM.CREATE.S", "{'name':'S'}");
       server.api("STREAM.CREATE.T", "{'name':'T'}");
       server.ask("S", "kept");
