@@ -41,12 +41,15 @@ class ClientPortFuzzTest {
               + "|Permissions Violation for (Publish|Subscription) (to|with Reply of) .*)'",
           Pattern.DOTALL);
 
+  /** A loop's thread starts with its first connection, and would count as a leak. */
+  private static final String TWO_LOOPS = "port: -1, event_loops: 2";
+
   @TempDir private Path folder;
 
   @Test
   void shouldSurviveWhateverIsSentToTheClientPort() throws Exception {
     try (LogLines log = new LogLines(folder);
-        EmbeddedServer server = EmbeddedServer.start("");
+        EmbeddedServer server = EmbeddedServer.start(TWO_LOOPS);
         RawClient publisher = server.connect();
         RawClient subscriber = server.connect()) {
       subscriber.subscribe("steady.*", "1");

@@ -27,12 +27,15 @@ class SoakTest {
   private static final int CLIENTS = 1000;
   private static final int WORKERS = 8;
 
+  /** A loop's thread starts with its first connection, and would count as a leak. */
+  private static final String TWO_LOOPS = "port: -1, event_loops: 2";
+
   @TempDir private Path folder;
 
   @Test
   void shouldAccountForEveryMessageAndLeaveNothingBehind() throws Exception {
     try (LogLines log = new LogLines(folder);
-        EmbeddedServer server = EmbeddedServer.start("")) {
+        EmbeddedServer server = EmbeddedServer.start(TWO_LOOPS)) {
       server.connect().close();
       Await.until("it left", () -> server.statistics().connections() == 0);
       Footprint before = Footprint.now();
