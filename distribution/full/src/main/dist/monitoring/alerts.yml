@@ -254,6 +254,16 @@ groups:
           summary: 'Stream {{ $labels.account }} > {{ $labels.stream_name }} does not hear from a stream that it mirrors or sources'
           runbook_url: docs/operations/troubleshooting.md#natriummirrorstalled
 
+      # The standby's own servers report the age, so it grows when the command or the origin has died.
+      - alert: NatriumStandbyStale
+        expr: |
+          max by (job, account) (natrium_standby_age_seconds) > 60
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: 'The standby of account {{ $labels.account }} is {{ $value | humanizeDuration }} old'
+          runbook_url: docs/operations/troubleshooting.md#natriumstandbystale
+
       # The counts by stream stand in where a scrape omits the consumers. An offline MQTT session is no fault.
       - alert: NatriumConsumerMissedMessages
         expr: |

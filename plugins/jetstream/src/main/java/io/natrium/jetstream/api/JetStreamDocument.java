@@ -337,6 +337,9 @@ final class JetStreamDocument implements MonitorEndpoint {
     if (request.flag("delays") && stream.state().consumers() > 0 && leads(one, stream)) {
       answer(one.served().consumers().survey(name, 0)).ifPresent(survey -> delays(survey, out));
     }
+    if (leads(one, stream)) {
+      StandbyAge.of(one.served().streams(), stream.config()).ifPresent(age -> age.write(out));
+    }
     long most = request.number("max_consumers");
     if (showsConsumers(request) && (most <= 0 || stream.state().consumers() <= most)) {
       AccountConsumers here = one.served().consumers();

@@ -131,8 +131,11 @@ record StandbyEndpoints(Function<ApiCall, StreamRules> rules, BooleanSupplier is
   }
 
   private static CompletionStage<Consumer<JsonOut>> consumers(ApiCall call) {
-    record Request(String origin, List<StandbyConsumer> consumers) {}
-    Request request = call.read(fields -> new Request(fields.text("origin"), entries(fields)));
+    record Request(String origin, List<StandbyConsumer> consumers, List<String> removed) {}
+    Request request =
+        call.read(
+            fields -> new Request(fields.text("origin"), entries(fields), fields.texts("remove")));
+    ErrorCode.BAD_REQUEST.when(request.removed().size() > MAX_CONSUMERS);
     StreamConfig stream = StreamEndpoints.config(call);
     AccountConsumers consumers = call.served().consumers();
     // In turn and together with the others, so that many requests cannot pass max_consumers.
@@ -149,8 +152,9 @@ record StandbyEndpoints(Function<ApiCall, StreamRules> rules, BooleanSupplier is
                                   request.consumers().stream()
                                       .map(each -> each.joined(present))
                                       .toList());
-                          requireRoom(call, stream, present, wanted);
-                          return consumers.replace(call.stream(), request.origin(), wanted);
+                          requireRoom(call, stream, present, request.removed(), wanted);
+                          return consumers.replace(
+                              call.stream(), request.origin(), request.removed(), wanted);
                         }))
         .thenApply(stored -> SUCCESS);
   }
@@ -159,9 +163,11 @@ record StandbyEndpoints(Function<ApiCall, StreamRules> rules, BooleanSupplier is
       ApiCall call,
       StreamConfig stream,
       List<ConsumerSnapshot> present,
+      List<String> removed,
       List<ConsumerSnapshot> wanted) {
     Map<String, ConsumerConfig> all = new HashMap<>();
     present.forEach(each -> all.put(each.config().name(), each.config()));
+    removed.forEach(all::remove);
     wanted.forEach(each -> all.put(each.config().name(), each.config()));
     consumerRules(call, stream).requireRoom(List.copyOf(all.values()));
   }

@@ -131,6 +131,7 @@ final class StreamsDocument implements MonitorEndpoint {
     out.name("elsewhere").value(all.stream().filter(one -> one.held().isEmpty()).count());
     if (sort.equals(ATTENTION)) {
       deadLetterStreams(all, out);
+      standbys(all, out);
       unavailable(ranked, out);
       out.name("degraded")
           .value(
@@ -269,6 +270,9 @@ final class StreamsDocument implements MonitorEndpoint {
     if (leads(one) && one.info().filter(info -> Symptoms.has(info, now)).isPresent()) {
       return FAILING;
     }
+    if (standbyAge(one).filter(StandbyAge::isStale).isPresent()) {
+      return FAILING;
+    }
     if (one.survey().troubled() > 0) {
       return BEHIND + one.survey().severity();
     }
@@ -276,6 +280,12 @@ final class StreamsDocument implements MonitorEndpoint {
       return MISSES_SERVER;
     }
     return is(one, StreamCatalog::isDegraded) ? BEHIND : 0;
+  }
+
+  private Optional<StandbyAge> standbyAge(ListedStream one) {
+    return one.held()
+        .filter(here -> leads(one))
+        .flatMap(here -> StandbyAge.of(here.streams(), one.config()));
   }
 
   private boolean is(ListedStream one, BiPredicate<StreamCatalog, Assignment> condition) {
@@ -286,6 +296,20 @@ final class StreamsDocument implements MonitorEndpoint {
 
   private boolean leads(ListedStream one) {
     return groups.map(json -> json.leads(one.id())).orElse(true);
+  }
+
+  private void standbys(List<ListedStream> all, JsonOut out) {
+    out.name("standbys").beginArray();
+    int left = PAGE;
+    for (ListedStream one : all) {
+      Optional<StandbyAge> age = standbyAge(one);
+      if (age.isPresent() && left-- > 0) {
+        out.beginObject().name("account_name").value(accounts.label(one.id().account()));
+        age.get().write(out);
+        out.endObject();
+      }
+    }
+    out.endArray();
   }
 
   /** Names those that consumers use, unless they are known to be empty. */
@@ -327,6 +351,7 @@ final class StreamsDocument implements MonitorEndpoint {
     out.name("account").value(account).name("account_name").value(accounts.label(account));
     out.name("name").value(one.id().name()).name("leads").value(leads(one));
     out.optional("offline", one.offline());
+    standbyAge(one).ifPresent(age -> age.write(out));
     if (one.info().isPresent()) {
       streams.in(account).write(one.info().get(), StreamInfoJson.Details.NONE, out);
     } else {

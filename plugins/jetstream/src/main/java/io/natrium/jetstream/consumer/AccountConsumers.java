@@ -110,8 +110,12 @@ public interface AccountConsumers {
   /** Creates the consumers of a backup, once the stream has its messages. */
   CompletionStage<Void> restore(String stream, List<ConsumerSnapshot> snapshots);
 
-  /** Creates or replaces consumers of a stream that is on standby for an origin. */
-  CompletionStage<Void> replace(String stream, String origin, List<ConsumerSnapshot> snapshots);
+  /**
+   * Removes some consumers, and creates or replaces others, of a stream that is on standby for an
+   * origin.
+   */
+  CompletionStage<Void> replace(
+      String stream, String origin, List<String> removed, List<ConsumerSnapshot> snapshots);
 
   /** Deletes a consumer. */
   CompletionStage<Void> delete(String stream, String name);

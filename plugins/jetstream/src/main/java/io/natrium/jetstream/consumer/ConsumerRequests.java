@@ -20,6 +20,7 @@ import io.natrium.jetstream.stream.AccountStreams;
 import io.natrium.jetstream.stream.StreamLifecycle.Access;
 import io.natrium.shared.log.FailureText;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -305,15 +306,18 @@ public final class ConsumerRequests implements AccountConsumers {
 
   @Override
   public CompletionStage<Void> replace(
-      String stream, String origin, List<ConsumerSnapshot> snapshots) {
+      String stream, String origin, List<String> removed, List<ConsumerSnapshot> snapshots) {
     return change(
         stream,
         (on, now) -> {
           Standby.requireCopyOf(origin, on.host().config());
-          snapshots.stream()
-              .map(each -> each.config().name())
-              .filter(on::has)
-              .forEach(name -> on.delete(name, now));
+          List<String> names = new ArrayList<>(removed);
+          snapshots.forEach(each -> names.add(each.config().name()));
+          for (String name : names) {
+            if (on.has(name)) {
+              on.delete(name, now);
+            }
+          }
           new ConsumerAdmin(on).adopt(snapshots, now);
           return null;
         });

@@ -1,5 +1,6 @@
 package io.natrium.jetstream.declared;
 
+import io.natrium.jetstream.config.Standby;
 import io.natrium.spi.config.GoDuration;
 import io.natrium.spi.json.JsonObject;
 import io.natrium.spi.json.JsonOut;
@@ -36,6 +37,7 @@ final class Differences {
         .filter(
             path ->
                 !path.startsWith("metadata._nats.") && !path.equals("metadata.natrium.waits_for"))
+        .filter(path -> !path.equals("metadata." + Standby.KEY))
         .filter(path -> !Objects.equals(has.get(path), wants.get(path)))
         .map(
             path ->

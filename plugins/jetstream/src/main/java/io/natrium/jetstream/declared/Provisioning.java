@@ -3,6 +3,7 @@ package io.natrium.jetstream.declared;
 import io.natrium.jetstream.config.ApiException;
 import io.natrium.jetstream.config.ErrorCode;
 import io.natrium.jetstream.config.Incomplete;
+import io.natrium.jetstream.config.Standby;
 import io.natrium.jetstream.config.StreamConfig;
 import io.natrium.jetstream.declared.Asset.Name;
 import io.natrium.jetstream.declared.Findings.Finding;
@@ -74,6 +75,9 @@ final class Provisioning {
 
   /** The streams that were incomplete when they were last seen. */
   private final Set<Name> closed = ConcurrentHashMap.newKeySet();
+
+  /** The streams that were copies of a migration when they were last seen. */
+  private final Set<Name> onStandby = ConcurrentHashMap.newKeySet();
 
   private final Map<Name, Outcome> outcomes = new HashMap<>();
   private volatile boolean isReplaced;
@@ -223,6 +227,9 @@ final class Provisioning {
     if (obstacle.isEmpty() && asset.kind() == Asset.Kind.STREAM) {
       obstacle = get(api.obstacle());
     }
+    if (asset.kind() == Asset.Kind.CONSUMER && onStandby.contains(asset.streamName())) {
+      obstacle = Optional.of("its stream is on standby, and gets its consumers from the origin");
+    }
     if (obstacle.isPresent()) {
       findings.note(asset, new Finding(State.MISSING, obstacle.get()));
       return Outcome.WAITING;
@@ -348,6 +355,11 @@ final class Provisioning {
   /** Warns once of each difference. */
   private Outcome compare(Asset asset, String info) {
     JsonObject existing = JsonObject.read(info).object("config");
+    if (existing.object("metadata").has(Standby.KEY)) {
+      onStandby.add(asset.name());
+    } else {
+      onStandby.remove(asset.name());
+    }
     if (noteIfClosed(asset, existing)) {
       return Outcome.SAME;
     }

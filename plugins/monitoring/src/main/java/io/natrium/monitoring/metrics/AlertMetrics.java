@@ -63,11 +63,14 @@ record AlertMetrics(Gauges gauges, Labels server) {
     }
   }
 
-  /** A stream that discards old messages is meant to be full, so it has no such metric. */
   void streams(JsonObject jsz) {
     for (JsonObject account : jsz.objects("account_details")) {
       for (JsonObject stream : account.objects("stream_detail")) {
         JsonObject config = stream.object("config");
+        if (stream.has("standby")) {
+          standby(server.add("account", account.text("name")), stream.object("standby"));
+        }
+        // A stream that discards old messages is meant to be full, so it has no such metric.
         if (config.text("discard").equals("new")) {
           Labels labels =
               server.add("account", account.text("name")).add("stream_name", stream.text("name"));
@@ -76,6 +79,11 @@ record AlertMetrics(Gauges gauges, Labels server) {
         }
       }
     }
+  }
+
+  private void standby(Labels account, JsonObject standby) {
+    gauges.add("standby_age_seconds", account, standby.number("age") / 1e9);
+    gauges.add("standby_incomplete_streams", account, standby.number("incomplete"));
   }
 
   private void usage(Labels stream, long used, long limit) {

@@ -8,6 +8,7 @@ import { pauseFor, usePolled, useStore } from './poll.js';
 import { MINOR, checkStreams, worstFirst } from './stream-check.js';
 import { lacksMetaLeader, lostServers, warnings } from './health.js';
 import { useSession } from './session.js';
+import { standbyAge } from './diagnosis.js';
 
 const SHOWN = 8;
 const MAX_SHOWN = 100;
@@ -112,6 +113,7 @@ export function Attention() {
       ? h('ul', { class: 'notes' }, notes.slice(0, limit).map(({ tone, title, text, href }, at) =>
         h('li', { key: href + at, class: tone }, h('a', { href }, h(Icon, { name: 'alert' }), h('div', {}, h('b', {}, title), h('small', {}, text))))))
       : streams && h('p', { class: 'hint' }, isComplete ? 'Health checks pass, and all consumers are on time.' : 'Nothing in what this page can see.'),
+    streams?.standbys.map(one => h('p', { key: one.account_name, class: 'hint' }, `The standby of account ${one.account_name} ${standbyAge(one.standby)}.`)),
     notes.length > limit && limit < MAX_SHOWN
       ? h('nav', { class: 'pages' }, h('button', { onClick: () => setLimit(MAX_SHOWN) }, 'Show more'))
       : streams?.more > 0 && h('p', { class: 'pages' }, h('a', { href: '#/streams' }, `${plural(streams.more, 'more stream')}: choose “only with problems” in Streams`)));

@@ -149,12 +149,17 @@ function cutOff(origin, stream) {
   return why && ['bad', `cannot copy from ${origin.name}: ${why}`];
 }
 
+/** What follows "the standby". */
+export const standbyAge = ({ age, incomplete }) =>
+  (incomplete ? `has ${plural(incomplete, 'incomplete stream')}, and has been behind for ${duration(age / 1e9)}` : `is ${duration(age / 1e9)} old`);
+
 /** What is wrong with a stream itself, each as [tone, text]. */
 export function streamProblems(stream, { withReplication = true } = {}) {
   const { state } = stream;
   return [
     stream.offline && ['bad', `is offline: ${stream.offline}`],
     withReplication && replication(stream),
+    stream.standby?.stale && ['bad', `shows that the standby ${standbyAge(stream.standby)}: ${stream.standby.problem ?? 'check that natrium migrate follow runs'}`],
     ...(state ? [
       fullness(stream),
       state.lost && ['bad', `has lost ${plural(state.lost.msgs.length, 'message')}: ${ranges(state.lost.msgs)}`],

@@ -84,7 +84,7 @@ function outageOf({ answers, rows }) {
   return { names, unavailable: Math.max(names.length, sum(answers, 'unavailable')), degraded: Math.max(degraded.length, sum(answers, 'degraded')) };
 }
 
-/** {notes, outage, more, known, everywhere, failed, checked, total}; `more` streams have problems beyond the notes. */
+/** {notes, standbys, outage, more, known, everywhere, failed, checked, total}; `more` streams have problems beyond the notes. */
 export async function checkStreams() {
   const page = await listStreams({ sort: 'attention', causes: true }, {}, SHOWN);
   const failed = [...page.failed];
@@ -98,6 +98,7 @@ export async function checkStreams() {
   const deadLetters = await Promise.all([...deadLetterStreams.values()].slice(0, MAX_DEAD_LETTER_STREAMS).map(deadLetterNote));
   return {
     notes: [...deadLetters.filter(Boolean), ...[...streams.values()].flatMap(notesOf)],
+    standbys: page.answers.flatMap(answer => answer.standbys ?? []),
     outage: outageOf(page), more: page.total - page.rows.length, known: page.known, everywhere: page.everywhere, failed,
     checked: checked.length, total: own.reduce((total, round) => total + round.total, 0),
   };

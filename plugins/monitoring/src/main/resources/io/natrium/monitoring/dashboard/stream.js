@@ -3,7 +3,7 @@
 import { Card, Confirm, Facts, Heading, Meter, Notes, Pending, Trouble, h, useState } from './ui.js';
 import { CONSUMER_PAGE, describeStream, forgetNames, isBucket, pathOf } from './catalog.js';
 import { ago, bytes, duration, moment, plural, whole } from './format.js';
-import { originsOf, streamProblems } from './diagnosis.js';
+import { originsOf, standbyAge, streamProblems } from './diagnosis.js';
 import { AsUserOf } from './sign-in.js';
 import { Configuration } from './configuration.js';
 import { Consumers } from './consumers.js';
@@ -39,6 +39,7 @@ function facts(stream) {
       'Number of subjects': whole(state.num_subjects ?? 0),
       Created: moment(stream.created),
     }),
+    Standby: stream.standby ? `The standby ${standbyAge(stream.standby)}` : config.metadata?.['natrium.standby'] && 'A closed copy; the overview has its age',
     Retention: RETENTION[config.retention],
     Storage: config.storage === 'memory' ? 'Memory' : archive ? 'File, with an archive' : 'File',
     Replicas: live.inCluster && h(Replicas, { group: stream.cluster, leads: stream.leads }),

@@ -23,21 +23,25 @@ import java.util.regex.Pattern;
 final class Options {
   static final String USAGE =
       """
-      usage: natrium migrate copy|status|switch|abort|revert --from URL --to URL [OPTION...]
-             natrium migrate open --to URL [OPTION...]
+      usage: natrium migrate copy|status|switch|abort|revert|follow --from URL --to URL [OPTION...]
+             natrium migrate status|open --to URL [OPTION...]
 
         copy    copies the streams of an account while they are in use, until it has caught up
-        status  shows the lag of each stream, and what a switch would repeat, miss or refuse
+        status  shows the lag of each stream, and what a switch would repeat, miss or refuse;
+                without --from or with --max-lag, it shows the age of each copy
         switch  catches up, verifies, fences the origin, and opens the streams at the target
         abort   restores the origin and removes the copies of what it still has
         revert  after a switch: fences the target, and restores the origin
+        follow  keeps a standby current, with its consumers, until it is stopped
         open    opens the copies as they are, when the origin is gone for good
 
         --streams PATTERN    only these streams, such as 'ORDERS,KV_*'
         --and                begins the flags of another account; give exporters first
         --importers NAMES    with --and: these streams store imported subjects, and close last
         --accept-loss NAMES  goes on although these streams would miss or lose messages
-        --standby            with copy: fails rather than remove old messages early for lack of room
+        --standby            with copy: makes one pass as follow does, with the consumers
+        --interval TIME      with follow: the time between the beginnings of two passes (2s)
+        --max-lag TIME       with status: fails if a copy is older than this, or incomplete
         --verify             with copy and status: compares all messages by checksums
         --rate SIZE          reads at most so much per second from the origin, such as 20MB
         --replicas N         gives the copies this number of replicas
@@ -57,6 +61,7 @@ final class Options {
     SWITCH,
     ABORT,
     REVERT,
+    FOLLOW,
     OPEN
   }
 
@@ -78,7 +83,15 @@ final class Options {
 
   private static final Set<String> OF_RUN =
       Set.of(
-          "--verify", "--standby", "--rate", "--timeout", "--max-wait", "--drain", "--accept-loss");
+          "--verify",
+          "--standby",
+          "--rate",
+          "--timeout",
+          "--max-wait",
+          "--drain",
+          "--accept-loss",
+          "--interval",
+          "--max-lag");
 
   private static final Set<String> SWITCHES =
       Set.of("--verify", "--standby", "--no-placement", "--from-tlsfirst", "--to-tlsfirst");
@@ -91,6 +104,9 @@ final class Options {
   private final Patterns acceptedLoss;
   private final long rate;
   private final Waits waits;
+  private final boolean showsAges;
+  private final Duration interval;
+  private final Optional<Duration> maxLag;
 
   Options(List<String> arguments, Map<String, String> environment) {
     Deque<String> words = new ArrayDeque<>(arguments);
@@ -102,14 +118,23 @@ final class Options {
             .orElseThrow(
                 () ->
                     new MigrationException(
-                        "the first argument must be copy, status, switch, abort, revert or open"));
+                        "the first argument must be copy, status, switch, abort, revert, follow or open"));
+    List<Map<String, String>> ofAccounts = new ArrayList<>();
     do {
       Map<String, String> own = new HashMap<>();
       while (!words.isEmpty() && !words.element().matches("--?and")) {
         readFlag(words, own);
       }
-      accounts.add(account(own, environment));
+      ofAccounts.add(own);
     } while (words.poll() != null);
+    boolean namesOrigin =
+        ofAccounts.stream()
+            .anyMatch(own -> new Settings("from", own, environment).has(Setting.URL));
+    showsAges = step == Step.STATUS && (flags.containsKey("--max-lag") || !namesOrigin);
+    require(!showsAges || !verifies(), "--verify needs --from, and does not go with --max-lag");
+    ofAccounts.forEach(own -> accounts.add(account(own, environment)));
+    interval = duration("--interval", "2s");
+    maxLag = Optional.of("--max-lag").filter(flags::containsKey).map(it -> duration(it, "30s"));
     require(
         accounts.size() > 1 || !accounts.get(0).importers().isGiven(),
         "--importers needs the exporting account too; add it with --and");
@@ -131,7 +156,7 @@ final class Options {
       overrides.put("placement", Map.of());
     }
     return new Account(
-        step == Step.OPEN
+        step == Step.OPEN || showsAges
             ? new Settings("from", flags, environment)
             : side("from", flags, environment),
         side("to", flags, environment),
@@ -165,9 +190,11 @@ final class Options {
   private boolean takes(String flag) {
     return switch (flag) {
       case "--streams", "--importers", "--timeout", "--accept-loss" -> true;
-      case "--rate", "--replicas", "--no-placement", "--verify" ->
+      case "--rate", "--replicas", "--no-placement" ->
           step != Step.ABORT && step != Step.REVERT && step != Step.OPEN;
-
+      case "--verify" -> step == Step.COPY || step == Step.STATUS || step == Step.SWITCH;
+      case "--interval" -> step == Step.FOLLOW;
+      case "--max-lag" -> step == Step.STATUS;
       case "--standby" -> step == Step.COPY;
       case "--max-wait", "--drain" -> step == Step.SWITCH;
       default ->
@@ -222,7 +249,20 @@ final class Options {
 
   /** Whether the copies have to be fit for {@code open} at any moment. */
   boolean isStandby() {
-    return flags.containsKey("--standby");
+    return step == Step.FOLLOW || flags.containsKey("--standby");
+  }
+
+  /** Whether {@code status} looks only at the target. */
+  boolean showsAges() {
+    return showsAges;
+  }
+
+  Optional<Duration> maxLag() {
+    return maxLag;
+  }
+
+  Duration interval() {
+    return interval;
   }
 
   boolean verifies() {

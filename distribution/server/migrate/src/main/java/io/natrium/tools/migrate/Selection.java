@@ -43,7 +43,10 @@ final class Selection {
   /** Streams that are being opened, or were switched and still exist at the target. */
   private final Set<String> switched = new TreeSet<>();
 
-  Selection(Migration migration, Options.Account options) {
+  private final boolean isStandby;
+
+  Selection(Migration migration, Options.Account options, boolean isStandby) {
+    this.isStandby = isStandby;
     this.migration = migration;
     this.options = options;
     ledger = migration.ledger();
@@ -120,21 +123,29 @@ final class Selection {
 
   /** The streams that are to be moved, at this moment. */
   List<String> names() {
-    return migration.origin().streamNames().stream()
-        .filter(name -> includes(name) && !switched.contains(name) && isOfApplication(name))
-        .toList();
+    return migration.origin().streamNames().stream().filter(this::moves).toList();
+  }
+
+  /** Whether a stream of the origin is to be moved. */
+  boolean moves(String name) {
+    return includes(name) && !switched.contains(name) && isOfApplication(name);
   }
 
   private static boolean isOfApplication(String stream) {
     return !stream.startsWith(MQTT) && !stream.equals(Ledger.STREAM);
   }
 
-  /** What 'open' is about. A wildcard does not bring back what was deleted at the origin. */
-  List<StreamRef> closed() {
+  /** Fails if --streams has a name without a record. */
+  void requireRecords() {
     List<String> unknown = options.streams().unmatched(recorded);
     if (unknown.stream().anyMatch(each -> !each.matches(WILDCARD))) {
       throw new MigrationException("the target has no copy of " + String.join(", ", unknown));
     }
+  }
+
+  /** What 'open' is about. A wildcard does not bring back what was deleted at the origin. */
+  List<StreamRef> closed() {
+    requireRecords();
     return records().stream()
         .filter(each -> each.phase() != Phase.SWITCHED)
         .filter(each -> each.phase() != Phase.ASIDE || options.streams().names(each.stream()))
@@ -150,7 +161,12 @@ final class Selection {
 
   /** Describes the streams at both sides. */
   Inventory inventory() {
-    List<Candidate> candidates = candidates();
+    return inventory(any -> true);
+  }
+
+  /** Likewise, but only some of them. */
+  Inventory inventory(Predicate<String> some) {
+    List<Candidate> candidates = candidates(some);
     Set<String> known = new TreeSet<>(migration.origin().streamNames());
     List<String> mqtt =
         known.stream().filter(name -> includes(name) && name.startsWith(MQTT)).toList();
@@ -165,7 +181,29 @@ final class Selection {
         .importers()
         .unmatched(known)
         .forEach(each -> unmatched.add(unmatched(each, "--importers", known)));
-    return new Inventory(migration, candidates, records(), isEmpty, switched(), mqtt, unmatched);
+    return new Inventory(
+        migration,
+        candidates,
+        records().stream().filter(each -> some.test(each.stream())).toList(),
+        isEmpty,
+        isStandby && isOriginRenewed(),
+        switched(),
+        mqtt,
+        unmatched);
+  }
+
+  /** An origin that has lost its store soon has its streams again, if they are declared. */
+  private boolean isOriginRenewed() {
+    List<StreamRecord> copied = records(Phase.COPYING);
+    return !copied.isEmpty() && copied.stream().noneMatch(this::isAtOrigin);
+  }
+
+  private boolean isAtOrigin(StreamRecord record) {
+    return migration
+        .origin()
+        .findStream(record.stream())
+        .filter(info -> info.created().equals(record.created()))
+        .isPresent();
   }
 
   /** A wildcard may be meant for streams that only some accounts have. */
@@ -183,10 +221,10 @@ final class Selection {
         .of(pattern, "the origin has no stream that matches this in " + flag, remedy);
   }
 
-  private List<Candidate> candidates() {
+  private List<Candidate> candidates(Predicate<String> some) {
     String origin = identifyOrigin();
     return Workers.map(
-            names(),
+            names().stream().filter(some).toList(),
             name -> migration.origin().findStream(name).map(info -> candidate(info, origin)))
         .stream()
         .flatMap(Optional::stream)
@@ -231,13 +269,7 @@ final class Selection {
             .collect(Collectors.groupingBy(StreamRecord::origin));
     others.forEach(
         (other, records) -> {
-          if (records.stream()
-              .noneMatch(
-                  each ->
-                      origin
-                          .findStream(each.stream())
-                          .filter(info -> info.created().equals(each.created()))
-                          .isPresent())) {
+          if (records.stream().noneMatch(this::isAtOrigin)) {
             throw new MigrationException(
                 "the copy of "
                     + records.get(0).stream()

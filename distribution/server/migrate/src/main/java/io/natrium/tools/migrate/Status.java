@@ -78,11 +78,16 @@ record Status(List<Selection> accounts, Options options, Report report) {
           columns(
               origin.messages(), copied, lag, isNew ? "not copied" : state(each.record().phase())));
     }
+    print(columns("ORIGIN", "TARGET", "LAG", "STATE"), rows, report);
+  }
+
+  /** Prints a table whose rows begin with the name of a stream. */
+  static void print(String heading, Map<String, String> rows, Report report) {
     int width =
         rows.keySet().stream().mapToInt(String::length).reduce("STREAM".length(), Math::max);
     BiConsumer<String, String> print =
         (name, rest) -> report.say(name + " ".repeat(width - name.length()) + rest);
-    print.accept("STREAM", columns("ORIGIN", "TARGET", "LAG", "STATE"));
+    print.accept("STREAM", heading);
     rows.forEach(print);
   }
 
@@ -96,11 +101,11 @@ record Status(List<Selection> accounts, Options options, Report report) {
         : Optional.of(columns("-", held.orElse("-"), "-", state));
   }
 
-  private static String columns(Object origin, Object target, Object lag, String state) {
+  static String columns(Object origin, Object target, Object lag, String state) {
     return " %11s %11s %11s  %s".formatted(origin, target, lag, state);
   }
 
-  private static String state(Phase phase) {
+  static String state(Phase phase) {
     return switch (phase) {
       case COPYING -> "on standby";
       case FENCED -> "fenced: run switch or abort";

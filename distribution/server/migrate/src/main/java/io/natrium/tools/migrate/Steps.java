@@ -5,13 +5,14 @@ import io.natrium.tools.migrate.api.Workers;
 import io.natrium.tools.migrate.check.Candidate;
 import io.natrium.tools.migrate.check.Forecast;
 import io.natrium.tools.migrate.check.Inventory;
-import io.natrium.tools.migrate.check.OriginChange;
 import io.natrium.tools.migrate.client.MigrationException;
 import io.natrium.tools.migrate.client.RejectedException;
+import io.natrium.tools.migrate.consumer.Floors;
 import io.natrium.tools.migrate.copy.Aside;
 import io.natrium.tools.migrate.copy.CatchUp;
 import io.natrium.tools.migrate.copy.Divergence;
 import io.natrium.tools.migrate.copy.Migration;
+import io.natrium.tools.migrate.copy.Pass;
 import io.natrium.tools.migrate.copy.Report;
 import io.natrium.tools.migrate.copy.Room;
 import io.natrium.tools.migrate.copy.StreamCopy;
@@ -127,7 +128,11 @@ record Steps(List<Selection> accounts, Options options, Report report) {
       try {
         boolean hadRecords = !records(any -> true).isEmpty();
         Map<StreamRef, StreamCopy> copies =
-            catchUp(followOrigin(), hadRecords, restarts < MAX_RESTARTS);
+            catchUp(
+                new Admission(options, this::inventories)
+                    .followOrigin(new Findings(report), () -> {}),
+                hadRecords,
+                restarts < MAX_RESTARTS);
         listAside();
         return copies;
       } catch (NewStreamException e) {
@@ -166,7 +171,7 @@ record Steps(List<Selection> accounts, Options options, Report report) {
     Room room = new Room(options.isStandby() ? Room.Policy.KEEP : Room.Policy.MAKE);
     Map<StreamRef, StreamCopy> copies = new LinkedHashMap<>();
     for (Inventory account : inventories) {
-      for (Candidate each : register(account, findings)) {
+      for (Candidate each : Admission.register(account, findings)) {
         copies.put(each.ref(), new StreamCopy(account.migration(), each.origin(), room));
       }
     }
@@ -177,6 +182,7 @@ record Steps(List<Selection> accounts, Options options, Report report) {
         new CatchUp(
             List.copyOf(copies.values()),
             room,
+            options.isStandby() ? new Floors() : Pass.Consumers.NONE,
             () -> uncopied(copies.keySet(), findings, mayRestart));
     // Behind the fence of a run that has died, publishers wait, and that run has verified.
     boolean isFenced =
@@ -227,54 +233,17 @@ record Steps(List<Selection> accounts, Options options, Report report) {
 
   private Findings forecast(List<Inventory> inventories) {
     Findings findings = new Findings(report);
-    Forecast.run(inventories, findings);
+    if (options.isStandby()) {
+      Forecast.ofStandby(inventories, findings);
+    } else {
+      Forecast.run(inventories, findings);
+    }
     findings.print();
     return findings;
   }
 
   private List<Inventory> inventories() {
     return accounts.stream().map(Selection::inventory).toList();
-  }
-
-  /**
-   * Sets aside the copies that cannot follow the origin, and describes what is left. An origin that
-   * has lost one stream's data is trusted for none, so it stops before any change.
-   */
-  private List<Inventory> followOrigin() {
-    List<Inventory> inventories = inventories();
-    Findings findings = new Findings(report);
-    List<OriginChange> changes =
-        inventories.stream().flatMap(each -> OriginChange.find(each, findings).stream()).toList();
-    findings.print();
-    findings.requireNoProblem("copied");
-    changes.forEach(Steps::setAside);
-    Set<StreamRef> present =
-        inventories.stream()
-            .flatMap(each -> each.candidates().stream())
-            .map(Candidate::ref)
-            .collect(Collectors.toSet());
-    records(each -> !each.phase().isDecided())
-        .forEach(
-            (stream, record) -> {
-              Migration migration = stream.migration();
-              if (!present.contains(stream)
-                  && migration.findCopy(record).isEmpty()
-                  && migration.origin().findStream(stream.name()).isEmpty()) {
-                migration.ledger().remove(stream.name());
-              }
-            });
-    return changes.isEmpty() ? inventories : inventories();
-  }
-
-  private static void setAside(OriginChange change) {
-    Aside aside = new Aside(change.stream().migration(), change.stream().name());
-    if (!change.fits()) {
-      aside.discard();
-    } else if (change.divergence().needsName()) {
-      aside.rename();
-    } else {
-      aside.park();
-    }
   }
 
   private void listAside() {
@@ -284,18 +253,6 @@ record Steps(List<Selection> accounts, Options options, Report report) {
           "Set aside at the target, until you delete them or name them in 'open --streams': "
               + aside.stream().map(StreamRef::toString).collect(Collectors.joining(", ")));
     }
-  }
-
-  private static List<Candidate> register(Inventory account, Findings findings) {
-    Migration migration = account.migration();
-    List<Candidate> allowed =
-        account.candidates().stream().filter(each -> findings.allowsCopy(each.ref())).toList();
-    allowed.stream()
-        .mapToLong(each -> each.standby().number("num_replicas"))
-        .max()
-        .ifPresent(migration.ledger()::create);
-    Workers.each(allowed, each -> migration.ledger().update(each.record()));
-    return allowed;
   }
 
   /** Whether abort may delete a copy without asking the origin. */

@@ -19,6 +19,7 @@ import io.natrium.tools.migrate.client.Settings;
 import io.natrium.tools.migrate.client.UnavailableException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -275,16 +276,21 @@ public final class JetStream {
             });
   }
 
-  /** Pages overlap, so that no name is skipped when an earlier one is removed in between. */
   private List<String> pages(String request, Function<JsonObject, List<String>> names) {
     Set<String> all = new TreeSet<>();
+    pages(request, names, all::addAll);
+    return List.copyOf(all);
+  }
+
+  /** Pages overlap, so that no name is skipped when an earlier one is removed in between. */
+  <T> long pages(String request, Function<JsonObject, List<T>> entries, Consumer<List<T>> onPage) {
     long offset = 0;
     while (true) {
       JsonObject page = request(request, Map.of("offset", offset));
-      List<String> found = names.apply(page);
-      all.addAll(found);
+      List<T> found = entries.apply(page);
+      onPage.accept(found);
       if (found.isEmpty() || offset + found.size() >= page.number("total")) {
-        return List.copyOf(all);
+        return Math.max(offset + found.size(), page.number("total"));
       }
       offset += (found.size() + 1) / 2;
     }
@@ -311,6 +317,11 @@ public final class JetStream {
       }
     }
     return found;
+  }
+
+  /** The first message that was stored after a time. */
+  public Optional<StoredMessage> firstAfter(String stream, Instant time) {
+    return get(stream, Map.of("start_time", time.plusNanos(1).toString(), "next_by_subj", ">"));
   }
 
   /** The first message behind a sequence. */

@@ -79,6 +79,26 @@ public record StreamInfo(JsonObject json, long askedAt) {
     return json.object("state").number("last_seq");
   }
 
+  /** When its last message was stored, which may be gone. */
+  public Instant lastTime() {
+    return Instant.parse(json.object("state").text("last_ts"));
+  }
+
+  /** The clock of the server that has described it. */
+  public Instant now() {
+    return Instant.parse(json.text("ts"));
+  }
+
+  /** Equal for two descriptions of a stream between which no message has come or gone. */
+  public List<Object> contents() {
+    return List.of(first(), last(), lastTime(), messages(), bytes());
+  }
+
+  /** Whether no message was ever stored in it. */
+  public boolean isUntouched() {
+    return messages() == 0 && last() <= Math.max(0, config().number("first_seq") - 1);
+  }
+
   /** Sequences without a message from the first one on. */
   public long gaps() {
     return last() + 1 - first() - messages();

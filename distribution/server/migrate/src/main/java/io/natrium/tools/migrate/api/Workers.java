@@ -18,6 +18,9 @@ import java.util.function.Function;
 public final class Workers {
   private static final int THREADS = 16;
 
+  /** For steps that move a few kB, and so only wait for round trips. */
+  private static final int THREADS_OF_LIGHT_STEPS = 128;
+
   private Workers() {}
 
   public static <T> void each(Collection<T> items, Consumer<T> step) {
@@ -31,10 +34,19 @@ public final class Workers {
 
   /** The results in order. After a failure, it throws only once no step runs any more. */
   public static <T, R> List<R> map(Collection<T> items, Function<T, R> step) {
+    return map(items, step, THREADS);
+  }
+
+  /** Likewise, with many more at once. Each step must move only a few kB. */
+  public static <T, R> List<R> mapLight(Collection<T> items, Function<T, R> step) {
+    return map(items, step, THREADS_OF_LIGHT_STEPS);
+  }
+
+  private static <T, R> List<R> map(Collection<T> items, Function<T, R> step, int threads) {
     if (items.size() <= 1) {
       return items.stream().map(step).toList();
     }
-    ExecutorService pool = Executors.newFixedThreadPool(Math.min(THREADS, items.size()));
+    ExecutorService pool = Executors.newFixedThreadPool(Math.min(threads, items.size()));
     try {
       CompletionService<R> steps = new ExecutorCompletionService<>(pool);
       List<Future<R>> futures =

@@ -40,17 +40,39 @@ public final class Forecast {
         continue;
       }
       new AccountCheck(migration, out).run(account);
-      Workers.each(account.candidates(), new StreamCheck(migration, flow, out)::run);
+      Workers.each(account.candidates(), each -> new StreamCheck(migration, out).run(each, flow));
       List<Candidate> allowed =
           account.candidates().stream().filter(each -> findings.allowsCopy(each.ref())).toList();
       new FlowCheck(migration, flow, out).run(allowed);
-      new LimitCheck(migration)
-          .run(allowed)
-          .ifPresent(
-              reason -> {
-                out.accept(REFUSED.of(Ledger.STREAM, reason, ""));
-                allowed.forEach(each -> findings.refuse(each.ref()));
-              });
+      checkLimits(migration, allowed, findings);
     }
+  }
+
+  /** Checks only whether the streams can be copied. A copy that exists goes on as far as it can. */
+  public static void ofStandby(List<Inventory> accounts, Findings findings) {
+    for (Inventory account : accounts) {
+      Migration migration = account.migration();
+      Consumer<Finding> out = finding -> findings.add(migration, finding);
+      account.unmatched().forEach(out);
+      List<Candidate> fresh =
+          account.candidates().stream()
+              .filter(each -> each.copy().isEmpty() || each.hasForeignFence())
+              .toList();
+      Workers.each(fresh, new StreamCheck(migration, out)::admit);
+      checkLimits(
+          migration,
+          fresh.stream().filter(each -> findings.allowsCopy(each.ref())).toList(),
+          findings);
+    }
+  }
+
+  private static void checkLimits(Migration migration, List<Candidate> allowed, Findings findings) {
+    new LimitCheck(migration)
+        .run(allowed)
+        .ifPresent(
+            reason -> {
+              findings.add(migration, REFUSED.of(Ledger.STREAM, reason, ""));
+              allowed.forEach(each -> findings.refuse(each.ref()));
+            });
   }
 }

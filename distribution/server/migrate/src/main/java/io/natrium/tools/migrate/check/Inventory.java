@@ -11,6 +11,7 @@ import java.util.Set;
  *
  * @param recorded the records of the selected streams
  * @param isOriginEmpty whether the origin has no stream of an application, selected or not
+ * @param isOriginRenewed whether a standby has copies, and the origin none of their streams
  * @param switched the streams that belong to the target
  * @param mqtt the streams of MQTT, which each server keeps in a layout of its own
  * @param unmatched what is wrong with the names on the command line
@@ -20,6 +21,7 @@ public record Inventory(
     List<Candidate> candidates,
     List<StreamRecord> recorded,
     boolean isOriginEmpty,
+    boolean isOriginRenewed,
     Set<String> switched,
     List<String> mqtt,
     List<Finding> unmatched) {}

@@ -54,12 +54,19 @@ public record OriginChange(StreamRef stream, StreamInfo copy, Divergence diverge
         .flatMap(
             copy ->
                 Divergence.of(migration, stream.name())
-                    .map(
-                        found ->
-                            account.isOriginEmpty() && !found.needsName()
-                                ? Divergence.EMPTY
-                                : found)
+                    .map(found -> inContext(account, found))
                     .map(found -> new OriginChange(stream, copy, found, true)));
+  }
+
+  private static Divergence inContext(Inventory account, Divergence found) {
+    if (!found.needsName()) {
+      return account.isOriginEmpty() || account.isOriginRenewed()
+          ? new Divergence(
+              Divergence.Kind.EMPTY,
+              (account.isOriginEmpty() ? Divergence.EMPTY : Divergence.RENEWED).cause())
+          : found;
+    }
+    return account.isOriginRenewed() && !found.isLoss() ? Divergence.RENEWED : found;
   }
 
   private static Optional<String> lackOfRoom(Inventory account, List<OriginChange> changes) {

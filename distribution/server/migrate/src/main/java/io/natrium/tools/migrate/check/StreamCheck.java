@@ -10,6 +10,7 @@ import io.natrium.spi.subject.Subjects;
 import io.natrium.tools.migrate.api.ConsumerInfo;
 import io.natrium.tools.migrate.api.Json;
 import io.natrium.tools.migrate.client.RejectedException;
+import io.natrium.tools.migrate.consumer.ConsumerState;
 import io.natrium.tools.migrate.copy.Migration;
 import io.natrium.tools.migrate.cutover.ConsumerCopies;
 import io.natrium.tools.migrate.finding.Finding;
@@ -18,14 +19,29 @@ import io.natrium.tools.migrate.state.Configs;
 import io.natrium.tools.migrate.state.Ledger;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /** Checks one stream and its consumers. Thread: any. */
-record StreamCheck(Migration migration, Flow flow, Consumer<Finding> out) {
+record StreamCheck(Migration migration, Consumer<Finding> out) {
   private static final String LEAVE_OUT = ", or leave it out with --streams";
 
-  void run(Candidate stream) {
+  /** Checks what a switch would do. */
+  void run(Candidate stream, Flow flow) {
+    admit(stream)
+        .ifPresent(
+            consumers -> {
+              checkConfig(stream, stream.standby());
+              if (stream.origin().hasRetention("interest")) {
+                consumers.forEach(each -> checkInterest(stream, each, flow));
+              }
+              new ConsumerCopies(migration).predict(stream.origin(), consumers).forEach(out);
+            });
+  }
+
+  /** Checks only whether it can be copied, and returns its consumers if it gets that far. */
+  Optional<List<ConsumerInfo>> admit(Candidate stream) {
     String name = stream.name();
     if (stream
         .atTarget()
@@ -36,13 +52,13 @@ record StreamCheck(Migration migration, Flow flow, Consumer<Finding> out) {
               name,
               "the target has another stream of this name",
               "delete it, as after a revert, and stop any controller that creates it" + LEAVE_OUT));
-      return;
+      return Optional.empty();
     }
     if (stream.hasForeignFence()) {
       out.accept(
           REFUSED.of(
               name, "an earlier migration has fenced it", "give it its subjects back" + LEAVE_OUT));
-      return;
+      return Optional.empty();
     }
     JsonObject config = stream.standby();
     for (String subject : config.texts("subjects")) {
@@ -53,16 +69,12 @@ record StreamCheck(Migration migration, Flow flow, Consumer<Finding> out) {
                 name,
                 "its subject " + subject + " overlaps _NATRIUM.>, which the command needs",
                 "narrow it for the migration"));
-        return;
+        return Optional.empty();
       }
     }
     List<ConsumerInfo> consumers = migration.origin().consumers(stream.origin());
     askTarget(name, config, stream.origin().bytes(), consumers);
-    checkConfig(stream, config);
-    if (stream.origin().hasRetention("interest")) {
-      consumers.forEach(each -> checkInterest(stream, each));
-    }
-    new ConsumerCopies(migration).predict(stream.origin(), consumers).forEach(out);
+    return Optional.of(consumers);
   }
 
   private void askTarget(String name, JsonObject config, long bytes, List<ConsumerInfo> consumers) {
@@ -76,7 +88,7 @@ record StreamCheck(Migration migration, Flow flow, Consumer<Finding> out) {
     try {
       migration.target().request(request, Map.of("config", config.members(), "bytes", bytes));
       what = "a consumer does not fit: ";
-      for (List<Map<String, Object>> part : new ConsumerCopies(migration).requests(durables)) {
+      for (List<Map<String, Object>> part : ConsumerState.requests(migration.target(), durables)) {
         migration.target().request(request, Map.of("config", config.members(), "consumers", part));
       }
     } catch (RejectedException e) {
@@ -148,7 +160,7 @@ record StreamCheck(Migration migration, Flow flow, Consumer<Finding> out) {
   }
 
   /** An interest stream drops what only a consumer that does not move is waiting for. */
-  private void checkInterest(Candidate stream, ConsumerInfo consumer) {
+  private void checkInterest(Candidate stream, ConsumerInfo consumer, Flow flow) {
     if (consumer.isDurable() || flow.feedsMoved(stream.ref(), consumer)) {
       return;
     }

@@ -64,6 +64,11 @@ public final class Client implements AutoCloseable {
     return String.join(",", servers.stream().map(ServerUrl::toString).sorted().toList());
   }
 
+  /** Grows whenever the connection was lost and is made again. */
+  public synchronized int attempts() {
+    return attempts;
+  }
+
   /** The server's INFO. */
   public JsonObject info() {
     return connection().info();

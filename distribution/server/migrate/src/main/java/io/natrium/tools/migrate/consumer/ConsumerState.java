@@ -1,7 +1,11 @@
 package io.natrium.tools.migrate.consumer;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.natrium.spi.json.JsonObject;
 import io.natrium.tools.migrate.api.ConsumerInfo.Mark;
+import io.natrium.tools.migrate.api.JetStream;
+import io.natrium.tools.migrate.api.Json;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -21,6 +25,8 @@ public record ConsumerState(
     Mark floor, Mark delivered, SortedMap<Long, Open> open, long lastsUntil) {
   /** The time of a message that Natrium holds back for the order of its key. */
   private static final long HELD_TIME = 1;
+
+  private static final int MAX_PER_REQUEST = 256;
 
   /** What the target does with an open message. */
   enum Fate {
@@ -142,5 +148,25 @@ public record ConsumerState(
       entry.put("lasts_until", lastsUntil);
     }
     return entry;
+  }
+
+  /** Splits consumers into parts that fit into a request each. */
+  public static List<List<Map<String, Object>>> requests(
+      JetStream target, List<Map<String, Object>> entries) {
+    long maxBytes = target.serverInfo().number("max_payload") / 2;
+    List<List<Map<String, Object>>> parts = new ArrayList<>();
+    long bytes = 0;
+    for (Map<String, Object> entry : entries) {
+      int size = Json.text(entry).getBytes(UTF_8).length;
+      if (parts.isEmpty()
+          || bytes + size > maxBytes
+          || parts.get(parts.size() - 1).size() == MAX_PER_REQUEST) {
+        parts.add(new ArrayList<>());
+        bytes = 0;
+      }
+      parts.get(parts.size() - 1).add(entry);
+      bytes += size;
+    }
+    return parts;
   }
 }

@@ -22,6 +22,10 @@ public record Aside(Migration migration, String name) {
     return migration.ledger().get(name);
   }
 
+  private StreamRecord frozen() {
+    return migration.ledger().frozen(record());
+  }
+
   /** Takes the subjects from the copy, and the copy out of the migration. */
   public void park() {
     StreamInfo copy = migration.findCopy(record()).orElse(null);
@@ -29,7 +33,7 @@ public record Aside(Migration migration, String name) {
       migration.remove(name);
       return;
     }
-    migration.ledger().write(record().parked(Configs.unparked(copy, record())));
+    migration.ledger().write(frozen().parked(Configs.unparked(copy, record())));
     migration.target().update(Configs.parked(copy));
     migration.ledger().write(record().phase(Phase.ASIDE).run(""));
     migration.report().say(name, describe(copy) + " is set aside");
@@ -123,7 +127,7 @@ public record Aside(Migration migration, String name) {
                     .formatted(other, name, result.summary()));
           }
         });
-    migration.ledger().note(migration.ledger().get(other).completeLike(record()));
+    migration.ledger().note(migration.ledger().get(other).completeLike(frozen()));
   }
 
   /** A closed stream answers only gets. */

@@ -46,6 +46,7 @@ final class BatchWriter implements AutoCloseable {
   private long bytesInFlight;
   private int bytes;
   private long sent;
+  private long lastTime;
 
   BatchWriter(JetStream target, StreamInfo copy) {
     this.target = target;
@@ -68,6 +69,11 @@ final class BatchWriter implements AutoCloseable {
     return count;
   }
 
+  /** The time of the last message that was added, in ns since 1970; 0 if there is none. */
+  long lastTime() {
+    return lastTime;
+  }
+
   private void add(StoredMessage message) {
     int size = ENTRY_HEADER + message.size();
     // A source's header may make a stored message a little larger than a publish can be.
@@ -81,6 +87,7 @@ final class BatchWriter implements AutoCloseable {
       flush(message.sequence() - 1);
     }
     batch.add(message);
+    lastTime = message.time();
     bytes += size;
   }
 

@@ -9,6 +9,8 @@ public record Divergence(Kind kind, String cause) {
       new Divergence(Kind.DELETED, "it was deleted at the origin");
   public static final Divergence EMPTY =
       new Divergence(Kind.EMPTY, "the origin has no streams any more");
+  public static final Divergence RENEWED =
+      new Divergence(Kind.RENEWED, "the origin has none of the copied streams any more");
 
   /** What an operator can do about an origin that has lost data. */
   public static final String REMEDY = "restore the origin, or run 'open' to go on with the copies";
@@ -19,20 +21,24 @@ public record Divergence(Kind kind, String cause) {
     DELETED,
     /** It is gone with all others. */
     EMPTY,
-    /** It is a newer one, or has messages that the copy cannot take any more. */
+    /** It is a newer one, and all others are newer too or gone, as after the loss of a store. */
+    RENEWED,
+    /** It is a newer one. */
     REPLACED,
+    /** It has messages that the copy cannot take any more. */
+    DIFFERENT,
     /** It has gone back to an earlier state, and may have grown again. */
     OLDER
   }
 
   /** Whether the origin seems to have lost data, so that only the operator may let a run go on. */
   public boolean isLoss() {
-    return kind == Kind.EMPTY || kind == Kind.OLDER;
+    return kind == Kind.EMPTY || kind == Kind.RENEWED || kind == Kind.OLDER;
   }
 
   /** Whether a new copy needs the name. */
   public boolean needsName() {
-    return kind == Kind.REPLACED || kind == Kind.OLDER;
+    return kind != Kind.DELETED && kind != Kind.EMPTY;
   }
 
   /** Compares a copy that has a record with the origin. It changes nothing. */

@@ -34,16 +34,33 @@ final class Removals {
 
   /** Finds them by a description of the origin that is newer than the copy's last message. */
   static Removals find(Migration migration, StreamInfo copy, StreamInfo origin) {
+    if (searchCost(copy, origin) == 0) {
+      return beforeFirst(migration, copy, origin);
+    }
     Removals removals = new Removals(migration, copy);
+    if (!removals.addListed(origin)) {
+      removals.findUnseen(origin);
+    }
+    return removals;
+  }
+
+  /** Only those before the origin's first message, which takes no request. */
+  static Removals beforeFirst(Migration migration, StreamInfo copy, StreamInfo origin) {
+    Removals removals = new Removals(migration, copy);
+    removals.add(1, origin.first() - 1);
+    return removals;
+  }
+
+  /** About what it takes to find the others, counted in listed sequences; 0 if there are none. */
+  static long searchCost(StreamInfo copy, StreamInfo origin) {
     long lag = origin.last() - copy.last();
     boolean hasNoSurplus =
         copy.messages() + lag == origin.messages() && (lag > 0 || copy.bytes() == origin.bytes());
     if (origin.gaps() <= 0 || origin.first() > copy.last() || hasNoSurplus) {
-      removals.add(1, origin.first() - 1);
-    } else if (!removals.addListed(origin)) {
-      removals.findUnseen(origin);
+      return 0;
     }
-    return removals;
+    long read = Math.max(FEW_LISTED, LISTED_PER_READ * origin.messages());
+    return origin.gaps() <= Math.min(MAX_LISTED, read) ? origin.gaps() : read;
   }
 
   private boolean addListed(StreamInfo origin) {

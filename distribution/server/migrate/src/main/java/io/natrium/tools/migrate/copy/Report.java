@@ -1,6 +1,7 @@
 package io.natrium.tools.migrate.copy;
 
 import java.io.PrintStream;
+import java.time.Duration;
 import java.util.Locale;
 import java.util.regex.Pattern;
 
@@ -38,6 +39,17 @@ public record Report(PrintStream out, String account) {
     return bytes < 1e6
         ? String.format(Locale.ROOT, "%.1f kB", bytes / 1e3)
         : String.format(Locale.ROOT, "%,.1f MB", bytes / 1e6);
+  }
+
+  /** Such as {@code 1.2 s}, {@code 12 min} or {@code 3.5 h}. */
+  public static String age(Duration time) {
+    double seconds = Math.max(0, time.toMillis() / 1e3);
+    if (seconds < 600) {
+      return String.format(Locale.ROOT, "%.1f s", seconds);
+    }
+    return seconds < 7200
+        ? String.format(Locale.ROOT, "%.0f min", seconds / 60)
+        : String.format(Locale.ROOT, "%,.1f h", seconds / 3600);
   }
 
   /** The time since a {@code System.nanoTime()}. */

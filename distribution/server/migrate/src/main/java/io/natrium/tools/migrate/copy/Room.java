@@ -37,8 +37,14 @@ public final class Room {
   }
 
   synchronized void add(Migration migration, StreamInfo origin) {
-    tenants.add(new Tenant(migration, origin.name()));
+    if (policy == Policy.MAKE) {
+      tenants.add(new Tenant(migration, origin.name()));
+    }
     hasArchive |= origin.config().object("metadata").has("natrium.archive");
+  }
+
+  boolean isForStandby() {
+    return policy == Policy.KEEP;
   }
 
   /** How many messages were removed ahead of their replacements. */
@@ -52,7 +58,7 @@ public final class Room {
         new NoRoomException(
             lack.reason()
                 + (policy == Policy.KEEP
-                    ? "; --standby removes nothing before its replacement has arrived, so the target needs room for both"
+                    ? "; a standby removes nothing before its replacement has arrived, so the target needs room for both"
                     : ""));
     // Uploads to an archive make room at no risk, so they get their time first.
     if (policy == Policy.MAKE && (retry.isExhausted() || !hasArchive()) && make()) {

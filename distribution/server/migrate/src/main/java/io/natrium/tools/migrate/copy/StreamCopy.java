@@ -4,6 +4,7 @@ import io.natrium.spi.json.JsonObject;
 import io.natrium.tools.migrate.api.JetStream;
 import io.natrium.tools.migrate.api.Json;
 import io.natrium.tools.migrate.api.Retry;
+import io.natrium.tools.migrate.api.StoredMessage;
 import io.natrium.tools.migrate.api.StreamInfo;
 import io.natrium.tools.migrate.client.MigrationException;
 import io.natrium.tools.migrate.client.RejectedException;
@@ -13,13 +14,18 @@ import io.natrium.tools.migrate.state.Configs;
 import io.natrium.tools.migrate.state.StreamRecord;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Optional;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The copy of one stream. Each step can be repeated. Owner: one thread at a time. */
 public final class StreamCopy {
   /** A new leader may not have applied all that it has, so it is asked for about five seconds. */
   private static final int ATTEMPTS_WHILE_BEHIND = 20;
+
+  /** Up to both, an append takes two pages of gets. */
+  private static final int LIGHT_MESSAGES = 64;
+
+  private static final int LIGHT_BYTES = 64 << 10;
 
   private final Migration migration;
   private final JetStream target;
@@ -28,6 +34,17 @@ public final class StreamCopy {
   private StreamInfo origin;
   private JsonObject defined = Json.EMPTY;
   private long last;
+
+  /** No message up to the last sequence is later than this at the origin; null if unknown. */
+  private @Nullable Instant lastTime;
+
+  /** The origin's {@link StreamInfo#contents} when the copy was last known to equal it. */
+  private List<Object> settled = List.of();
+
+  /** What becomes settled with the removals. */
+  private List<Object> searched = List.of();
+
+  private final SearchPace pace = new SearchPace(System.nanoTime());
 
   /** Null unless they were found, and wait for their replacements. */
   private @Nullable Removals removals;
@@ -75,6 +92,49 @@ public final class StreamCopy {
     return origin;
   }
 
+  /**
+   * Takes a description from a list in place of {@link #refresh}. An origin that has gone back and
+   * grown again has a message within the copy's range that is later than all that were copied.
+   */
+  public void see(StreamInfo listed) {
+    boolean isSame = listed.contents().equals(origin.contents());
+    origin = listed;
+    if (listed.last() < last || !listed.created().equals(record().created())) {
+      refresh();
+    }
+    Instant known = lastTime;
+    if (isSame || origin.first() > last) {
+      return;
+    }
+    if (known != null) {
+      long later =
+          migration.origin().firstAfter(name, known).map(StoredMessage::sequence).orElse(last + 1);
+      if (later > last) {
+        return;
+      }
+      // It may as well be from a server whose clock is ahead.
+      requireNoFork(
+          Comparison.of(migration, origin, name, later - 1, later, OriginReader.Need.LEADER));
+    }
+    requireSameHistory();
+  }
+
+  /** Whether nothing has come or gone at the origin since the copy was equal to it. */
+  public boolean isSettled() {
+    return origin.contents().equals(settled);
+  }
+
+  /** Whether an append has anything to do, by the last description of the origin. */
+  boolean isBehind() {
+    return last < origin.last() || !Configs.standby(origin, record()).equals(defined);
+  }
+
+  /** Whether a step moves only a few kB. */
+  public boolean isLight() {
+    long lag = Math.max(1, origin.last() - last);
+    return lag <= LIGHT_MESSAGES && lag * origin.averageSize() <= LIGHT_BYTES;
+  }
+
   static StreamInfo awaitOrigin(Migration migration, String name, String created, long last) {
     for (int attempt = 1; ; attempt++) {
       StreamInfo found = migration.origin().stream(name);
@@ -97,6 +157,9 @@ public final class StreamCopy {
       requireNoFork(
           Comparison.of(migration, origin, name, witness - 1, witness, OriginReader.Need.LEADER));
     }
+    if (origin.last() == last) {
+      lastTime = origin.lastTime();
+    }
   }
 
   private void requireNoFork(Comparison result) {
@@ -113,6 +176,9 @@ public final class StreamCopy {
     StreamInfo copy = target.stream(name);
     if (!copy.copyOf().equals(record().created())) {
       throw new MigrationException("stream " + name + " at the target is no longer on standby");
+    }
+    if (copy.last() < last && room.isForStandby()) { // it has lost its consumers too
+      throw new MigrationException("the target has lost messages of " + name);
     }
     last = copy.last();
     return copy;
@@ -138,8 +204,7 @@ public final class StreamCopy {
   }
 
   /** Likewise, but gives its subjects up for now if another copy still has one of the new ones. */
-  void defineOrYield() {
-    refresh();
+  public void defineOrYield() {
     try {
       define();
     } catch (RejectedException e) {
@@ -156,11 +221,16 @@ public final class StreamCopy {
    * @return false if the origin has removed a new message before it was read
    */
   public boolean append() {
+    refresh();
+    return appendSeen();
+  }
+
+  /** Likewise, by the last description of the origin. */
+  boolean appendSeen() {
     return append(OriginReader.Need.COPIES);
   }
 
   private boolean append(OriginReader.Need need) {
-    refresh();
     define(); // before the messages, because the copy may apply the limit per subject
     Retry retry = target.retry();
     boolean isWhole = true;
@@ -199,49 +269,87 @@ public final class StreamCopy {
         BatchWriter writer = new BatchWriter(target, copy)) {
       long count = writer.transfer(reader);
       last = reader.last();
+      lastTime = count > 0 ? Instant.EPOCH.plusNanos(writer.lastTime()) : lastTime;
       return reader.hasMetEnd() || count == last - copy.last();
     }
   }
 
   /**
-   * Appends until the copy has all that the origin had at one moment of the call.
+   * Appends until the copy has all that the origin had at one moment since its last description.
    *
    * @return false if the origin stays ahead
    */
   boolean appendToEnd() {
-    return append() || append(OriginReader.Need.END);
+    if (appendSeen()) {
+      return true;
+    }
+    refresh();
+    return append(OriginReader.Need.END);
   }
 
-  /** Notes what the origin has removed so far. */
-  void findRemovals() {
-    removals = Removals.find(migration, copy(), refresh());
+  /**
+   * Notes what the origin had removed by its last description.
+   *
+   * @param mayWait whether a costly search may be left to a later call
+   */
+  void findRemovals(boolean mayWait) {
+    StreamInfo copy = copy();
+    if (origin.last() < last) { // another run has appended
+      refresh();
+    }
+    boolean searches = !mayWait || pace.admits(copy, origin, System.nanoTime());
+    removals =
+        searches
+            ? Removals.find(migration, copy, origin)
+            : Removals.beforeFirst(migration, copy, origin);
+    searched = searches && last == origin.last() ? origin.contents() : List.of();
   }
 
   /** Removes what was noted. It needs only the target. */
   void applyRemovals() {
-    Optional.ofNullable(removals).ifPresent(Removals::apply);
+    if (removals != null) {
+      removals.apply();
+      settled = searched;
+    }
     removals = null;
   }
 
   /** Fails if the copy has too few messages. */
   void requireAll() {
     StreamInfo copy = copy();
-    refresh();
-    if (copy.messages() + origin.last() - copy.last() < origin.messages()) {
-      verify(OriginReader.Need.LEADER); // the origin may only have miscounted
+    if (origin.last() < last) {
+      refresh();
+    }
+    // Messages may have gone since the last description, or the origin may have miscounted.
+    if (lacksMessages(copy, origin) && lacksMessages(copy, refresh())) {
+      verify(OriginReader.Need.LEADER);
     }
   }
 
-  /** Records a time of which the copy has all messages, or what has replaced them. */
-  void completeAt(Instant time) {
-    migration.ledger().note(record().completeAt(time, last));
+  private static boolean lacksMessages(StreamInfo copy, StreamInfo origin) {
+    return copy.messages() + origin.last() - copy.last() < origin.messages();
+  }
+
+  /** Records a time of which the copy has all messages; see {@link StreamRecord#completeAt}. */
+  public void completeAt(Instant time, boolean hasConsumers, String follower) {
+    StreamRecord known = record();
+    boolean isCovered =
+        !follower.isEmpty()
+            && known.follower().equals(follower)
+            && known.hasConsumers() == hasConsumers
+            && known.isCompleteUpTo(last);
+    if (!isCovered) {
+      migration.ledger().note(known.completeAt(time, last, hasConsumers, follower));
+    }
   }
 
   /** Makes the copy equal to an origin whose workers are paused. */
   public void prune() {
-    findRemovals();
+    refresh();
+    findRemovals(false);
     append();
     applyRemovals();
+    refresh();
     requireAll();
   }
 
@@ -250,7 +358,7 @@ public final class StreamCopy {
     Comparison result = Comparison.of(migration, refresh(), copy(), need);
     requireNoFork(result);
     if (!result.isEqual()) {
-      throw new DivergedException(name, Divergence.Kind.REPLACED, result.summary());
+      throw new DivergedException(name, Divergence.Kind.DIFFERENT, result.summary());
     }
     return result.summary();
   }
@@ -265,6 +373,8 @@ public final class StreamCopy {
     removals = null;
     defined = Json.EMPTY;
     last = 0;
+    lastTime = null;
+    settled = List.of();
     defineOrYield();
   }
 

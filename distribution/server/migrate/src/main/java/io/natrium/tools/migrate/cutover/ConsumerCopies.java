@@ -1,14 +1,12 @@
 package io.natrium.tools.migrate.cutover;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.natrium.shared.jetstream.ApiError;
 import io.natrium.tools.migrate.api.ConsumerInfo;
 import io.natrium.tools.migrate.api.JetStream;
-import io.natrium.tools.migrate.api.Json;
 import io.natrium.tools.migrate.api.Retry;
 import io.natrium.tools.migrate.api.StreamInfo;
 import io.natrium.tools.migrate.api.Workers;
+import io.natrium.tools.migrate.consumer.ConsumerState;
 import io.natrium.tools.migrate.consumer.Handover;
 import io.natrium.tools.migrate.consumer.Survey;
 import io.natrium.tools.migrate.copy.Migration;
@@ -23,7 +21,6 @@ import java.util.Map;
 
 /** Gives a copy the durable consumers of its origin, with their states. Thread: any. */
 public record ConsumerCopies(Migration migration) {
-  private static final int MAX_PER_REQUEST = 256;
   private static final int MAX_STATE_BYTES = 512 << 10;
   private static final Duration POLL = Duration.ofMillis(100);
 
@@ -93,7 +90,7 @@ public record ConsumerCopies(Migration migration) {
                     each.state()
                         .entries(Configs.unfenced(each.consumer(), copy.record()), maxBytes))
             .toList();
-    requests(entries.stream().map(parts -> parts.get(0)).toList())
+    ConsumerState.requests(target, entries.stream().map(parts -> parts.get(0)).toList())
         .forEach(firsts -> send(copy, firsts));
     entries.stream()
         .flatMap(parts -> parts.stream().skip(1))
@@ -170,24 +167,5 @@ public record ConsumerCopies(Migration migration) {
 
   private static Finding withoutRemedy(Finding finding) {
     return finding.kind().of(finding.stream(), finding.cause(), "").count(finding.count());
-  }
-
-  /** Splits consumers into parts that fit into a request each. */
-  public List<List<Map<String, Object>>> requests(List<Map<String, Object>> entries) {
-    long maxBytes = migration.target().serverInfo().number("max_payload") / 2;
-    List<List<Map<String, Object>>> parts = new ArrayList<>();
-    long bytes = 0;
-    for (Map<String, Object> entry : entries) {
-      int size = Json.text(entry).getBytes(UTF_8).length;
-      if (parts.isEmpty()
-          || bytes + size > maxBytes
-          || parts.get(parts.size() - 1).size() == MAX_PER_REQUEST) {
-        parts.add(new ArrayList<>());
-        bytes = 0;
-      }
-      parts.get(parts.size() - 1).add(entry);
-      bytes += size;
-    }
-    return parts;
   }
 }

@@ -17,6 +17,7 @@ import io.natrium.tools.migrate.flow.StreamRef;
 import io.natrium.tools.migrate.state.Configs;
 import io.natrium.tools.migrate.state.Phase;
 import io.natrium.tools.migrate.state.StreamRecord;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -30,6 +31,9 @@ import java.util.Optional;
  * @param accounts see {@link StreamRecord#accounts}
  */
 public record Failover(List<StreamRef> streams, List<String> accounts, Report report) {
+  private static final String INCOMPLETE =
+      "its copy is incomplete: no pass has finished since the target created it, emptied it in a restart, or made room in it";
+
   /** Fails if the origin could still be switched, since both sides would then take publishes. */
   public static void requireLostOrigin(List<StreamRef> streams, Report report) {
     Findings findings = new Findings(report);
@@ -49,9 +53,30 @@ public record Failover(List<StreamRef> streams, List<String> accounts, Report re
     findings.requireNoProblem("opened");
   }
 
+  /** Fails before any change if a copy may lack messages of any age. */
+  private void requireComplete() {
+    Findings findings = new Findings(report);
+    Workers.each(
+        streams.stream().filter(each -> !each.record().phase().isDecided()).toList(),
+        each -> {
+          long last = each.migration().findCopy(each.record()).map(StreamInfo::last).orElse(-1L);
+          if (each.record().isIncomplete(last)) {
+            findings.add(
+                each.migration(),
+                Finding.Kind.MISSED.of(
+                    each.name(),
+                    INCOMPLETE,
+                    each.acceptsLoss() ? "" : "let 'follow' or 'copy' finish"));
+          }
+        });
+    findings.print();
+    findings.requireNoProblem("opened");
+  }
+
   public void run() {
+    requireComplete();
     // In order, as in a switch, whose run then cannot decide any more.
-    streams.forEach(each -> each.write(each.record()));
+    streams.forEach(each -> each.write(each.migration().ledger().frozen(each.record())));
     Map<StreamRef, StreamInfo> copies = new LinkedHashMap<>();
     for (StreamRef each : streams) {
       Optional<StreamInfo> copy = each.migration().findCopy(each.record());
@@ -77,11 +102,13 @@ public record Failover(List<StreamRef> streams, List<String> accounts, Report re
     opening.open();
     opening.record();
     report.say(
-        "What the origin has stored since the last copy is missing. Keep clients away from it.");
+        "What the origin has stored after these times is missing. Keep clients away from it.");
     report.say(
         "Opened "
             + Report.count(records.size(), "stream")
-            + ". Create missing consumers, and move the clients to the target.");
+            + (records.values().stream().allMatch(StreamRecord::hasConsumers)
+                ? ". Move the clients to the target."
+                : ". Create missing consumers, and move the clients to the target."));
   }
 
   private StreamInfo prepare(StreamRef stream, StreamInfo copy) {
@@ -99,7 +126,7 @@ public record Failover(List<StreamRef> streams, List<String> accounts, Report re
     }
     reportCompleteness(stream, copy);
     JsonObject config = withRoomForJobs(stream, copy, Configs.unparked(copy, record));
-    if (copy.hasRetention("interest") && copy.messages() > 0) {
+    if (copy.hasRetention("interest") && copy.messages() > 0 && !record.hasConsumers()) {
       warn(
           stream,
           "it opens with limits retention, or it would drop its messages; create its consumers, and then set its retention to interest");
@@ -116,19 +143,18 @@ public record Failover(List<StreamRef> streams, List<String> accounts, Report re
   }
 
   private void reportCompleteness(StreamRef stream, StreamInfo copy) {
-    StreamRecord record = stream.record();
-    if (record.isIncomplete(copy.last())) {
-      warn(
-          stream,
-          "its copy is incomplete, and may lack messages of any age: no 'copy' has finished since the target created it, emptied it in a restart, or made room in it");
-    } else {
+    if (!stream.record().isIncomplete(copy.last())) {
       report.say(
           stream
-              + record
-                  .completeAt()
-                  .map(time -> ": last complete at " + time)
-                  .orElse(
-                      ": an earlier release made the copy, and did not record when it was complete"));
+              + stream
+                  .migration()
+                  .ledger()
+                  .completeAt(stream.record())
+                  .map(
+                      time ->
+                          ": last complete at %s, %s ago"
+                              .formatted(time, Report.age(Duration.between(time, copy.now()))))
+                  .orElse(": its age is unknown, because an earlier release made the copy"));
     }
   }
 

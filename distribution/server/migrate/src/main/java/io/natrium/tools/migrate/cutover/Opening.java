@@ -212,6 +212,10 @@ public final class Opening {
                     .last(openedAt.getOrDefault(each, -1L)));
           }
         });
+    flow.streams().stream()
+        .map(each -> each.migration().ledger())
+        .distinct()
+        .forEach(Ledger::dropHeartbeat);
   }
 
   void finish() {

@@ -7,6 +7,7 @@ import io.natrium.tools.migrate.flow.StreamRef;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListSet;
@@ -30,10 +31,16 @@ public final class Findings {
       new ConcurrentSkipListSet<>(
           Comparator.comparing(Entry::isProblem).thenComparing(Entry::line));
   private final Set<StreamRef> refused = ConcurrentHashMap.newKeySet();
-  private final Set<Entry> printed = new HashSet<>();
+  private final Set<String> printed;
 
   public Findings(Report report) {
+    this(report, new HashSet<>());
+  }
+
+  /** Leaves out the lines that are in a set, to which it adds its own. */
+  public Findings(Report report, Set<String> printed) {
     this.report = report;
+    this.printed = printed;
   }
 
   public void add(Migration account, Finding finding) {
@@ -62,10 +69,18 @@ public final class Findings {
   /** Prints what is new, problems last. */
   public void print() {
     for (Entry each : entries) {
-      if (printed.add(each)) {
+      if (printed.add(each.line())) {
         report.say(each.line());
       }
     }
+  }
+
+  /** The first problem, without its label. */
+  public Optional<String> problem() {
+    return entries.stream()
+        .filter(Entry::isProblem)
+        .findFirst()
+        .map(each -> each.line().substring("Problem: ".length()));
   }
 
   public boolean hasProblem() {

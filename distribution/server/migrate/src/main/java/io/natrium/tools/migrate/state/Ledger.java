@@ -1,5 +1,7 @@
 package io.natrium.tools.migrate.state;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.natrium.shared.jetstream.ApiError;
 import io.natrium.spi.json.JsonObject;
 import io.natrium.tools.migrate.api.JetStream;
@@ -7,19 +9,25 @@ import io.natrium.tools.migrate.api.Json;
 import io.natrium.tools.migrate.api.Retry;
 import io.natrium.tools.migrate.api.StoredMessage;
 import io.natrium.tools.migrate.api.StreamInfo;
+import io.natrium.tools.migrate.api.Workers;
 import io.natrium.tools.migrate.client.MigrationException;
 import io.natrium.tools.migrate.client.RejectedException;
 import io.natrium.tools.migrate.client.Reply;
 import io.natrium.tools.migrate.client.UnavailableException;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The records of all streams, in a stream at the target. Each write is a compare-and-set, so a run
@@ -46,24 +54,61 @@ public final class Ledger {
   /** Behind a leaf node connection, another domain may have a stream of the same name. */
   private volatile String domain = "";
 
+  /** The last sequence of the stream if no other run has written since this one read it. */
+  private final AtomicLong expectedLast = new AtomicLong();
+
+  private volatile @Nullable Heartbeat heartbeat;
+
   private Ledger(JetStream target, String run) {
     this.target = target;
     this.run = run;
     if (exists()) {
-      Optional<StoredMessage> next = target.next(STREAM, 0);
-      while (next.isPresent()) {
-        StreamRecord record = recordIn(next.get());
-        writers.put(record.stream(), body(next.get()).text(WRITER));
-        records.put(record.stream(), record);
-        revisions.put(record.stream(), next.get().sequence());
-        next = target.next(STREAM, next.get().sequence());
+      // By subject, since a running 'follow' moves the records on faster than they can be scanned.
+      Workers.mapLight(keys(), key -> latest(key).map(this::take));
+    }
+  }
+
+  private Set<String> keys() {
+    Set<String> keys = new TreeSet<>();
+    while (true) {
+      int known = keys.size();
+      StreamInfo page = target.stream(STREAM, Map.of("subjects_filter", SUBJECTS, "offset", known));
+      if (known == 0) {
+        expectedLast.set(page.last());
+      }
+      for (String subject : page.json().object("state").object("subjects").members().keySet()) {
+        keys.add(subject.substring(PREFIX.length()));
+      }
+      if (keys.size() == known || keys.size() >= page.json().number("total")) {
+        return keys;
       }
     }
   }
 
-  /** Reads the records of each account for a new run. */
-  public static List<Ledger> read(List<JetStream> targets) {
-    String run = UUID.randomUUID().toString().substring(0, 8);
+  private Optional<StoredMessage> latest(String key) {
+    return target.get(STREAM, Map.of("last_by_subj", PREFIX + key));
+  }
+
+  /** Remembers a stored record or heartbeat, and returns its key. */
+  private String take(StoredMessage message) {
+    String key = new String(message.subject(), UTF_8).substring(PREFIX.length());
+    revisions.put(key, message.sequence());
+    if (key.equals(Heartbeat.KEY)) {
+      heartbeat = new Heartbeat(body(message));
+    } else {
+      writers.put(key, body(message).text(WRITER));
+      records.put(key, recordIn(message));
+    }
+    return key;
+  }
+
+  /** The ID of a run that begins. */
+  public static String newRun() {
+    return UUID.randomUUID().toString().substring(0, 8);
+  }
+
+  /** Reads the records of each account for a run. */
+  public static List<Ledger> read(List<JetStream> targets, String run) {
     List<Ledger> ledgers = targets.stream().map(each -> new Ledger(each, run)).toList();
     // One record decides a switch for all of its streams.
     Set<String> decided =
@@ -82,7 +127,8 @@ public final class Ledger {
     return ledgers;
   }
 
-  private boolean exists() {
+  /** Whether the target has the stream of the records. */
+  public boolean exists() {
     Optional<StreamInfo> stream = target.findStream(STREAM);
     if (stream.isPresent() && !stream.get().config().texts("subjects").equals(List.of(SUBJECTS))) {
       throw new MigrationException(
@@ -183,14 +229,97 @@ public final class Ledger {
   private void store(StreamRecord record, String writer, Retry retry) {
     String stream = record.stream();
     String body = Json.text(Json.with(record.json(), WRITER, writer).members());
-    revisions.put(stream, retry.run(answerTime -> compareAndSet(stream, body, answerTime)));
+    store(stream, body, retry);
     records.put(stream, record);
     writers.put(stream, writer);
   }
 
+  private void store(String key, String body, Retry retry) {
+    revisions.put(key, retry.run(answerTime -> compareAndSet(key, body, answerTime)));
+    expectedLast.incrementAndGet();
+  }
+
+  /** The time by the target's clock, to which all recorded times refer. */
+  public Instant now() {
+    return target.stream(STREAM).now().truncatedTo(ChronoUnit.MILLIS);
+  }
+
+  /** Likewise, but fails if another run has written since this one read the records. */
+  public Instant requireUnchanged() {
+    StreamInfo stream =
+        target.findStream(STREAM).orElseThrow(() -> new TakenOverException(Heartbeat.KEY));
+    if (stream.last() != expectedLast.get()) {
+      throw new TakenOverException(Heartbeat.KEY);
+    }
+    return stream.now().truncatedTo(ChronoUnit.MILLIS);
+  }
+
+  /** The last time of which a copy has all messages, or what has replaced them, if known. */
+  public Optional<Instant> completeAt(StreamRecord record) {
+    Optional<Instant> moved = heartbeat().flatMap(beat -> beat.timeOf(record.follower()));
+    return record.completeAt().map(own -> moved.filter(own::isBefore).orElse(own));
+  }
+
+  /** A record with that time, for a copy that {@code follow} does not keep current any more. */
+  public StreamRecord frozen(StreamRecord record) {
+    return completeAt(record).map(record::frozenAt).orElse(record);
+  }
+
+  public Optional<Heartbeat> heartbeat() {
+    return Optional.ofNullable(heartbeat);
+  }
+
+  /** Whether this run is the account's {@code follow}, as far as it knows. */
+  public boolean isFollower() {
+    return heartbeat().filter(beat -> beat.follower().equals(run)).isPresent();
+  }
+
+  /** Makes this run the account's {@code follow}. A former one ends when it sees that. */
+  public void becomeFollower() {
+    latest(Heartbeat.KEY).ifPresent(this::take);
+    beat(heartbeat().orElse(new Heartbeat(Json.EMPTY)).follower(run), now());
+  }
+
+  /** Records the time of a complete pass, for the copies whose records name this run. */
+  public void notePass(Instant time) {
+    Workers.each(
+        all().stream().filter(each -> !each.follower().equals(run)).toList(),
+        each -> note(each.follower().isEmpty() ? each : frozen(each)));
+    beat(heartbeat().orElseThrow().passed(run, time), time);
+  }
+
+  /** Records why a pass was not complete, for those who look at the target. */
+  public void noteProblem(String text) {
+    Heartbeat known = heartbeat().orElseThrow();
+    if (!known.problem(text).equals(known)) {
+      beat(known.problem(text), requireUnchanged());
+    }
+  }
+
+  private void beat(Heartbeat next, Instant now) {
+    List<Optional<Instant>> times =
+        all().stream()
+            .filter(each -> each.phase() == Phase.COPYING)
+            .map(each -> each.completeAt().map(own -> next.timeOf(each.follower()).orElse(own)))
+            .toList();
+    Heartbeat whole = next.oldest(times, now);
+    store(Heartbeat.KEY, Json.text(whole.json().members()), target.retry());
+    heartbeat = whole;
+  }
+
+  /** Removes the heartbeat once no copy is left that it could be about, which ends its alert. */
+  public void dropHeartbeat() {
+    if (all().stream().allMatch(each -> each.phase().isDecided() || each.phase() == Phase.ASIDE)
+        && exists()
+        && latest(Heartbeat.KEY).isPresent()) {
+      target.request("STREAM.PURGE." + STREAM, Map.of("filter", PREFIX + Heartbeat.KEY));
+    }
+  }
+
   /** Whether a stored record differs from the known one only by a note. */
   private boolean isNoteOnKnown(String stream, StoredMessage stored) {
-    return body(stored).text(WRITER).equals(writers.get(stream))
+    return records.containsKey(stream)
+        && body(stored).text(WRITER).equals(writers.get(stream))
         && recordIn(stored).completeLike(get(stream)).equals(get(stream));
   }
 
@@ -209,8 +338,7 @@ public final class Ledger {
       e.expect(ApiError.WRONG_LAST_SEQUENCE);
       // An earlier attempt may have lost only its PubAck.
       StoredMessage own =
-          target
-              .get(STREAM, Map.of("last_by_subj", PREFIX + stream))
+          latest(stream)
               .filter(last -> body(last).text(WRITER).equals(run) || isNoteOnKnown(stream, last))
               .orElseThrow(() -> new TakenOverException(stream));
       revisions.put(stream, own.sequence());
@@ -229,6 +357,7 @@ public final class Ledger {
   }
 
   public void deleteIfEmpty() {
+    dropHeartbeat();
     if (target.findStream(STREAM).filter(info -> info.messages() == 0).isPresent()) {
       target.request("STREAM.DELETE." + STREAM, Map.of(), ApiError.STREAM_NOT_FOUND);
     }

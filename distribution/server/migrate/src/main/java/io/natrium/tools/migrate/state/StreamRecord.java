@@ -88,15 +88,45 @@ public record StreamRecord(JsonObject json) {
     return with("created", time);
   }
 
-  /** The last time of which the copy has all messages, or what has replaced them, if known. */
-  public Optional<Instant> completeAt() {
+  /** As recorded here; see {@link Ledger#completeAt}. */
+  Optional<Instant> completeAt() {
     return Optional.of(json.object(COMPLETE).text("time"))
         .filter(time -> !time.isEmpty())
         .map(Instant::parse);
   }
 
-  public StreamRecord completeAt(Instant time, long last) {
-    return with(COMPLETE, Map.of("time", time.toString(), "last", last));
+  /**
+   * With such a time.
+   *
+   * @param hasConsumers whether the copy also has all consumers that its messages wait for
+   * @param follower the run whose {@link Heartbeat} moves the time on; empty for none
+   */
+  public StreamRecord completeAt(Instant time, long last, boolean hasConsumers, String follower) {
+    Map<String, Object> fields = new HashMap<>(Map.of("time", time.toString(), "last", last));
+    if (hasConsumers) {
+      fields.put("consumers", true);
+    }
+    if (!follower.isEmpty()) {
+      fields.put("follower", follower);
+    }
+    return with(COMPLETE, fields);
+  }
+
+  /** With another time, which no heartbeat moves on. */
+  StreamRecord frozenAt(Instant time) {
+    return completeAt(time, json.object(COMPLETE).number("last"), hasConsumers(), "");
+  }
+
+  public boolean isCompleteUpTo(long last) {
+    return json.object(COMPLETE).number("last", -1) == last;
+  }
+
+  public boolean hasConsumers() {
+    return json.object(COMPLETE).flag("consumers");
+  }
+
+  public String follower() {
+    return json.object(COMPLETE).text("follower");
   }
 
   /**

@@ -7,6 +7,9 @@ public final class TakenOverException extends MigrationException {
   private static final long serialVersionUID = 1L;
 
   TakenOverException(String stream) {
-    super("another run of the command has taken over stream " + stream);
+    super(
+        stream.equals(Heartbeat.KEY)
+            ? "another run of the command has changed " + Ledger.STREAM
+            : "another run of the command has taken over stream " + stream);
   }
 }
