@@ -15,6 +15,7 @@ commit_steps=(tools lint verify rest testers cases churn differential migration)
 
 release_steps() {
   printf '%s\n' build readme:{21,25,zsh,pwsh,workflow} cases:{1,2,3} clients:{smoke-cli,nats-java,nats-py,nats-js} upgrades:{last,older} dashboard \
+    standby:{nats-server,natrium}-{1,3} \
     packages:{single-file,start-ratio,service,statefulset,testcontainers,quarkus,micronaut,archetype,spring-boot-3,site} speed:{core,jetstream,startup}
 }
 
@@ -61,7 +62,11 @@ run_step() { # step
     rest) mvn -B -ntp verify -Prest ;;
     testers) go -C "$tests" test -vet=off ./... ;;
     cases) run_cases standard always ;;
-    churn | differential | migration) "$tests/$1/run.sh" "$server" ci ;;
+    churn | differential) "$tests/$1/run.sh" "$server" ci ;;
+    migration)
+      "$tests/migration/run.sh" "$server" ci
+      "$tests/migration/run.sh" "$server" standby -takeovers 2 -origin-servers 1 -target-servers 1 -seed 3
+      ;;
 
     build)
       provide mvn python3 cc go jdk-17 jdk-25
@@ -83,6 +88,11 @@ run_step() { # step
     clients:*) need nats ip curl unzip && CONF_JOBS=${CONF_JOBS:-3} "$tests/conformance/conformance-gate.sh" "$server" "$part" ;;
     upgrades:last) need nats openssl && "$tests/compatibility/run.sh" "$server" all "${releases[-1]}" ;;
     upgrades:older) need nats openssl && "$tests/compatibility/run.sh" "$server" short "${releases[@]:0:${#releases[@]}-1}" ;;
+    standby:*)
+      local flags=(-origin-servers "${part##*-}" -target-servers "${part##*-}")
+      [ "${part%-*}" != natrium ] || flags+=(-origin natrium)
+      "$tests/migration/run.sh" "$server" standby "${flags[@]}"
+      ;;
     dashboard) need nats npm chromium && plugins/monitoring/src/test/browser/run.sh "$server" ;;
     packages:archetype) need nats && enter_copy && distribution/authoring/archetype/try-readmes.sh ;;
     packages:spring-boot-3)

@@ -49,8 +49,8 @@ func newRun(seed uint64) *run {
 	if origin == "natrium" {
 		origin = installed("nats-server")
 	}
-	r.origin = r.newSide("origin", origin, *originServers)
-	r.target = r.newSide("target", installed("nats-server"), *targetServers)
+	r.origin = r.newSide("origin", origin, *originServers, *originDelay)
+	r.target = r.newSide("target", installed("nats-server"), *targetServers, *targetDelay)
 	return r
 }
 
@@ -61,6 +61,10 @@ func (r *run) play() (passed bool) {
 		inParallel(r, r.sides(), (*side).start)
 		if *speedRounds > 0 {
 			r.compareSpeed()
+		} else if *takeovers > 0 {
+			r.checkStandby()
+		} else if *ageTime > 0 {
+			r.measureAge()
 		} else if *withCatalog {
 			inParallel(r, []func(){r.checkMigration, r.checkFlows}, func(check func()) { check() })
 		} else {

@@ -3,7 +3,7 @@
 set -euo pipefail
 
 usage() {
-  echo "usage: $0 HOME/bin/nats-server ci|flows|faults|speed|one [FLAG...]" >&2
+  echo "usage: $0 HOME/bin/nats-server ci|flows|faults|standby|age|speed|one [FLAG...]" >&2
   exit 2
 }
 if [ $# -lt 2 ] || [ ! -f "$1" ] || [ ! -x "$1" ]; then usage; fi
@@ -24,6 +24,11 @@ case $2 in
     flags=(-faults -seeds 10 -size 4 -pace 200ms)
     export NATRIUM_JAVA_OPTS=$short_run
     ;;
+  standby)
+    flags=(-takeovers 25 -pace 10ms)
+    export NATRIUM_JAVA_OPTS=$short_run
+    ;;
+  age) flags=(-age 30s -origin-delay 60ms -origin-servers 1 -target-servers 1) ;;
   speed) flags=(-speed 3 -size 1024) ;;
   one) flags=() ;;
   *) usage ;;

@@ -36,8 +36,9 @@ authorization { timeout: 60 }
 accounts { APP { jetstream: enabled, users: [{user: app, password: %q}] } %s }
 `
 
-func (r *run) newSide(name, program string, size int) *side {
+func (r *run) newSide(name, program string, size int, delay time.Duration) *side {
 	s := &side{run: r, name: name, program: program, user: "app", password: rand.Text()}
+	s.relay.RoundTrip = delay
 	var routes []string
 	for i := range size {
 		n := &node{name: fmt.Sprint(name, i)}

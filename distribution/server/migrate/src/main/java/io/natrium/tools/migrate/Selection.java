@@ -241,10 +241,15 @@ final class Selection {
     if (options.importers().isGiven()) {
       record = record.importer(options.importers().matches(info.name()));
     }
+    Optional<StreamInfo> atTarget = migration.target().findStream(info.name());
+    boolean hasCopy = atTarget.map(StreamInfo::copyOf).orElse("").equals(record.created());
+    if (!hasCopy && record.phase() == Phase.COPYING && !record.created().equals(info.created())) {
+      record = record.created(info.created()).incomplete(); // the former copy was set aside
+    }
     return new Candidate(
         ref(info.name()),
         info,
-        migration.target().findStream(info.name()),
+        atTarget,
         record.override(options.overrides()).sealed(info.config().flag("sealed")));
   }
 

@@ -213,12 +213,13 @@ class InterruptedCopyTest extends TwoSides {
     copy("", any -> held("JOBS") < 5).expect(1);
     target.restart();
 
-    Run open = run("open");
-    open.expect(
-        0, "JOBS: it opens with the discard policy new", "Warning: FIRST: its copy is incomplete");
+    run("open").expect(1, "Problem: FIRST: misses messages: its copy is incomplete");
+    assertTrue(target.config("JOBS").object("metadata").has("natrium.standby"));
+    Run open = run("open --accept-loss FIRST");
+    open.expect(0, "JOBS: it opens with the discard policy new", "Warning: FIRST: misses messages");
     assertEquals(5, held("JOBS"));
     Instant complete =
-        Instant.parse(open.output().replaceFirst("(?s).*JOBS: last complete at (\\S+).*", "$1"));
+        Instant.parse(open.output().replaceFirst("(?s).*JOBS: last complete at (\\S+),.*", "$1"));
     assertTrue(complete.isAfter(before) && complete.isBefore(after), open.output());
   }
 
@@ -248,14 +249,14 @@ class InterruptedCopyTest extends TwoSides {
   }
 
   @Test
-  void openWarnsOfACopyThatHasGivenUpMessagesForRoom() throws IOException {
+  void openRefusesACopyThatHasGivenUpMessagesForRoom() throws IOException {
     useSmallTarget("max_memory_store: 5500000");
     origin.stream("S", "'storage':'memory','max_msgs':10");
     fill("S");
     migrate("copy").expect(0);
     fill("S");
     copy("", any -> target.state("S", "first_seq") == 1).expect(1, "lacks room");
-    run("open").expect(0, "Warning: S: its copy is incomplete");
+    run("open").expect(1, "S: misses messages: its copy is incomplete");
   }
 
   @Test
@@ -267,8 +268,9 @@ class InterruptedCopyTest extends TwoSides {
     migrate("copy").expect(0);
     editRecord("FORMER", ",?\"complete\":\\{[^}]*}", "");
     editRecord("EMPTIED", "\"last\":1", "\"last\":2");
-    run("open")
-        .expect(0, "FORMER: an earlier release made", "Warning: EMPTIED: its copy is incomplete");
+    run("status --max-lag 1h").expect(1, "unknown", "incomplete", "--max-lag: EMPTIED, FORMER");
+    run("open").expect(1, "1 stream cannot be opened: EMPTIED");
+    run("open --accept-loss EMPTIED").expect(0, "FORMER: its age is unknown", "Opened 2");
   }
 
   private void editRecord(String stream, String pattern, String replacement) {

@@ -21,7 +21,7 @@ import java.util.concurrent.TimeUnit;
 final class Side implements AutoCloseable {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
 
-  private final String config;
+  private String config;
   private EmbeddedServer server;
   private InternalClient client;
   private int pulls;
@@ -44,6 +44,14 @@ final class Side implements AutoCloseable {
 
   void restart() {
     close();
+    start();
+  }
+
+  /** Stops, lets the test change the store, and starts again at the same address. */
+  void restartInPlace(Runnable meanwhile) {
+    config = config.replaceFirst("port: -1", "port: " + port());
+    close();
+    meanwhile.run();
     start();
   }
 
