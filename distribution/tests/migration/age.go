@@ -72,6 +72,7 @@ func (r *run) measureAge() {
 	stop()
 	r.kill(f)
 	slices.Sort(ages)
+	r.report("follow has used %.0f s of CPU time", (f.command.ProcessState.UserTime() + f.command.ProcessState.SystemTime()).Seconds())
 	r.report("the age at %.0f messages a second: median %.1f s, at most %.1f s", float64(sent)/time.Since(begin).Seconds(), ages[len(ages)/2], slices.Max(ages))
 }
 

@@ -94,7 +94,6 @@ final class Standby implements Pass.Origin {
     list();
     requireSameConnections();
     copies.keySet().removeIf(each -> !silent.contains(each) && !isListed(each));
-    // Before any change, since one stream may show that the whole origin has gone back.
     see(List.copyOf(copies.values()));
     admit();
     if (copies.isEmpty()) {
@@ -170,6 +169,13 @@ final class Standby implements Pass.Origin {
         copy -> copy.see(Objects.requireNonNull(listed.get(ref(copy)))));
   }
 
+  private void requireNoRollback(List<StreamCopy> some) {
+    Pass.each(
+        some.stream().filter(copy -> isListed(ref(copy))).toList(),
+        room,
+        StreamCopy::requireNoRollback);
+  }
+
   /** Deals with the streams that are new, reconfigured or gone, as {@code copy} does with all. */
   private void admit() {
     admitted.keySet().retainAll(copies.keySet());
@@ -192,6 +198,7 @@ final class Standby implements Pass.Origin {
   }
 
   private void admit(Set<StreamRef> changed) {
+    requireNoRollback(List.copyOf(copies.values()));
     Findings findings = newFindings.get();
     List<Inventory> inventories;
     try {
@@ -275,9 +282,12 @@ final class Standby implements Pass.Origin {
   @Override
   public void describe(List<StreamCopy> some) {
     list();
-    hasListedAgain = true;
     requireSameConnections();
-    see(some);
+    // All of them before the first change, since one may show that the whole origin has gone back.
+    List<StreamCopy> wanted = hasListedAgain ? some : List.copyOf(copies.values());
+    hasListedAgain = true;
+    see(wanted);
+    requireNoRollback(wanted);
   }
 
   @Override

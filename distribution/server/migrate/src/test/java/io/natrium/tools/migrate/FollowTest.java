@@ -1,25 +1,25 @@
 package io.natrium.tools.migrate;
 
-import io.natrium.spi.json.JsonObject;
-import java.util.Set;
-import java.util.List;
-import java.time.Instant;
-import java.util.stream.Stream;
-import java.util.Map;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.natrium.spi.json.JsonObject;
 import io.natrium.spi.session.Message;
 import io.natrium.testkit.Await;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -51,7 +51,10 @@ class FollowTest extends TwoSides {
   }
 
   private long floor(String stream) {
-    return target.api("CONSUMER.INFO." + stream + ".worker", "").object("ack_floor").number("stream_seq");
+    return target
+        .api("CONSUMER.INFO." + stream + ".worker", "")
+        .object("ack_floor")
+        .number("stream_seq");
   }
 
   private List<String> consumers(String stream) {
@@ -308,7 +311,8 @@ class FollowTest extends TwoSides {
   }
 
   private static Instant reported(String output, String stream) {
-    return Instant.parse(output.replaceFirst("(?s).*" + stream + ": last complete at (\\S+),.*", "$1"));
+    return Instant.parse(
+        output.replaceFirst("(?s).*" + stream + ": last complete at (\\S+),.*", "$1"));
   }
 
   @Test

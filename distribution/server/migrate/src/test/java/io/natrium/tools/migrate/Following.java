@@ -1,17 +1,17 @@
 package io.natrium.tools.migrate;
 
-import java.util.function.BooleanSupplier;
-import io.natrium.tools.migrate.api.Json;
-import java.util.List;
-import io.natrium.spi.json.JsonObject;
-import java.time.Instant;
-import java.util.Map;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.natrium.spi.json.JsonObject;
 import io.natrium.testkit.Await;
+import io.natrium.tools.migrate.api.Json;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.BooleanSupplier;
 
 /** A {@code follow} that runs beside a test. */
 final class Following implements AutoCloseable {

@@ -4,22 +4,34 @@ import io.natrium.tools.migrate.client.MigrationException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
-import java.util.concurrent.CompletionService;
+import java.util.Queue;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorCompletionService;
-import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
 /** Runs a step for many streams or consumers at once. Thread: any. */
 public final class Workers {
-  private static final int THREADS = 16;
+  public static final int THREADS = 16;
 
   /** For steps that move a few kB, and so only wait for round trips. */
   private static final int THREADS_OF_LIGHT_STEPS = 128;
+
+  /** Threads are used again, since a pass of {@code follow} would otherwise start a thousand. */
+  private static final Executor POOL =
+      Executors.newCachedThreadPool(
+          task -> {
+            Thread thread = new Thread(task, "natrium-migrate-worker");
+            thread.setDaemon(true);
+            return thread;
+          });
 
   private Workers() {}
 
@@ -46,17 +58,29 @@ public final class Workers {
     if (items.size() <= 1) {
       return items.stream().map(step).toList();
     }
-    ExecutorService pool = Executors.newFixedThreadPool(Math.min(threads, items.size()));
+    List<FutureTask<R>> tasks =
+        items.stream().map(item -> new FutureTask<>(() -> step.apply(item))).toList();
+    Queue<FutureTask<R>> waiting = new ConcurrentLinkedQueue<>(tasks);
+    BlockingQueue<Future<R>> done = new LinkedBlockingQueue<>();
+    int lanes = Math.min(threads, tasks.size());
+    Semaphore ended = new Semaphore(0);
+    for (int i = 0; i < lanes; i++) {
+      POOL.execute(
+          () -> {
+            for (FutureTask<R> next = waiting.poll(); next != null; next = waiting.poll()) {
+              next.run();
+              done.add(next);
+            }
+            ended.release();
+          });
+    }
     try {
-      CompletionService<R> steps = new ExecutorCompletionService<>(pool);
-      List<Future<R>> futures =
-          items.stream().map(item -> steps.submit(() -> step.apply(item))).toList();
-      for (int i = 0; i < futures.size(); i++) {
-        steps.take().get();
+      for (int i = 0; i < tasks.size(); i++) {
+        done.take().get();
       }
       List<R> results = new ArrayList<>();
-      for (Future<R> future : futures) {
-        results.add(future.get());
+      for (Future<R> task : tasks) {
+        results.add(task.get());
       }
       return results;
     } catch (InterruptedException e) {
@@ -66,22 +90,9 @@ public final class Workers {
           ? failure
           : new IllegalStateException(e);
     } finally {
-      stop(pool);
-    }
-  }
-
-  private static void stop(ExecutorService pool) {
-    pool.shutdownNow();
-    boolean isInterrupted = false;
-    while (!pool.isTerminated()) {
-      try {
-        pool.awaitTermination(1, TimeUnit.SECONDS);
-      } catch (InterruptedException e) {
-        isInterrupted = true;
-      }
-    }
-    if (isInterrupted) {
-      Thread.currentThread().interrupt();
+      waiting.clear();
+      tasks.forEach(task -> task.cancel(true));
+      ended.acquireUninterruptibly(lanes);
     }
   }
 }

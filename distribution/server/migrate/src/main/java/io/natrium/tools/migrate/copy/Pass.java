@@ -156,10 +156,14 @@ public record Pass(List<StreamCopy> copies, Room room, Consumers consumers, Orig
         copy -> Optional.of(copy).filter(it -> !attempt(it, room, step));
     Predicate<StreamCopy> isLight = copy -> room.isForStandby() && copy.isLight();
     List<StreamCopy> heavy = select(some, isLight.negate());
-    return Stream.concat(
-            Workers.mapLight(select(some, isLight), run).stream(), Workers.map(heavy, run).stream())
-        .flatMap(Optional::stream)
-        .toList();
+    List<StreamCopy> light = select(some, isLight);
+    // A few heavy ones go first among the others, so that they do not wait for them.
+    Stream<Optional<StreamCopy>> results =
+        heavy.size() <= Workers.THREADS
+            ? Workers.mapLight(Stream.concat(heavy.stream(), light.stream()).toList(), run).stream()
+            : Stream.concat(
+                Workers.mapLight(light, run).stream(), Workers.map(heavy, run).stream());
+    return results.flatMap(Optional::stream).toList();
   }
 
   /**

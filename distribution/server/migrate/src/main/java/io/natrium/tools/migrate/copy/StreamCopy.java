@@ -41,6 +41,12 @@ public final class StreamCopy {
   /** The origin's {@link StreamInfo#contents} when the copy was last known to equal it. */
   private List<Object> settled = List.of();
 
+  /** Likewise at the last {@link #requireNoRollback}. */
+  private List<Object> checked;
+
+  /** The copy as the target has described it; null if this run may have changed it since. */
+  private @Nullable StreamInfo described;
+
   /** What becomes settled with the removals. */
   private List<Object> searched = List.of();
 
@@ -56,6 +62,7 @@ public final class StreamCopy {
     this.origin = origin;
     target = migration.target();
     name = origin.name();
+    checked = origin.contents();
     room.add(migration, origin);
   }
 
@@ -92,20 +99,27 @@ public final class StreamCopy {
     return origin;
   }
 
-  /**
-   * Takes a description from a list in place of {@link #refresh}. An origin that has gone back and
-   * grown again has a message within the copy's range that is later than all that were copied.
-   */
+  /** Takes a description from a list in place of {@link #refresh}. */
   public void see(StreamInfo listed) {
-    boolean isSame = listed.contents().equals(origin.contents());
     origin = listed;
     if (listed.last() < last || !listed.created().equals(record().created())) {
       refresh();
     }
-    Instant known = lastTime;
-    if (isSame || origin.first() > last) {
-      return;
+  }
+
+  /**
+   * A cheap form of {@link #requireSameHistory}. An origin that has gone back and grown again has a
+   * message within the copy's range that is later than all that were copied.
+   */
+  public void requireNoRollback() {
+    if (!origin.contents().equals(checked) && origin.first() <= last) {
+      requireNoLaterMessage();
     }
+    checked = origin.contents();
+  }
+
+  private void requireNoLaterMessage() {
+    Instant known = lastTime;
     if (known != null) {
       long later =
           migration.origin().firstAfter(name, known).map(StoredMessage::sequence).orElse(last + 1);
@@ -181,7 +195,14 @@ public final class StreamCopy {
       throw new MigrationException("the target has lost messages of " + name);
     }
     last = copy.last();
+    described = copy;
     return copy;
+  }
+
+  /** Spares a standby the request, since nothing but this run changes its copies. */
+  private StreamInfo knownCopy() {
+    StreamInfo known = described;
+    return known != null && room.isForStandby() ? known : copy();
   }
 
   /** Creates the copy, or gives it the origin's configuration. */
@@ -237,7 +258,7 @@ public final class StreamCopy {
     MigrationException failure = null;
     while (last < origin.last()) {
       long before = last;
-      StreamInfo copy = copy();
+      StreamInfo copy = failure == null ? knownCopy() : copy();
       if (last > before) {
         retry.onProgress();
         isWhole = false; // nobody has counted those
@@ -265,6 +286,7 @@ public final class StreamCopy {
   }
 
   private boolean transfer(StreamInfo copy, OriginReader.Need need) {
+    described = null;
     try (OriginReader reader = migration.read(origin, copy.last(), origin.last(), need);
         BatchWriter writer = new BatchWriter(target, copy)) {
       long count = writer.transfer(reader);
@@ -293,7 +315,7 @@ public final class StreamCopy {
    * @param mayWait whether a costly search may be left to a later call
    */
   void findRemovals(boolean mayWait) {
-    StreamInfo copy = copy();
+    StreamInfo copy = knownCopy();
     if (origin.last() < last) { // another run has appended
       refresh();
     }
@@ -308,6 +330,7 @@ public final class StreamCopy {
   /** Removes what was noted. It needs only the target. */
   void applyRemovals() {
     if (removals != null) {
+      described = removals.isEmpty() ? described : null;
       removals.apply();
       settled = searched;
     }
@@ -316,7 +339,7 @@ public final class StreamCopy {
 
   /** Fails if the copy has too few messages. */
   void requireAll() {
-    StreamInfo copy = copy();
+    StreamInfo copy = knownCopy();
     if (origin.last() < last) {
       refresh();
     }

@@ -1,10 +1,10 @@
 package io.natrium.tools.migrate.copy;
 
-import io.natrium.spi.json.JsonObject;
-import io.natrium.tools.migrate.api.StreamInfo;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.natrium.spi.json.JsonObject;
+import io.natrium.tools.migrate.api.StreamInfo;
 import org.junit.jupiter.api.Test;
 
 class SearchPaceTest {
