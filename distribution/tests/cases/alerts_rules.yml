@@ -244,6 +244,17 @@ tests:
       - {expr: *firing, eval_time: 5m, exp_samples: [{labels: '{alertname="NatriumStreamFilling"}', value: 1}]}
       - {expr: *firing, eval_time: 6m, exp_samples: []}
 
+  - name: a standby whose follow dies, and whose leader changes meanwhile
+    interval: 1m
+    input_series:
+      - {series: 'natrium_standby_age_seconds{job="nats", instance="a", account="APP"}', values: 2 62 122 stale}
+      - {series: 'natrium_standby_age_seconds{job="nats", instance="b", account="APP"}', values: _ _ _ 182 2}
+    promql_expr_test:
+      - {expr: *firing, eval_time: 1m, exp_samples: []}
+      - {expr: *firing, eval_time: 2m, exp_samples: [{labels: '{alertname="NatriumStandbyStale"}', value: 1}]}
+      - {expr: *firing, eval_time: 3m, exp_samples: [{labels: '{alertname="NatriumStandbyStale"}', value: 1}]}
+      - {expr: *firing, eval_time: 4m, exp_samples: []}
+
   - name: a slow client that moves on
     interval: 1m
     input_series:

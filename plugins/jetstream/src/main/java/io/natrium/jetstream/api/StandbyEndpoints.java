@@ -20,8 +20,10 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Base64;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
@@ -138,25 +140,32 @@ record StandbyEndpoints(Function<ApiCall, StreamRules> rules, BooleanSupplier is
     ErrorCode.BAD_REQUEST.when(request.removed().size() > MAX_CONSUMERS);
     StreamConfig stream = StreamEndpoints.config(call);
     AccountConsumers consumers = call.served().consumers();
-    // In turn and together with the others, so that many requests cannot pass max_consumers.
-    return call.inTurn(
-            () ->
-                consumers
-                    .snapshots(call.stream())
-                    .thenCompose(
-                        present -> {
-                          List<ConsumerSnapshot> wanted =
-                              checked(
-                                  call,
-                                  stream,
-                                  request.consumers().stream()
-                                      .map(each -> each.joined(present))
-                                      .toList());
-                          requireRoom(call, stream, present, request.removed(), wanted);
-                          return consumers.replace(
-                              call.stream(), request.origin(), request.removed(), wanted);
-                        }))
+    Function<List<ConsumerSnapshot>, CompletionStage<Void>> replace =
+        present -> {
+          List<ConsumerSnapshot> wanted =
+              checked(
+                  call,
+                  stream,
+                  request.consumers().stream().map(each -> each.joined(present)).toList());
+          requireRoom(call, stream, present, request.removed(), wanted);
+          return consumers.replace(call.stream(), request.origin(), request.removed(), wanted);
+        };
+    // New ones come in turn and together with the others, so that many requests cannot pass
+    // max_consumers. A standby moves the others on in each pass, which must not queue for the disk.
+    return consumers
+        .snapshots(call.stream())
+        .thenCompose(
+            present ->
+                addsNone(present, request.consumers())
+                    ? replace.apply(present)
+                    : call.inTurn(() -> consumers.snapshots(call.stream()).thenCompose(replace)))
         .thenApply(stored -> SUCCESS);
+  }
+
+  private static boolean addsNone(List<ConsumerSnapshot> present, List<StandbyConsumer> wanted) {
+    Set<String> names = new HashSet<>();
+    present.forEach(each -> names.add(each.config().name()));
+    return wanted.stream().allMatch(each -> names.contains(each.part().config().name()));
   }
 
   private static void requireRoom(

@@ -115,7 +115,9 @@ public final class Floors implements Pass.Consumers {
     if (!isSettled
         && (position == 0 || (consumer.ackPending() > 0 && position >= delivered.sequence()))) {
       position =
-          former != null && former.created().equals(consumer.created())
+          former != null
+                  && former.created().equals(consumer.created())
+                  && former.position().number() <= floor.number() // or it was reset
               ? Math.min(former.position().sequence(), Math.max(0, delivered.sequence() - 1))
               : new History(copy.migration(), stream).beforeStart(consumer);
     }

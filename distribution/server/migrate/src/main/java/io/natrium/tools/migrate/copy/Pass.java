@@ -79,15 +79,24 @@ public record Pass(List<StreamCopy> copies, Room room, Consumers consumers, Orig
             .or(() -> outrun)
             .or(() -> first(select(copies, consumers::missesOne), " has a new consumer"));
     if (gap.isEmpty()) {
+      // An interest stream needs its new consumers before the jobs go whose results they wait for.
+      // A work queue would strand a job that it still holds below a floor.
+      Predicate<StreamCopy> isFirst = copy -> copy.origin().hasRetention("interest");
+      each(select(progressed, isFirst), room, consumers::store);
       each(changed, room, StreamCopy::applyRemovals);
-      // A new leader of nats-server may have a finished job again, which no standby needs.
-      each(
-          select(changed, copy -> !origin.isContinuous() || !copy.origin().isQueue()),
-          room,
-          StreamCopy::requireAll);
-      each(progressed, room, consumers::store);
+      each(select(changed, this::isWorthCounting), room, StreamCopy::requireAll);
+      each(select(progressed, isFirst.negate()), room, consumers::store);
     }
     return gap;
+  }
+
+  /**
+   * A new leader of nats-server may have a finished job again, which no standby needs. A copy that
+   * was read beyond its description is left to a later pass.
+   */
+  private boolean isWorthCounting(StreamCopy copy) {
+    return !origin.isContinuous()
+        || (!copy.origin().isQueue() && copy.last() <= copy.origin().last());
   }
 
   /**

@@ -27,6 +27,9 @@ public final class StreamCopy {
 
   private static final int LIGHT_BYTES = 64 << 10;
 
+  /** More than this is a backlog, and not the traffic of one pass. */
+  private static final int BUSY_BYTES = 8 << 20;
+
   private final Migration migration;
   private final JetStream target;
   private final String name;
@@ -302,6 +305,10 @@ public final class StreamCopy {
    * @return false if the origin stays ahead
    */
   boolean appendToEnd() {
+    // A busy bucket nearly always needs the second read, and each read creates a consumer.
+    if (room.isForStandby() && origin.replacesMessages() && !isLight() && lagBytes() < BUSY_BYTES) {
+      return append(OriginReader.Need.END);
+    }
     if (appendSeen()) {
       return true;
     }
