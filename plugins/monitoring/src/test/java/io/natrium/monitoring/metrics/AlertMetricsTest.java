@@ -55,6 +55,26 @@ class AlertMetricsTest {
     assertEquals(Map.of("NEW", 0.75), valuesBy("stream_name"));
   }
 
+  @Test
+  void shouldReportTheAgeOfAStandbyInSeconds() {
+    metrics.streams(
+        json(
+            """
+            {'account_details':[{'name':'APP','stream_detail':[
+              {'name':'COPY'},{'name':'LEDGER','standby':{'age':1500000000,'incomplete':2}}]}]}
+            """));
+
+    List<MetricSnapshot> all = new ArrayList<>();
+    gauges.addTo(all);
+    assertEquals(
+        Map.of("natrium_standby_age_seconds", 1.5, "natrium_standby_incomplete_streams", 2.0),
+        all.stream()
+            .collect(
+                Collectors.toMap(
+                    metric -> metric.getMetadata().getName(),
+                    metric -> ((GaugeSnapshot) metric).getDataPoints().get(0).getValue())));
+  }
+
   private static JsonObject json(String text) {
     return JsonObject.read(text.replace('\'', '"'));
   }

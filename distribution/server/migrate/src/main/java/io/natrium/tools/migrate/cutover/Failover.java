@@ -59,7 +59,7 @@ public record Failover(List<StreamRef> streams, List<String> accounts, Report re
     Workers.each(
         streams.stream().filter(each -> !each.record().phase().isDecided()).toList(),
         each -> {
-          long last = each.migration().findCopy(each.record()).map(StreamInfo::last).orElse(-1L);
+          long last = each.migration().findCopy(each.record()).map(StreamInfo::last).orElse(0L);
           if (each.record().isIncomplete(last)) {
             findings.add(
                 each.migration(),
