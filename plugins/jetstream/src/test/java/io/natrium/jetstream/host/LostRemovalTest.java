@@ -51,6 +51,12 @@ class LostRemovalTest {
       cluster.start(name, volumes.replace(cluster.server(name), Volumes.Kind.OLD));
     }
     world.pass(10 * SECOND);
+    // A removed leader would give its history up, and the removal would stay.
+    while (operator.metaLeader().orElseThrow().name().equals("a")) {
+      cluster.server("a").crash();
+      cluster.start("a", cluster.server("a").store);
+      world.pass(10 * SECOND);
+    }
     cluster.servers().forEach(server -> cluster.start(server.name(), server.store));
 
     world.await("the report", reports::concernMeta);
