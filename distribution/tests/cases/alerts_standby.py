@@ -12,7 +12,11 @@ from cluster_lib import until
 from peer import check, done
 from rig import http_get
 
-CONFIG = 'jetstream { store_dir: "@DIR@/store", streams: [{name: ORDERS, consumers: [{name: ship}]}] }'
+# The closed consumer and the closed mirror must raise no alerts of their own.
+CONFIG = """jetstream {
+  store_dir: "@DIR@/store"
+  streams: [{name: ORDERS, consumers: [{name: ship}]}, {name: MIRROR, mirror: {name: ORDERS}}]
+}"""
 MIGRATE = [str(Path(sys.argv[1]).with_name("natrium")), "migrate"]
 
 origin, standby = Single(CONFIG), Single(CONFIG)

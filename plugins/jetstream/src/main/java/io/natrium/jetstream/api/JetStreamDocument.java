@@ -353,7 +353,9 @@ final class JetStreamDocument implements MonitorEndpoint {
             "direct_consumer_detail", account, asSeenHere(id, here.listDirect(name)), request, out);
       }
     }
-    StreamInfoJson.copied(stream, out);
+    if (!stream.config().isStandby()) { // whose sources have not started, and would look stalled
+      StreamInfoJson.copied(stream, out);
+    }
     out.endObject();
   }
 

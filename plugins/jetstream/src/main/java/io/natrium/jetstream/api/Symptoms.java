@@ -22,7 +22,8 @@ final class Symptoms {
   static boolean has(StreamInfo stream, Instant now) {
     return isFull(stream.config(), stream.state())
         || !stream.state().lost().isEmpty()
-        || stream.copied().stream().anyMatch(origin -> isCutOff(origin, stream.created(), now))
+        || (!stream.config().isStandby()
+            && stream.copied().stream().anyMatch(origin -> isCutOff(origin, stream.created(), now)))
         || stream
             .state()
             .archive()

@@ -165,6 +165,6 @@ export function streamProblems(stream, { withReplication = true } = {}) {
       state.lost && ['bad', `has lost ${plural(state.lost.msgs.length, 'message')}: ${ranges(state.lost.msgs)}`],
       state.archive?.error && ['bad', `has trouble with its archive: ${state.archive.error}`],
     ] : []),
-    ...(stream.leads ? originsOf(stream).map(origin => cutOff(origin, stream)) : []),
+    ...(stream.leads && !stream.config?.metadata?.['natrium.standby'] ? originsOf(stream).map(origin => cutOff(origin, stream)) : []),
   ].filter(Boolean);
 }

@@ -164,6 +164,9 @@ public final class DelayGauge {
   }
 
   private Verdict verdict(long age, int slot, double growth, long now) {
+    if (host.config().isStandby()) {
+      return Verdict.OK; // its workers are at the origin
+    }
     if (now < consumer.pausedUntil()) {
       return Verdict.PAUSED;
     }
@@ -222,6 +225,9 @@ public final class DelayGauge {
   }
 
   private Risk risk(Headroom headroom, long now) {
+    if (host.config().isStandby()) {
+      return Risk.SAFE;
+    }
     long counted = consumer.upcoming().countMissed();
     boolean isNew = now - consumer.createdAt() < LagHistory.INTERVAL;
     if (counted > missed) {

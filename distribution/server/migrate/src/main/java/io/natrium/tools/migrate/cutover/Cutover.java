@@ -125,7 +125,7 @@ public final class Cutover {
 
   /** An abort may have ended before this run raised its fence. */
   private boolean isAborted() {
-    Ledger now = Ledger.read(List.of(first.migration().target())).get(0);
+    Ledger now = Ledger.read(List.of(first.migration().target()), Ledger.newRun()).get(0);
     return !first.record().phase().isDecided()
         && now.find(first.name()).map(each -> each.phase() == Phase.ABORTING).orElse(true);
   }
