@@ -32,10 +32,11 @@ follow.kill()
 prometheus.fires("follow has died", "NatriumStandbyStale", account="$G")
 
 page = json.loads(http_get(standby.http, "/streamz?sort=attention", PATIENCE)[1])
-check("the dashboard is told", [each["standby"].get("stale") for each in page["streams"] + page["standbys"]] == [True, True], page)
+check("the dashboard is told", [each["standby"].get("stale") for each in page["streams"] + page["standbys"]] == [True, True])
 declared = json.loads(http_get(standby.http, "/varz", PATIENCE)[1])["declarations"]
 check("the copies are as declared", not declared.get("problems"), declared)
 check("status fails", subprocess.run([*MIGRATE, "status", "--max-lag", "30s", *to]).returncode == 1)
 check("open succeeds", subprocess.run([*MIGRATE, "open", *to]).returncode == 0)
-prometheus.clear("the standby is open")
+standby.client().drain("ORDERS", "ship")
+prometheus.clear("the standby is open, and has a worker")
 done()

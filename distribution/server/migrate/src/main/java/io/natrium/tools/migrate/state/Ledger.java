@@ -40,6 +40,7 @@ public final class Ledger {
   private static final String PREFIX = "_NATRIUM.MIGRATION.";
   public static final String SUBJECTS = PREFIX + '*';
   private static final int MAX_REPLICAS = 3;
+  private static final int ATTEMPTS_AT_ONCE = 8;
   private static final String WRITER = "writer";
   private static final long RESERVED_BYTES = 16 << 20;
 
@@ -323,26 +324,32 @@ public final class Ledger {
         && recordIn(stored).completeLike(get(stream)).equals(get(stream));
   }
 
+  /** Tries again at once after a note, since {@code follow} writes the next one within a pause. */
   private long compareAndSet(String stream, String body, Duration answerTime) {
-    String expected = "Nats-Expected-Last-Subject-Sequence: " + revisions.getOrDefault(stream, 0L);
-    try {
-      return target
-          .exchange(
-              PREFIX + stream,
-              expected,
-              body,
-              answerTime,
-              reply -> reply.isOfStream(STREAM, domain))
-          .number("seq");
-    } catch (RejectedException e) {
-      e.expect(ApiError.WRONG_LAST_SEQUENCE);
-      // An earlier attempt may have lost only its PubAck.
-      StoredMessage own =
-          latest(stream)
-              .filter(last -> body(last).text(WRITER).equals(run) || isNoteOnKnown(stream, last))
-              .orElseThrow(() -> new TakenOverException(stream));
-      revisions.put(stream, own.sequence());
-      throw new UnavailableException(e.reason());
+    for (int attempt = 1; ; attempt++) {
+      String expected =
+          "Nats-Expected-Last-Subject-Sequence: " + revisions.getOrDefault(stream, 0L);
+      try {
+        return target
+            .exchange(
+                PREFIX + stream,
+                expected,
+                body,
+                answerTime,
+                reply -> reply.isOfStream(STREAM, domain))
+            .number("seq");
+      } catch (RejectedException e) {
+        e.expect(ApiError.WRONG_LAST_SEQUENCE);
+        // An earlier attempt may have lost only its PubAck.
+        StoredMessage own =
+            latest(stream)
+                .filter(last -> body(last).text(WRITER).equals(run) || isNoteOnKnown(stream, last))
+                .orElseThrow(() -> new TakenOverException(stream));
+        revisions.put(stream, own.sequence());
+        if (attempt == ATTEMPTS_AT_ONCE) {
+          throw new UnavailableException(e.reason());
+        }
+      }
     }
   }
 
