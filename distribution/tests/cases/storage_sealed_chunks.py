@@ -22,7 +22,7 @@ def start() -> None:
 
 def size() -> int:
     try:
-        return sum(map(os.path.getsize, glob.glob(f"{cluster.places['a']['dir']}/store/jetstream/natrium/chunks/0*")))
+        return sum(map(os.path.getsize, glob.glob(f"{cluster.places['a']['dir']}/store/jetstream/natrium/**/chunks/0*", recursive=True)))
     except FileNotFoundError:
         return size()
 
