@@ -65,7 +65,8 @@ final class Proposals {
       cut(); // such as among many schedules that are due at once; no atomic batch is that long
     }
     if (open == null) {
-      open = new Records(group.host().arrays(), expected);
+      // No more than it has in flight, so that the unused room of all groups is bounded too.
+      open = new Records(group.host().arrays(), (int) Math.min(expected, bytes));
     }
     int before = open.size();
     open.add(record);

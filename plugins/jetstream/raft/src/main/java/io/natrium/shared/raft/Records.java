@@ -105,7 +105,7 @@ public final class Records {
     return size;
   }
 
-  /** Returns the records and begins anew. They stay in their array if they nearly fill it. */
+  /** Returns the records and begins again. They stay in their array if they nearly fill it. */
   Body take() {
     if (size < bytes.length - bytes.length / 8) {
       resize(size);
