@@ -49,8 +49,7 @@ elif [ "$role" = jetstream ] && ! is_decided CompileThresholdScaling; then
   others=4 ours=0.25
   prefer -XX:Tier3InvocationThreshold=20 -XX:Tier3MinInvocationThreshold=5 -XX:Tier3CompileThreshold=400
   prefer -XX:Tier0InvokeNotifyFreqLog=4
-  # What the training has run begins in code without profiling. Optimizing it pays after 50,000 calls.
-  [ "$best_major" -ge 25 ] && prefer -XX:Tier0ProfileDelayFactor=1 -XX:Tier2ProfileDelayFactor=2500
+  [ "$best_major" -ge 25 ] && prefer -XX:Tier0ProfileDelayFactor=1
 elif [ "$best_major" -ge 25 ]; then
   # What was cold in the training would stay slow for 100 to 250 times as many calls as usual.
   prefer -XX:Tier0ProfileDelayFactor=1 -XX:Tier2ProfileDelayFactor=25
