@@ -1,5 +1,6 @@
 package io.natrium.jetstream.declared;
 
+import io.natrium.jetstream.config.JsonFields;
 import io.natrium.jetstream.config.Standby;
 import io.natrium.spi.config.GoDuration;
 import io.natrium.spi.json.JsonObject;
@@ -54,7 +55,7 @@ final class Differences {
             (name, value) -> {
               if (value instanceof Map) {
                 flatten(prefix + name + '.', object.object(name), into);
-              } else {
+              } else if (!JsonFields.NO_TIME.toString().equals(value)) { // Go's form of unset
                 into.put(prefix + name, text(name, value));
               }
             });

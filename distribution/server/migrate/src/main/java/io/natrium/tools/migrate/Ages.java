@@ -31,9 +31,15 @@ record Ages(List<Selection> accounts, Options options, Report report) {
 
   void run() {
     List<Row> rows = new ArrayList<>();
+    List<String> uncovered = new ArrayList<>();
     for (Selection account : accounts) {
       account.requireRecords();
-      rows.addAll(Workers.map(account.records(), each -> row(account.ref(each.stream()))));
+      List<Row> own = Workers.map(account.records(), each -> row(account.ref(each.stream())));
+      if (own.stream().noneMatch(Row::counts) && accounts.size() > 1) {
+        uncovered.add(
+            "account " + account.migration().report().account() + " has no copy on standby");
+      }
+      rows.addAll(own);
     }
     rows.removeIf(each -> each.text().isEmpty());
     if (rows.isEmpty()) {
@@ -48,6 +54,10 @@ record Ages(List<Selection> accounts, Options options, Report report) {
         .filter(problem -> !problem.isEmpty())
         .distinct()
         .forEach(problem -> report.say("Warning: the last pass of 'follow' failed: " + problem));
+    if (options.maxLag().isPresent() && !uncovered.isEmpty()) {
+      throw new MigrationException(String.join("; ", uncovered));
+    }
+    uncovered.forEach(text -> report.say("Warning: " + text));
     options.maxLag().ifPresent(max -> require(rows.stream().filter(Row::counts).toList(), max));
   }
 

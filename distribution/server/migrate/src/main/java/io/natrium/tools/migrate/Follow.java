@@ -4,6 +4,7 @@ import io.natrium.spi.json.JsonException;
 import io.natrium.tools.migrate.api.Retry;
 import io.natrium.tools.migrate.client.MigrationException;
 import io.natrium.tools.migrate.client.WrongSetupException;
+import io.natrium.tools.migrate.copy.Migration;
 import io.natrium.tools.migrate.copy.Report;
 import io.natrium.tools.migrate.finding.Findings;
 import io.natrium.tools.migrate.state.Ledger;
@@ -16,6 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * {@code natrium migrate follow}. It repeats passes until it is stopped, and after a failure begins
@@ -120,6 +122,7 @@ final class Follow {
       if (!account.records(Phase.FENCED).isEmpty() || !account.records(Phase.ABORTING).isEmpty()) {
         throw new MigrationException("a switch or an abort is unfinished");
       }
+      warnOfOtherAccount(account.migration());
     }
     Standby standby = new Standby(accounts, options, () -> new Findings(report, printed));
     boolean hadGap = false;
@@ -133,6 +136,15 @@ final class Follow {
       }
       hadGap = gap.isPresent();
       Retry.sleep(options.interval().minusNanos(System.nanoTime() - start));
+    }
+  }
+
+  /** That can be intended, but more often the credentials of two accounts are mixed up. */
+  private void warnOfOtherAccount(Migration migration) {
+    String from = migration.origin().accountName();
+    String to = migration.target().accountName();
+    if (!from.equals(to) && Stream.of(from, to).noneMatch(it -> it.isEmpty() || it.equals("$G"))) {
+      say("Warning: the streams of account " + from + " are copied into account " + to);
     }
   }
 
@@ -156,6 +168,8 @@ final class Follow {
           .map(each -> each.migration().ledger())
           .filter(Ledger::isFollower)
           .forEach(ledger -> ledger.noteProblem(cause));
+    } catch (TakenOverException e) {
+      failures = 0; // the records say why, and need no pause
     } catch (MigrationException | JsonException e) {
       say("Warning: cannot record that at the target: " + e.getMessage());
     }

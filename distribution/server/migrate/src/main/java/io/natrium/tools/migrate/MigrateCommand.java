@@ -54,7 +54,8 @@ public final class MigrateCommand implements OfflineCommand {
       return 0;
     } catch (MigrationException | JsonException e) {
       errors.say("natrium migrate: " + e.getMessage());
-      return FAILED;
+      // 'follow' retries all that can pass, so a service manager must not start it again.
+      return options.step() == Options.Step.FOLLOW ? MISUSED : FAILED;
     } finally {
       clients.forEach(Client::close);
       ended.complete(true);

@@ -281,7 +281,8 @@ final class Selection {
                     + " is from "
                     + other
                     + ", and not from "
-                    + name);
+                    + name
+                    + "; to remove such copies, run 'abort' with the flags that made them");
           }
         });
     return name;

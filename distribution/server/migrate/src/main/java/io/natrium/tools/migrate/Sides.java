@@ -1,6 +1,5 @@
 package io.natrium.tools.migrate;
 
-import io.natrium.spi.json.JsonObject;
 import io.natrium.tools.migrate.api.JetStream;
 import io.natrium.tools.migrate.client.Client;
 import io.natrium.tools.migrate.client.Setting;
@@ -81,11 +80,11 @@ final class Sides {
     List<String> names = new ArrayList<>();
     Set<List<String>> seen = new HashSet<>();
     for (JetStream target : targets) {
-      JsonObject user = target.user();
-      String name = user.text("account_name", user.text("account"));
+      String name = target.accountName();
       if (!name.isEmpty()
           && !seen.add(
-              List.of(user.text("account"), target.client().address(), target.subject(">")))) {
+              List.of(
+                  target.user().text("account"), target.client().address(), target.subject(">")))) {
         throw new WrongSetupException("the account " + name + " of the target is given twice");
       }
       names.add(name.isEmpty() || names.contains(name) ? name + (names.size() + 1) : name);

@@ -135,6 +135,31 @@ class FollowTest extends TwoSides {
   }
 
   @Test
+  void eachAccountNeedsACopyAndAMixUpIsNamed() {
+    String accounts =
+        """
+        accounts {
+          A { jetstream: on, users: [{user: a, password: p}] }
+          B { jetstream: on, users: [{user: b, password: p}] }
+        }""";
+    try (Side from = new Side(folder.resolve("from"), accounts);
+        Side to = new Side(folder.resolve("to"), accounts)) {
+      from.use("A");
+      from.stream("S", "'storage':'file'");
+      to.use("B");
+      String flags = " --from-user a --from-password p --to-user b --to-password p";
+      try (Following following = new Following(from.address(), to, flags)) {
+        following.awaitLine("the streams of account A are copied into account B");
+        following.awaitCurrent();
+      }
+      String both = "status --to b:p@%1$s --and --to a:p@%1$s".formatted(to.address());
+      Run.of(List.of(both.split(" ")), Map.of(), line -> {}).expect(0, "account A has no copy");
+      Run.of(List.of((both + " --max-lag 5m").split(" ")), Map.of(), line -> {})
+          .expect(1, "account A has no copy");
+    }
+  }
+
+  @Test
   void streamsAndConsumersComeChangeAndGo() {
     create("KEPT", "limits", 4);
     create("GONE", "limits", 1);
@@ -384,7 +409,7 @@ class FollowTest extends TwoSides {
     atTarget("status --max-lag soon").expect(2, "--max-lag must be a time");
     atTarget("status --verify").expect(2, "--verify needs --from");
     atTarget("status --max-lag 1m").expect(1, "the target has no copies");
-    atTarget("follow --from http://x").expect(1, "expected nats://");
+    atTarget("follow --from http://x").expect(2, "expected nats://");
     create("S", "limits", 1);
     try (Following following = follow(" --streams S,TYPO")) {
       following.awaitLine("not current: TYPO: the origin has no stream that matches");

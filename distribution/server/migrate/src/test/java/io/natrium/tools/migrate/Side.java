@@ -42,6 +42,11 @@ final class Side implements AutoCloseable {
     client = server.server().client("$G");
   }
 
+  /** Goes on in another account. */
+  void use(String account) {
+    client = server.server().client(account);
+  }
+
   void restart() {
     close();
     start();

@@ -155,6 +155,12 @@ public final class JetStream {
     return probe("$SYS.REQ.USER.INFO", Reply::isOfSystem).orElse(Json.EMPTY).object("data");
   }
 
+  /** What people call the user's account; empty if the server does not say. */
+  public String accountName() {
+    JsonObject user = user();
+    return user.text("account_name", user.text("account"));
+  }
+
   /** The stream that a mirror or source names, if it answers. */
   public Optional<StreamInfo> upstream(JsonObject source) {
     long askedAt = System.nanoTime();
