@@ -30,7 +30,7 @@ final class DiskNeed {
         + (copies < MIN_SHOWN
             ? ""
             : String.format(Locale.ROOT, ", %.1f MB in TMPDIR", copies / 1e6))
-        + (options.small() ? "" : ", up to 160 MB for the class cache (none with --small)")
+        + (options.small() ? "" : ", up to 170 MB for the class cache (none with --small)")
         + ", and the store";
   }
 
