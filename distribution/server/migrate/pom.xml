@@ -10,6 +10,11 @@
   </parent>
   <artifactId>natrium-migrate</artifactId>
   <name>Natrium commands: migrate and balance</name>
+  <properties>
+    <!-- Bundles contain this jar, so it has line numbers but no names of local variables. -->
+    <maven.compiler.debuglevel>source,lines</maven.compiler.debuglevel>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.natrium</groupId>

@@ -7,6 +7,7 @@ import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.zip.Deflater;
 import java.util.zip.GZIPOutputStream;
 
 /** Writes a directory in GNU tar's format. The same files give the same bytes. */
@@ -26,8 +27,16 @@ final class TarArchive {
 
   /** Does what {@link #write} does, through gzip, and closes the stream. */
   static void writeCompressed(Path root, String prefix, OutputStream out) throws IOException {
-    try (OutputStream gzip = new GZIPOutputStream(out, BUFFER)) {
+    try (OutputStream gzip = new SmallestGzip(out)) {
       write(root, prefix, gzip);
+    }
+  }
+
+  /** A bundle is packed once, and may be sent to many devices. */
+  private static final class SmallestGzip extends GZIPOutputStream {
+    SmallestGzip(OutputStream out) throws IOException {
+      super(out, BUFFER);
+      def.setLevel(Deflater.BEST_COMPRESSION);
     }
   }
 
