@@ -113,13 +113,13 @@
     <jackson.version>3.3.1</jackson.version>
     <prometheus.version>1.10.0</prometheus.version>
     <maven-api.version>3.9.11</maven-api.version>
-    <maven-plugin-tools.version>3.15.2</maven-plugin-tools.version>
-    <asm.version>9.9</asm.version>
+    <maven-plugin-tools.version>3.16.0</maven-plugin-tools.version>
+    <asm.version>9.11.1</asm.version>
     <japicmp.version>0.25.4</japicmp.version>
     <junit.version>6.1.3</junit.version>
     <archunit.version>1.5.1</archunit.version>
-    <jnats.version>2.26.2</jnats.version>
-    <spring-boot.version>4.2.0</spring-boot.version>
+    <jnats.version>2.26.4</jnats.version>
+    <spring-boot.version>4.2.1</spring-boot.version>
     <testcontainers.version>2.0.5</testcontainers.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <jmh.version>1.37</jmh.version>
@@ -138,7 +138,7 @@
     <!-- Main code only, and there the packages with @NullMarked. Checkstyle demands that of new packages. -->
     <error-prone.nullness>-Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true</error-prone.nullness>
     <nullaway.version>0.14.4</nullaway.version>
-    <jspecify.version>1.0.0</jspecify.version>
+    <jspecify.version>1.0.1</jspecify.version>
     <checkstyle.version>12.3.1</checkstyle.version>
     <checkstyle.config>${maven.multiModuleProjectDirectory}/distribution/build/lint/checkstyle.xml</checkstyle.config>
     <checkstyle.exempt>${maven.multiModuleProjectDirectory}/distribution/build/lint/exempt-java.properties</checkstyle.exempt>
@@ -526,7 +526,7 @@
             <dependency>
               <groupId>org.codehaus.mojo</groupId>
               <artifactId>extra-enforcer-rules</artifactId>
-              <version>1.10.0</version>
+              <version>1.12.1</version>
             </dependency>
           </dependencies>
         </plugin>

@@ -10,7 +10,7 @@
   <properties>
     <natrium.version>0.7.0</natrium.version>
     <natrium.config>server.conf</natrium.config>
-    <jspecify.release>1.0.0</jspecify.release>
+    <jspecify.release>1.0.1</jspecify.release>
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>

@@ -49,7 +49,7 @@
     <dependency>
       <groupId>io.nats</groupId>
       <artifactId>jnats</artifactId>
-      <version>2.26.2</version>
+      <version>2.26.4</version>
       <scope>test</scope>
       <exclusions>
         <!-- the same classes as in the bcprov-jdk18on of natrium-plugin-auth-basic -->
