@@ -315,6 +315,41 @@ class FollowTest extends TwoSides {
     atTarget("status --max-lag 1m").expect(1, "no copy is on standby");
   }
 
+  /** A pass deletes an empty copy before its record, and may be killed in between. */
+  @Test
+  void openPassesOverAnEmptyCopyThatIsHalfRemoved() {
+    create("EMPTY", "limits", 0);
+    create("FULL", "limits", 1);
+    followOnce();
+    target.api("STREAM.DELETE.EMPTY", "");
+
+    atTarget("open").expect(0, "EMPTY: the target has no copy of it", "Opened 1 stream");
+  }
+
+  /** The timeout allows no pause, within which a real {@code follow} would write again. */
+  @Test
+  void openIsNotStarvedByAFollowThatWritesBeforeEachOfItsRequests() throws IOException {
+    create("S", "limits", 1);
+    followOnce();
+    String record = "_NATRIUM.MIGRATION.S";
+    AtomicInteger lostRaces = new AtomicInteger();
+    try (Relay relay =
+        new Relay(
+            target,
+            subject -> {
+              boolean isWrite = subject.equals(record);
+              if (isWrite ? lostRaces.incrementAndGet() <= 5 : lostRaces.get() == 0) {
+                target.publish(record, target.last("NATRIUM_MIGRATION", record));
+              }
+              return true;
+            })) {
+      Run.of(List.of("open", "--timeout", "1ms", "--to", relay.address()), Map.of(), line -> {})
+          .expect(0, "Opened 1 stream");
+    }
+
+    assertEquals("m1", target.work("S", "worker"));
+  }
+
   @Test
   void aSecondFollowTakesOverAndWhatItLeavesOutGrowsOld() {
     create("A", "limits", 1);

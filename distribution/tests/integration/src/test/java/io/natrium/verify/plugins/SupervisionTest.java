@@ -20,14 +20,11 @@ import io.natrium.spi.plugin.DrainReason;
 import io.natrium.spi.plugin.PluginContext;
 import io.natrium.spi.plugin.ServerPlugin;
 import io.natrium.spi.plugin.ServerReady;
-import io.natrium.spi.store.Journal;
-import io.natrium.spi.store.JournalProvider;
 import io.natrium.tcp.TcpPlugin;
 import io.natrium.testkit.Await;
+import io.natrium.testkit.JournalPlugin;
 import io.natrium.testkit.RawClient;
 import java.io.IOException;
-import java.lang.reflect.InvocationHandler;
-import java.lang.reflect.Proxy;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.URI;
@@ -36,6 +33,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
@@ -93,40 +91,6 @@ class SupervisionTest {
               throw new IllegalStateException("no port");
             }
           });
-    }
-  }
-
-  private static final class Disk implements ServerPlugin, JournalProvider {
-    volatile boolean broken;
-
-    @Override
-    public void declare(Declaration declaration) {
-      declaration.provides(JournalProvider.class);
-    }
-
-    @Override
-    public void start(PluginContext context) {
-      context.publish(JournalProvider.class, this);
-    }
-
-    @Override
-    public String kind() {
-      return "disk";
-    }
-
-    @Override
-    public Journal open(Path directory, long segmentSize) throws IOException {
-      Journal files = new FileJournals().open(directory, segmentSize);
-      InvocationHandler calls =
-          (proxy, method, arguments) -> {
-            if (broken && method.getName().equals("force")) {
-              throw new IOException("Input/output error");
-            }
-            return method.invoke(files, arguments);
-          };
-      return (Journal)
-          Proxy.newProxyInstance(
-              getClass().getClassLoader(), new Class<?>[] {Journal.class}, calls);
     }
   }
 
@@ -296,14 +260,20 @@ class SupervisionTest {
 
   @Test
   void shouldKeepAStoreStoppedAfterAFailedFsync() throws Exception {
-    Disk disk = new Disk();
-    builder.plugin("disk", disk);
+    AtomicBoolean broken = new AtomicBoolean();
+    JournalPlugin.Hook disk =
+        method -> {
+          if (broken.get() && method.equals("force")) {
+            throw new IOException("Input/output error");
+          }
+        };
+    builder.plugin("disk", new JournalPlugin("disk", new FileJournals(), disk));
     start("jetstream { store_dir: '%s', journal: disk }".formatted(folder));
     request("$JS.API.STREAM.CREATE.S", "{\"name\":\"S\"}");
     assertTrue(request("S", "stored").contains("\"seq\":1"));
-    disk.broken = true;
+    broken.set(true);
     assertTrue(request("S", "uncertain").contains("error"));
-    disk.broken = false;
+    broken.set(false);
 
     fail("jetstream");
     Await.until("it has restarted", () -> is("jetstream", PluginState.ACTIVE));

@@ -10,16 +10,9 @@ import io.natrium.jetstream.JetStreamPlugin;
 import io.natrium.junit.ClusterUnderTest;
 import io.natrium.junit.ServerUnderTest;
 import io.natrium.shared.log.journal.FileJournals;
-import io.natrium.shared.log.journal.ForwardingJournal;
 import io.natrium.spi.json.JsonObject;
-import io.natrium.spi.plugin.Declaration;
-import io.natrium.spi.plugin.PluginContext;
-import io.natrium.spi.plugin.ServerPlugin;
 import io.natrium.spi.session.InternalClient;
-import io.natrium.spi.store.Journal;
-import io.natrium.spi.store.JournalProvider;
-import java.io.IOException;
-import java.nio.file.Path;
+import io.natrium.testkit.JournalPlugin;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,36 +35,21 @@ class SimultaneousCreationsTest {
   private static final String JETSTREAM =
       "jetstream { journal: slow, file_shards: 1, max_file_store: 100MB }";
 
-  /** Offers plain files whose fsyncs are counted, and take as long as the test wants. */
-  private static final class Disk implements ServerPlugin, JournalProvider {
+  /** Plain files whose fsyncs are counted, and take as long as the test wants. */
+  private static final class Disk {
     final AtomicInteger fsyncs = new AtomicInteger();
     volatile Runnable delay = () -> {};
 
-    @Override
-    public void declare(Declaration declaration) {
-      declaration.provides(JournalProvider.class);
-    }
-
-    @Override
-    public void start(PluginContext context) {
-      context.publish(JournalProvider.class, this);
-    }
-
-    @Override
-    public String kind() {
-      return "slow";
-    }
-
-    @Override
-    public Journal open(Path directory, long segmentSize) throws IOException {
-      return new ForwardingJournal(new FileJournals().open(directory, segmentSize)) {
-        @Override
-        public void force() throws IOException {
-          fsyncs.incrementAndGet();
-          delay.run();
-          super.force();
-        }
-      };
+    JournalPlugin plugin() {
+      return new JournalPlugin(
+          "slow",
+          new FileJournals(),
+          method -> {
+            if (method.equals("force")) {
+              fsyncs.incrementAndGet();
+              delay.run();
+            }
+          });
     }
   }
 
@@ -102,7 +80,7 @@ class SimultaneousCreationsTest {
 
   private static ServerUnderTest alone(Disk disk) {
     return ServerUnderTest.with(JETSTREAM)
-        .plugin("disk", () -> disk)
+        .plugin("disk", disk::plugin)
         .plugin("jetstream", JetStreamPlugin::new)
         .start();
   }
@@ -112,7 +90,7 @@ class SimultaneousCreationsTest {
     for (int server = 0; server < 3; server++) {
       Disk disk = new Disk();
       disks.add(disk);
-      cluster.server(server).plugin("disk", () -> disk).plugin("jetstream", JetStreamPlugin::new);
+      cluster.server(server).plugin("disk", disk::plugin).plugin("jetstream", JetStreamPlugin::new);
     }
     ClusterApi api = new ClusterApi(cluster.start());
     ok(api.create(0, "FIRST", "'num_replicas':3"));
