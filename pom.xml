@@ -96,6 +96,7 @@
     <tests.jit>-XX:TieredStopAtLevel=1</tests.jit>
     <argLine>${tests.jit}</argLine>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
+    <notices.templates>${maven.multiModuleProjectDirectory}/distribution/build/notices</notices.templates>
     <!-- The plugins of this build need the current SPI, which is Version.SPI of the kernel. -->
     <plugin.requires>&gt;=1.4.0 &amp; &lt;1.5.0</plugin.requires>
 

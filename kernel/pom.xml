@@ -93,6 +93,23 @@
           </execution>
         </executions>
       </plugin>
+      <!-- For the top folder of an installation. -->
+      <plugin>
+        <artifactId>maven-dependency-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>notices</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>render-dependencies</goal>
+            </goals>
+            <configuration>
+              <template>${notices.templates}/installation.vm</template>
+              <outputFile>${project.build.directory}/THIRD-PARTY.txt</outputFile>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <!-- The baselines hold the embedding API alone. -->
       <plugin>
         <groupId>com.github.siom79.japicmp</groupId>

@@ -68,6 +68,13 @@
                   <resource>
                     <directory>${project.build.outputDirectory}</directory>
                   </resource>
+                  <resource>
+                    <directory>${maven.multiModuleProjectDirectory}</directory>
+                    <includes>
+                      <include>LICENSE</include>
+                    </includes>
+                    <targetPath>META-INF</targetPath>
+                  </resource>
                 </resources>
                 <outputDirectory>${project.build.directory}/plugin/content</outputDirectory>
               </configuration>
@@ -158,10 +165,23 @@
               <includes>${plugin.includes}</includes>
               <excludes>
                 META-INF/MANIFEST.MF, META-INF/INDEX.LIST, META-INF/*.SF, META-INF/*.DSA, META-INF/*.RSA,
-                **/module-info.class, ${plugin.excludes}
+                META-INF/LICENSE, META-INF/NOTICE, **/module-info.class, ${plugin.excludes}
               </excludes>
               <outputDirectory>${project.build.directory}/plugin/content</outputDirectory>
               <markersDirectory>${project.build.directory}/plugin/markers</markersDirectory>
+            </configuration>
+          </execution>
+          <execution>
+            <!-- In place of the libraries' own LICENSE and NOTICE, which would overwrite each other. -->
+            <id>notices</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>render-dependencies</goal>
+            </goals>
+            <configuration>
+              <template>${notices.templates}/libraries.vm</template>
+              <excludeGroupIds>${plugin.excludedGroups}</excludeGroupIds>
+              <outputFile>${project.build.directory}/plugin/content/META-INF/notices/${project.artifactId}.txt</outputFile>
             </configuration>
           </execution>
         </executions>

@@ -178,6 +178,19 @@
             </configuration>
           </execution>
           <execution>
+            <!-- By its name, a bundle leaves this file out with the native TLS engine. -->
+            <id>notices</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>render-dependencies</goal>
+            </goals>
+            <configuration>
+              <template>${notices.templates}/libraries.vm</template>
+              <includeArtifactIds>netty-tcnative-classes,netty-tcnative-boringssl-static</includeArtifactIds>
+              <outputFile>${project.build.directory}/notices/netty-tcnative.txt</outputFile>
+            </configuration>
+          </execution>
+          <execution>
             <id>javadoc</id>
             <phase>prepare-package</phase>
             <goals>

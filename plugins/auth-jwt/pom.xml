@@ -11,7 +11,7 @@
   <name>Natrium plugin: operator mode</name>
   <properties>
     <plugin.includes>
-      io/natrium/**, com/github/benmanes/caffeine/**, META-INF/LICENSE, ${bouncycastle.ed25519},
+      io/natrium/**, com/github/benmanes/caffeine/**, ${bouncycastle.ed25519},
       ${bouncycastle.xsalsa20}
     </plugin.includes>
   </properties>

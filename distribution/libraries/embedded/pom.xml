@@ -45,7 +45,34 @@
   </dependencies>
 
   <build>
+    <resources>
+      <resource>
+        <directory>${maven.multiModuleProjectDirectory}</directory>
+        <includes>
+          <include>LICENSE</include>
+        </includes>
+        <targetPath>META-INF</targetPath>
+      </resource>
+    </resources>
     <plugins>
+      <plugin>
+        <artifactId>maven-dependency-plugin</artifactId>
+        <executions>
+          <execution>
+            <!-- The kernel's libraries are not in the jar. -->
+            <id>notices</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>render-dependencies</goal>
+            </goals>
+            <configuration>
+              <template>${notices.templates}/libraries.vm</template>
+              <excludeGroupIds>org.slf4j,tools.jackson.core</excludeGroupIds>
+              <outputFile>${project.build.outputDirectory}/META-INF/notices/${project.artifactId}.txt</outputFile>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <plugin>
         <artifactId>maven-failsafe-plugin</artifactId>
         <executions>
@@ -208,6 +235,8 @@
                 <filter>
                   <artifact>io.prometheus:*</artifact>
                   <excludes>
+                    <exclude>META-INF/LICENSE</exclude>
+                    <exclude>META-INF/NOTICE</exclude>
                     <exclude>META-INF/MANIFEST.MF</exclude>
                   </excludes>
                 </filter>

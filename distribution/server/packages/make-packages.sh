@@ -19,7 +19,7 @@ installation=$(cd "$built"/full/target/natrium-*/ && pwd)
 name=${installation##*/}
 # A tilde sorts a snapshot before its release.
 version=$(echo "${name#natrium-}" | tr - '~')
-procrun=1.4.1
+procrun=1.5.1
 out=$here/target
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
@@ -143,7 +143,11 @@ make_zip() {
   (cd "$work" && mvn -B -q org.apache.maven.plugins:maven-dependency-plugin:3.9.0:copy \
     "-Dartifact=commons-daemon:commons-daemon:$procrun:zip:bin-windows" "-DoutputDirectory=$work")
   unzip -p "$work"/commons-daemon-*.zip amd64/prunsrv.exe >"$work/$name/bin/natrium-service.exe"
-  unzip -p "$work"/commons-daemon-*.zip NOTICE.txt >"$work/$name/NOTICE-natrium-service.txt"
+  {
+    printf 'bin/natrium-service.exe is prunsrv.exe of commons-daemon:commons-daemon %s.\n' "$procrun"
+    printf 'Licence: Apache-2.0, whose text is in the file LICENSE.\n\n'
+    unzip -p "$work"/commons-daemon-*.zip NOTICE.txt
+  } >"$work/$name/NOTICE-natrium-service.txt"
   # Windows neither deletes nor shortens a mapped file, so JetStream keeps plain files there.
   mv "$work/$name"/plugins/*store-chronicle* "$work/$name/optional-plugins/"
   cp "$here/service.bat" "$work/$name/bin"

@@ -46,6 +46,23 @@
 
   <build>
     <plugins>
+      <!-- The edge build has the jar of aircompressor beside this one, and that has no notice. -->
+      <plugin>
+        <artifactId>maven-dependency-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>notices</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>render-dependencies</goal>
+            </goals>
+            <configuration>
+              <template>${notices.templates}/libraries.vm</template>
+              <outputFile>${project.build.outputDirectory}/META-INF/notices/${project.artifactId}.txt</outputFile>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <plugin>
         <artifactId>maven-jar-plugin</artifactId>
         <executions>

@@ -12,6 +12,16 @@
       <outputDirectory>io/netty/buffer</outputDirectory>
     </file>
   </files>
+  <fileSets>
+    <fileSet>
+      <directory>../../plugins/tcp/target/plugin/content/META-INF</directory>
+      <outputDirectory>META-INF</outputDirectory>
+      <includes>
+        <include>LICENSE</include>
+        <include>notices/*</include>
+      </includes>
+    </fileSet>
+  </fileSets>
   <dependencySets>
     <dependencySet>
       <useProjectArtifact>false</useProjectArtifact>

@@ -113,6 +113,11 @@
       <lineEnding>unix</lineEnding>
     </file>
     <file>
+      <source>../../kernel/target/THIRD-PARTY.txt</source>
+      <outputDirectory>.</outputDirectory>
+      <fileMode>0644</fileMode>
+    </file>
+    <file>
       <source>../../LICENSE</source>
       <outputDirectory>.</outputDirectory>
       <fileMode>0644</fileMode>

@@ -12,6 +12,20 @@
       <outputDirectory>io/netty/buffer</outputDirectory>
     </file>
   </files>
+  <fileSets>
+    <fileSet>
+      <directory>../../plugins/tcp/target/plugin/content/META-INF</directory>
+      <outputDirectory>META-INF</outputDirectory>
+      <includes>
+        <include>LICENSE</include>
+        <include>notices/*</include>
+      </includes>
+    </fileSet>
+    <fileSet>
+      <directory>${project.build.directory}/notices</directory>
+      <outputDirectory>META-INF/notices</outputDirectory>
+    </fileSet>
+  </fileSets>
   <dependencySets>
     <dependencySet>
       <useProjectArtifact>false</useProjectArtifact>
@@ -26,6 +40,10 @@
           <exclude>META-INF/*.SF</exclude>
           <exclude>META-INF/*.DSA</exclude>
           <exclude>META-INF/*.RSA</exclude>
+          <!-- Those of the native TLS engine, which META-INF/notices quotes. -->
+          <exclude>META-INF/LICENSE.txt</exclude>
+          <exclude>META-INF/NOTICE.txt</exclude>
+          <exclude>META-INF/license/**</exclude>
           <exclude>**/module-info.class</exclude>
           <exclude>io/netty/buffer/JfrEventRegistration.class</exclude>
         </excludes>

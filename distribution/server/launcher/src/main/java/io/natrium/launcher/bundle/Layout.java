@@ -19,7 +19,12 @@ record Layout(Installation installation, Selection selection, BundleOptions opti
 
   private static final List<String> COPIED =
       List.of(
-          "LICENSE", "bin/nats-server", "bin/natrium", "bin/nats-server.bat", "bin/make-runtime");
+          "LICENSE",
+          "THIRD-PARTY.txt",
+          "bin/nats-server",
+          "bin/natrium",
+          "bin/nats-server.bat",
+          "bin/make-runtime");
   private static final LocalDateTime ENTRY_TIME = LocalDateTime.of(2000, 1, 1, 0, 0);
 
   /** Writes the scripts and the options of the JVM. */

@@ -14,6 +14,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -94,6 +96,20 @@ class BundleTest {
   }
 
   @Test
+  void hasTheNoticesOfItsLibrariesAndNoOthers() throws Exception {
+    Path full = ServerUnderTest.script();
+    succeed(full, "bundle", "--plugins=auth-basic", "--output=slim");
+    succeed(full, "bundle", "--plugins=auth-basic", "--native-tls", "--output=tls");
+    succeed(EDGE.resolve("bin/natrium"), "bundle", "--plugins=jetstream", "--output=edge");
+
+    assertEquals(Set.of("bcprov", "jackson", "java", "netty", "pf4j", "slf4j"), families("slim"));
+    assertEquals(
+        Set.of("aircompressor", "jackson", "java", "netty", "pf4j", "slf4j"), families("edge"));
+    assertFalse(Notices.check(folder.resolve("slim")).toString().contains("tcnative"));
+    assertTrue(Notices.check(folder.resolve("tls")).toString().contains("tcnative-boringssl"));
+  }
+
+  @Test
   void changesNothingWhenItFails() throws Exception {
     Files.writeString(folder.resolve("a.jar"), "precious");
 
@@ -103,6 +119,13 @@ class BundleTest {
 
     assertEquals(List.of("a.jar"), names(folder));
     assertEquals("precious", Files.readString(folder.resolve("a.jar")));
+  }
+
+  /** The first word of each library in a bundle. */
+  private Set<String> families(String bundle) throws IOException {
+    return Notices.check(folder.resolve(bundle)).stream()
+        .map(library -> library.split("[- ]")[0])
+        .collect(Collectors.toSet());
   }
 
   private void assertFails(String text, String... arguments) throws Exception {

@@ -3,7 +3,9 @@ package io.natrium.verify.process;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.natrium.kernel.Version;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -17,6 +19,7 @@ import java.util.zip.ZipFile;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Maven can give a library of the tests the scope runtime, and a plugin would then bundle it. */
@@ -49,6 +52,31 @@ class PluginJarsTest {
         ZipFile jar = new ZipFile(jars.iterator().next().toFile())) {
       assertComplete(jar, "org/bouncycastle/math/ec/rfc8032/Ed25519.class", new TreeSet<>());
     }
+  }
+
+  @Test
+  void shouldCarryTheNoticesOfTheirLibraries() throws IOException {
+    Path home = ServerUnderTest.script().getParent().getParent();
+    assertTrue(Notices.check(home).toString().contains("netty-tcnative-boringssl-static"));
+  }
+
+  @Test
+  @EnabledIf("io.natrium.verify.process.EdgeBuildTest#isPackaged")
+  void shouldCarryThemInTheEdgeBuild() throws IOException {
+    Path home = Path.of("../../edge/target/natrium-edge-" + Version.build());
+    assertTrue(Notices.check(home).toString().contains("aircompressor"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "distribution/libraries/embedded, natrium-embedded-%s.jar, uplot",
+    "plugins/tcp, natrium-plugin-tcp-%s-plugin.jar, netty-handler",
+    "plugins/mqtt, natrium-plugin-mqtt-%s-plugin.jar, caffeine"
+  })
+  void shouldCarryThemAndTheLicenceInMavenArtifacts(String module, String name, String library)
+      throws IOException {
+    Path jar = Path.of("../../..", module, "target", name.formatted(Version.build()));
+    assertTrue(Notices.checkJar(jar).toString().contains(library));
   }
 
   private void assertComplete(ZipFile jar, String name, Set<String> seen) throws IOException {
