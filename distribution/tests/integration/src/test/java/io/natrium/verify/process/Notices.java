@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.fail;
 
 import java.io.IOException;
 import java.net.URI;
@@ -120,10 +121,7 @@ final class Notices {
         return;
       }
     }
-    // The tests have the native TLS engine for one processor.
-    assertTrue(
-        name.startsWith("META-INF/native/libnetty_tcnative_"),
-        "no library on the class path has " + name + " of " + shipped);
+    fail("no library on the class path has " + name + " of " + shipped);
   }
 
   private Set<String> compare(String part) throws IOException {
