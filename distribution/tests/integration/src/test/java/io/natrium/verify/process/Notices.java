@@ -103,7 +103,7 @@ final class Notices {
   private static boolean isForeign(String name) {
     return name.matches(".*\\.(class|js|so|jar)")
         && !name.matches("(io/natrium|META-INF/versions)/.*|module-info.class")
-        && !name.equals("io/netty/buffer/JfrEventRegistration.class");
+        && !name.matches("io/netty/buffer/(JfrEventRegistration|package-info).class");
   }
 
   private void trace(String name, Path shipped) throws IOException {
