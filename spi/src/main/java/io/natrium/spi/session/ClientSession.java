@@ -41,9 +41,9 @@ public interface ClientSession {
   PeerRights rights();
 
   /**
-   * Routes a message; it is borrowed for the call. Where interceptors have a say it is {@link
-   * PublishResult#HELD}: reads of the peer are paused, and what is published meanwhile waits in
-   * order behind it.
+   * Routes a message; it is borrowed for the call. If a limiter or an interceptor has yet to decide
+   * on it, the result is {@link PublishResult#HELD}: reads of the peer are paused, and what is
+   * published meanwhile waits in order behind it.
    */
   PublishResult publish(Message message);
 
