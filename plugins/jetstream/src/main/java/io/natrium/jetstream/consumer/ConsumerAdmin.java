@@ -67,7 +67,7 @@ final class ConsumerAdmin {
   /** Does a slice of the lookups that {@link #create} needs. */
   Lookup prepareCreation(ConsumerConfig wanted, StartSearches starts, Waiter waiter) {
     if (consumers.has(wanted.durableName().isEmpty() ? wanted.name() : wanted.durableName())) {
-      return Lookup.FOUND;
+      return wanted.sourcing() ? starts.find(wanted, messages, waiter) : Lookup.FOUND;
     }
     return starts.find(wanted, messages, waiter) == Lookup.PENDING
             || retention.finish(waiter) == Lookup.PENDING
@@ -94,7 +94,8 @@ final class ConsumerAdmin {
       ConsumerConfig changed = wanted.sourcing() ? withStart(wanted, old) : wanted;
       change(known, ConsumerRules.pause(complete(changed), old.pauseUntil()), action, now);
       if (wanted.sourcing()) {
-        reset(name, 0, starts, now); // what the copy has not acknowledged it may not have
+        restart(known, Start.ofCopy(old, wanted, known.consumer().state(), messages, starts));
+        storeAndWake(known, now);
       }
       return known.quickInfo(false, now);
     }
@@ -246,14 +247,22 @@ final class ConsumerAdmin {
     if (sequence == 0 && known.isSession()) {
       consumer.rewind();
     } else {
-      consumer.reset(first);
-      known.delay().restart();
-      known.order().restart();
-      retention.sweepInterest(consumer.upcoming().group());
+      restart(known, first);
     }
+    storeAndWake(known, now);
+    return new AccountConsumers.Reset(known.quickInfo(false, now), first);
+  }
+
+  private void restart(ScheduledConsumer known, long first) {
+    known.consumer().reset(first);
+    known.delay().restart();
+    known.order().restart();
+    retention.sweepInterest(known.consumer().upcoming().group());
+  }
+
+  private void storeAndWake(ScheduledConsumer known, long now) {
     host.log().writeAll(known, now);
     host.schedule().wake(known);
-    return new AccountConsumers.Reset(known.quickInfo(false, now), first);
   }
 
   /** Creates the consumers of a backup, once its messages are there. */

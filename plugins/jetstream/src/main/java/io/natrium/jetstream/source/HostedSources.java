@@ -12,8 +12,8 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -25,6 +25,12 @@ public final class HostedSources implements ShardSources {
   private final Shard shard;
   private final String domain;
   private final Map<CopyingStream, List<OriginConsumer>> streams = new LinkedHashMap<>();
+
+  /**
+   * Sources that an update has edited or removed. Their consumers stay until the other sources of
+   * the origin have theirs, because an interest stream keeps only what some consumer wants.
+   */
+  private final Map<CopyingStream, List<OriginConsumer>> retired = new LinkedHashMap<>();
 
   /** When one of them has something to do. */
   private long due = NEVER;
@@ -55,25 +61,34 @@ public final class HostedSources implements ShardSources {
     List<OriginConsumer> wanted = new ArrayList<>();
     config.mirror().ifPresent(source -> wanted.add(find(unused, stream, source, true)));
     config.sources().forEach(source -> wanted.add(find(unused, stream, source, false)));
-    unused.forEach(each -> retire(each, wanted, former));
+    unused.forEach(OriginConsumer::close);
     wanted.forEach(OriginConsumer::configured);
+    retired.computeIfAbsent(stream, absent -> new ArrayList<>()).addAll(unused);
+    removeRetired(stream, wanted);
     isAwake = true;
     if (!wanted.isEmpty()) {
       streams.put(stream, wanted);
     }
   }
 
-  private static void retire(
-      OriginConsumer gone, List<OriginConsumer> wanted, List<OriginConsumer> former) {
-    List<OriginConsumer> siblings = siblings(gone, wanted).toList();
-    if (siblings.stream().anyMatch(each -> each.origin().name().equals(gone.origin().name()))) {
-      gone.close(); // only its start has changed, and its consumer has messages that are not copied
-      return;
+  private void removeRetired(CopyingStream stream, List<OriginConsumer> wanted) {
+    List<OriginConsumer> waiting = retired.get(stream);
+    if (waiting != null) {
+      waiting.removeIf(gone -> tryToRemove(gone, siblings(gone, wanted).toList()));
+      if (waiting.isEmpty()) {
+        retired.remove(stream);
+      }
     }
-    CompletionStage<?> deletion = gone.remove(siblings.isEmpty());
-    siblings.stream()
-        .filter(each -> !former.contains(each))
-        .forEach(each -> each.startAfter(deletion));
+  }
+
+  private static boolean tryToRemove(OriginConsumer gone, List<OriginConsumer> siblings) {
+    if (!siblings.stream().allMatch(OriginConsumer::isEstablished)) {
+      return false;
+    }
+    if (siblings.stream().noneMatch(each -> each.hasConsumerOf(gone))) {
+      gone.remove(siblings.isEmpty());
+    }
+    return true;
   }
 
   private static Stream<OriginConsumer> siblings(OriginConsumer one, List<OriginConsumer> all) {
@@ -127,10 +142,9 @@ public final class HostedSources implements ShardSources {
   }
 
   private void stop(CopyingStream stream, Consumer<OriginConsumer> end) {
-    List<OriginConsumer> former = streams.remove(stream);
-    if (former != null) {
-      former.forEach(end);
-    }
+    Stream.of(streams.remove(stream), retired.remove(stream))
+        .filter(Objects::nonNull)
+        .forEach(former -> former.forEach(end));
   }
 
   @Override
@@ -169,6 +183,9 @@ public final class HostedSources implements ShardSources {
         }
         due = Math.min(due, each.due());
       }
+    }
+    if (!retired.isEmpty()) {
+      List.copyOf(retired.keySet()).forEach(stream -> removeRetired(stream, streams.get(stream)));
     }
     isAwake |= !isComplete;
   }

@@ -20,7 +20,6 @@ import io.natrium.spi.session.Subscription;
 import io.natrium.spi.subject.Subjects;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 
@@ -202,10 +201,9 @@ final class OriginConsumer {
                 failure == null && (code == 0 || code == ErrorCode.CONSUMER_NOT_FOUND.number()));
   }
 
-  /** Asks for its consumer only after the deletion of one that may have the same name. */
-  void startAfter(CompletionStage<?> deletion) {
-    due = shard.now() + 2 * LONGEST_DELETION.toNanos();
-    deletion.thenRunAsync(() -> askAt(shard.now()), shard);
+  /** Whether this has taken over the consumer of a source that is gone. */
+  boolean hasConsumerOf(OriginConsumer gone) {
+    return name.equals(gone.wantedName);
   }
 
   Origin origin() {
@@ -538,16 +536,16 @@ final class OriginConsumer {
    *
    * @param isLast whether no other source of the origin stays, which may have the former name now
    */
-  CompletionStage<?> remove(boolean isLast) {
+  void remove(boolean isLast) {
     close();
     if (isOfUser()) {
-      return CompletableFuture.completedStage(null);
+      return;
     }
     if (isLast && cleanups > 0 && (isDurable || name.isEmpty())) {
       cleanUp();
     }
     // A user may have forged the answer that gave the name, to have another consumer deleted.
     boolean isOwn = name.startsWith(wantedName) || name.startsWith(formerName);
-    return delete(isOwn && !isDurable ? name : wantedName);
+    delete(isOwn && !isDurable ? name : wantedName);
   }
 }

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.natrium.jetstream.StoreServer;
+import io.natrium.spi.json.JsonObject;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.stream.Collectors;
@@ -13,6 +14,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** A source whose filter or transform is edited copies what it lacks, and nothing twice. */
 class EditedSourcesTest {
@@ -117,6 +120,70 @@ class EditedSourcesTest {
     expectAfter("a2", "a2");
     edit(filter("*"));
     expectAfter("b2", "a1 a2 b1 b2");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"a, *", "*, a", "a, a b", "a b, *", "a b, a c", "a b, a", "a b, * c"})
+  void losesNothingOfAnInterestStream(String before, String after) throws Exception {
+    createOrigin("interest");
+    edit(filters(before));
+    await(() -> server.state("O").number("consumer_count") == filters(before).length);
+    expectAfter("a1", "a1");
+    pauseConsumers("2200");
+    publish("a2");
+    edit(filters(after));
+    publish("a3");
+    pauseConsumers("2000");
+    await(() -> copies().contains("a3"));
+    assertEquals("a1 a2 a3", copies());
+    await(() -> server.state("O").number("consumer_count") == filters(after).length);
+    await(() -> server.state("O").number("messages") == 0);
+  }
+
+  @Test
+  void leavesNoCopiedMessageInAWorkQueue() throws Exception {
+    createOrigin("workqueue");
+    edit(filter("a"));
+    publish("b1");
+    expectAfter("a1", "a1");
+    await(() -> server.state("O").number("messages") == 1);
+    publish("a2");
+    edit(filter("*"));
+    expectAfter("b2", "a1 a2 b1 b2");
+    edit("'filter_subject':'o.>'");
+    expectAfter("b3", "a1 a2 b1 b2 b3");
+    await(() -> server.state("O").number("messages") == 0);
+  }
+
+  @Test
+  void leavesWhatLiesBeforeANewStartInAWorkQueue() throws Exception {
+    createOrigin("workqueue");
+    edit(filter("a"));
+    expectAfter("a1", "a1");
+    await(() -> server.state("O").number("messages") == 0);
+    publish("b1");
+    edit(filter("*") + ",'opt_start_seq':3");
+    expectAfter("b2", "a1 b2");
+    await(() -> server.state("O").number("messages") == 1);
+    assertEquals("b1", server.payload("O", 2));
+  }
+
+  private void createOrigin(String retention) {
+    server.api("STREAM.DELETE.O", "");
+    server.api(
+        "STREAM.CREATE.O", "{'name':'O','subjects':['o.*'],'retention':'" + retention + "'}");
+  }
+
+  private static String[] filters(String tokens) {
+    return Arrays.stream(tokens.split(" ")).map(EditedSourcesTest::filter).toArray(String[]::new);
+  }
+
+  private void pauseConsumers(String untilYear) {
+    for (JsonObject each : server.api("CONSUMER.LIST.O", "").objects("consumers")) {
+      server.api(
+          "CONSUMER.PAUSE.O." + each.text("name"),
+          "{'pause_until':'" + untilYear + "-01-01T00:00:00Z'}");
+    }
   }
 
   @Test

@@ -40,6 +40,32 @@ public record Start(long first, long resume) {
     };
   }
 
+  /**
+   * Where the consumer of a mirror or source goes on when it is asked for again. The copy may lack
+   * what it has not acknowledged. With another filter it may also lack older messages, so then the
+   * start of the request counts.
+   */
+  public static long ofCopy(
+      ConsumerConfig old,
+      ConsumerConfig wanted,
+      ConsumerState state,
+      StoredMessages messages,
+      StartSearches starts) {
+    long unsettled = state.floorSequence() + 1;
+    if (wanted.filters().equals(old.filters())) {
+      return unsettled;
+    }
+    long first = messages.firstSequence();
+    long asked =
+        switch (wanted.deliverPolicy()) {
+          case ALL -> first;
+          case BY_START_SEQUENCE -> Math.max(first, wanted.optStartSeq());
+          case BY_START_TIME -> starts.sequence(wanted, messages);
+          default -> unsettled;
+        };
+    return state.pending().size() > 0 ? Math.min(asked, unsettled) : asked;
+  }
+
   /** Rejects a consumer for whose list of last messages the heap has no room. */
   public void requireHeap(
       StoredMessages messages,
