@@ -63,7 +63,7 @@ if len(sys.argv) > 2:
     describe(sys.argv[2])
     sys.exit()
 
-expect("device", cores=1, heap=32, shards=1)
+expect("device", cores=1, heap=60, shards=1)  # of which its limits count 32 MiB
 expect("pod", cores=32, heap=192, shards=1)
 expect("pod", "cluster", cores=32, heap=224)
 expect("large", cores=32, heap=512, shards=8)
