@@ -147,7 +147,7 @@ class Slope:
     def measure(self, scenario, last, is_brief):
         """Adds instances, judges them, and returns the new census."""
         count = self.count
-        for number in range(1, ROUNDS + 1):
+        for number in range(1, 2 * ROUNDS + 1):
             before = last
             scenario.grow(count, is_brief)
             self.level()
@@ -157,10 +157,10 @@ class Slope:
             uncounted, counted = last.uncounted_since(before) // count, (last.counted - last.cached - before.counted + before.cached) // count
             # A thread's buffer comes or goes once, and may fake or hide growth. What the instances hold grows in each round.
             has_shrunk = last.live - last.shares[SPARES] < before.live - before.shares[SPARES] - LIMIT * count
-            if uncounted <= LIMIT and not has_shrunk:
+            # The block cache may give back megabytes for several rounds. Such a round proves nothing either way, so a later one decides.
+            if not has_shrunk and (uncounted <= LIMIT or number >= ROUNDS):
                 break
-            if has_shrunk or number < ROUNDS:
-                note(f"{scenario.name}: round {number} is in doubt, because the heap has {'shrunk' if has_shrunk else 'grown'}", uncounted)
+            note(f"{scenario.name}: round {number} is in doubt, because the heap has {'shrunk' if has_shrunk else 'grown'}", uncounted)
         if not check(f"{scenario.name}: bytes for each instance", uncounted <= LIMIT, f"{uncounted} uncounted, {counted} counted without caches"):
             last.show_growth(before, count)
         return last
