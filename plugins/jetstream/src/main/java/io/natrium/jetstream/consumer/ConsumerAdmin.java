@@ -92,9 +92,10 @@ final class ConsumerAdmin {
       ConsumerConfig old = known.config();
       ErrorCode.CONSUMER_ALREADY_EXISTS.when(action == Action.CREATE && isCreatedOnlyOnce(wanted));
       ConsumerConfig changed = wanted.sourcing() ? withStart(wanted, old) : wanted;
+      long first = wanted.sourcing() ? resumption(known, wanted, starts) : 0;
       change(known, ConsumerRules.pause(complete(changed), old.pauseUntil()), action, now);
       if (wanted.sourcing()) {
-        restart(known, Start.ofCopy(old, wanted, known.consumer().state(), messages, starts));
+        restart(known, first);
         storeAndWake(known, now);
       }
       return known.quickInfo(false, now);
@@ -140,6 +141,22 @@ final class ConsumerAdmin {
     return wanted.durableName().isEmpty()
         && wanted.inactiveThreshold().isZero()
         && wanted.ackPolicy() != AckPolicy.NONE;
+  }
+
+  /**
+   * Where the consumer of a mirror or source goes on when it is asked for again. The copy may lack
+   * what it has not acknowledged. With another filter it may also lack older messages, so then the
+   * start of the request counts, but passes over nothing that the former filter still has.
+   */
+  private long resumption(ScheduledConsumer known, ConsumerConfig wanted, StartSearches starts) {
+    Consumer consumer = known.consumer();
+    long unsettled = consumer.state().floorSequence() + 1;
+    if (wanted.filters().equals(known.config().filters())) {
+      return unsettled;
+    }
+    long asked = Start.ofCopy(wanted, messages, starts).orElse(unsettled);
+    boolean isDone = consumer.state().pending().size() == 0 && consumer.upcoming().estimate() == 0;
+    return isDone ? asked : Math.min(asked, unsettled);
   }
 
   /** The start that a request for a copy names is behind messages that it has not acknowledged. */

@@ -168,6 +168,28 @@ class EditedSourcesTest {
     assertEquals("b1", server.payload("O", 2));
   }
 
+  /** After one edit, the messages that were copied but not acknowledged wait to be sent again. */
+  @Test
+  void sendsThemAgainAfterASecondEdit() {
+    createOrigin("workqueue");
+    publish("a1", "a2");
+    assertEquals(0, askForConsumer("a", 1).object("delivered").number("stream_seq"));
+    JsonObject edited = askForConsumer("*", 3);
+    assertEquals(0, edited.object("delivered").number("stream_seq"));
+    assertEquals(2, edited.number("num_pending"));
+  }
+
+  private JsonObject askForConsumer(String token, long start) {
+    return server.api(
+        "CONSUMER.CREATE.O",
+        """
+        {'stream_name':'O','config':{'name':'COPY','direct':true,'sourcing':true,%s,
+        'deliver_subject':'nobody','ack_policy':'none','flow_control':true,
+        'idle_heartbeat':1000000000,'deliver_policy':'by_start_sequence','opt_start_seq':%d}}
+        """
+            .formatted(filter(token), start));
+  }
+
   private void createOrigin(String retention) {
     server.api("STREAM.DELETE.O", "");
     server.api(

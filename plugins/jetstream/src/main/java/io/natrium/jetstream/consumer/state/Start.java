@@ -4,6 +4,7 @@ import io.natrium.jetstream.config.ConsumerConfig;
 import io.natrium.jetstream.config.ErrorCode;
 import io.natrium.jetstream.ingest.HeapBudget;
 import io.natrium.jetstream.messages.StoredMessages;
+import java.util.OptionalLong;
 
 /**
  * Where a new consumer begins.
@@ -40,30 +41,16 @@ public record Start(long first, long resume) {
     };
   }
 
-  /**
-   * Where the consumer of a mirror or source goes on when it is asked for again. The copy may lack
-   * what it has not acknowledged. With another filter it may also lack older messages, so then the
-   * start of the request counts.
-   */
-  public static long ofCopy(
-      ConsumerConfig old,
-      ConsumerConfig wanted,
-      ConsumerState state,
-      StoredMessages messages,
-      StartSearches starts) {
-    long unsettled = state.floorSequence() + 1;
-    if (wanted.filters().equals(old.filters())) {
-      return unsettled;
-    }
+  /** The first sequence that a mirror or source asks for; empty for a policy that none uses. */
+  public static OptionalLong ofCopy(
+      ConsumerConfig config, StoredMessages messages, StartSearches starts) {
     long first = messages.firstSequence();
-    long asked =
-        switch (wanted.deliverPolicy()) {
-          case ALL -> first;
-          case BY_START_SEQUENCE -> Math.max(first, wanted.optStartSeq());
-          case BY_START_TIME -> starts.sequence(wanted, messages);
-          default -> unsettled;
-        };
-    return state.pending().size() > 0 ? Math.min(asked, unsettled) : asked;
+    return switch (config.deliverPolicy()) {
+      case ALL -> OptionalLong.of(first);
+      case BY_START_SEQUENCE -> OptionalLong.of(Math.max(first, config.optStartSeq()));
+      case BY_START_TIME -> OptionalLong.of(starts.sequence(config, messages));
+      default -> OptionalLong.empty();
+    };
   }
 
   /** Rejects a consumer for whose list of last messages the heap has no room. */
