@@ -92,7 +92,8 @@ class ReplicationSimulationTest {
         1623, // a purge overtakes a get by time
         2470, // a dismissed voter outlives a removed one, with unclean elections off
         8072, // a sole voter restarts before it has applied the removal of the other
-        403604 // a removed server has a lost history, with a higher revision than its removal
+        403604, // a removed server has a lost history, with a higher revision than its removal
+        328909973 // a publish meets a deposed leader that only counts drops
       })
   void passesRareRaces(long seed) {
     Seeds.only(seed).run(ReplicationSimulationTest::replicate);

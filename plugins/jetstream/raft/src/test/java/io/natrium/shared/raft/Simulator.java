@@ -293,15 +293,19 @@ public class Simulator implements Closeable {
 
   /**
    * Sends a request to its subscribers, or to one of their queue group. Returns the one that has
-   * subscribed first; empty for "no responders".
+   * subscribed first; empty for "no responders". As in the router, an observer is no responder.
    */
   public Optional<Node> request(Message request) {
     List<Interest> matching = new ArrayList<>();
     interests(request.subject())
         .forEach(
             (interest, pattern) -> {
-              if (Subjects.matches(
-                  pattern, request.buffer(), request.subjectOffset(), request.subjectLength())) {
+              if (!interest.sink().isObserver()
+                  && Subjects.matches(
+                      pattern,
+                      request.buffer(),
+                      request.subjectOffset(),
+                      request.subjectLength())) {
                 matching.add(interest);
               }
             });
