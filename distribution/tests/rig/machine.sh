@@ -24,7 +24,7 @@ esac
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 home=$work/natrium
-export RIG_CARRIED=$work
+export RIG_CARRIED=$work RIG_MACHINE=$home/machine
 if [ "$machine" = device ]; then
   NATRIUM_CACHE=off "$installation/bin/natrium" bundle --small --output "$home"
 else
