@@ -169,7 +169,7 @@ final class HeldMessages {
     for (List<Held> batch = nextBatch(); !batch.isEmpty(); batch = nextBatch()) {
       Set<MeteredSink> reached = new LinkedHashSet<>();
       for (Held each : batch) {
-        MeteredSink sink = each.slot().sink();
+        MeteredSink sink = each.slot().sinkFor(each.message());
         if (sink == null) {
           dropped++;
           refusals.refuse(each.slot(), each.message(), 0);

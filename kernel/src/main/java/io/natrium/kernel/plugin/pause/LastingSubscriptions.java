@@ -7,7 +7,6 @@ import io.natrium.spi.session.InternalClient;
 import io.natrium.spi.session.Subscription;
 import io.natrium.spi.subject.Subjects;
 import java.util.ArrayDeque;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -56,7 +55,13 @@ public final class LastingSubscriptions {
   private record Owner(SubscriptionIndex account, String client) {}
 
   /** The stream is a part, so that no stream gets what was sent to a deleted one. */
-  private record Key(Owner owner, String subject, @Nullable String queue, String stream) {}
+  private record Key(Owner owner, String subject, @Nullable String queue, String stream) {
+
+    /** Equal for the subscriptions of which the router chooses one for a message. */
+    Key withoutSubject() {
+      return new Key(owner, "", queue, stream);
+    }
+  }
 
   private record Entry(Key key, Carrier carrier, Slot slot, Subscription routed) {}
 
@@ -75,7 +80,7 @@ public final class LastingSubscriptions {
   private final Map<Key, ArrayDeque<Entry>> vacant = new HashMap<>();
 
   /** Those of ended subscriptions, for as long as a message that has matched can reach them. */
-  private final Set<Slot> endedSlots = Collections.newSetFromMap(new WeakHashMap<>());
+  private final Map<Slot, Key> endedSlots = new WeakHashMap<>();
 
   LastingSubscriptions(HeldMessages held) {
     this.held = held;
@@ -115,7 +120,7 @@ public final class LastingSubscriptions {
       vacant.computeIfAbsent(claim.entry.key(), any -> new ArrayDeque<>(1)).add(claim.entry);
     } else {
       remove(claim.entry, how);
-      endedSlots.add(claim.entry.slot());
+      endedSlots.put(claim.entry.slot(), claim.entry.key());
     }
   }
 
@@ -129,20 +134,32 @@ public final class LastingSubscriptions {
   }
 
   synchronized List<Slot> slots() {
-    return Stream.concat(claims.stream().map(claim -> claim.entry.slot()), endedSlots.stream())
+    return Stream.concat(
+            claims.stream().map(claim -> claim.entry.slot()), endedSlots.keySet().stream())
         .toList();
   }
 
   /** Gives up the subscriptions that the plugin has not made again. */
   synchronized void dropVacant() {
+    Map<Key, Map<String, Slot>> ofStreams = new HashMap<>();
+    for (Claim claim : claims) {
+      Key key = claim.entry.key();
+      if (!key.stream().isEmpty() && key.queue() == null) {
+        ofStreams
+            .computeIfAbsent(key.withoutSubject(), any -> new HashMap<>())
+            .put(key.subject(), claim.entry.slot());
+      }
+    }
+    BiConsumer<Slot, Key> abandon =
+        (slot, key) -> slot.abandon(ofStreams.getOrDefault(key.withoutSubject(), Map.of()));
     for (ArrayDeque<Entry> entries : vacant.values()) {
       for (Entry entry : entries) {
-        entry.slot().sink(null);
+        abandon.accept(entry.slot(), entry.key());
         remove(entry, InternalClient::drain);
       }
     }
     vacant.clear();
-    endedSlots.forEach(slot -> slot.sink(null)); // a sink of the former start would answer nothing
+    endedSlots.forEach(abandon); // a sink of the former start would answer nothing
     endedSlots.clear();
   }
 }

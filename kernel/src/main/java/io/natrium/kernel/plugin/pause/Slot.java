@@ -2,6 +2,8 @@ package io.natrium.kernel.plugin.pause;
 
 import io.natrium.kernel.interest.MeteredSink;
 import io.natrium.spi.session.Message;
+import io.natrium.spi.subject.Subjects;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
@@ -21,6 +23,9 @@ final class Slot implements MeteredSink {
   /** Null if no start of the plugin has wanted the subscription. */
   private volatile @Nullable MeteredSink sink;
 
+  /** By subject, the subscriptions that the stream of a slot without a sink still has. */
+  private volatile Map<String, Slot> heirs = Map.of();
+
   Slot(HeldMessages held, String account, boolean isQueue) {
     this.held = held;
     this.account = account;
@@ -35,11 +40,30 @@ final class Slot implements MeteredSink {
     return isQueue;
   }
 
-  @Nullable MeteredSink sink() {
-    return sink;
+  /** The plugin's sink for a message that has matched this slot, null if none wants it. */
+  @Nullable MeteredSink sinkFor(Message message) {
+    MeteredSink own = sink;
+    if (own != null) {
+      return own;
+    }
+    for (Map.Entry<String, Slot> heir : heirs.entrySet()) {
+      if (Subjects.covers(heir.getKey(), message.subject())) {
+        return heir.getValue().sink;
+      }
+    }
+    return null;
   }
 
-  void sink(@Nullable MeteredSink next) {
+  /**
+   * Gives up the sink of a former start. The router passes a message to only one subscription of a
+   * stream, so this slot may get some that the stream still wants under another subject.
+   */
+  void abandon(Map<String, Slot> othersOfStream) {
+    heirs = othersOfStream;
+    sink = null;
+  }
+
+  void sink(MeteredSink next) {
     sink = next;
   }
 
@@ -64,10 +88,20 @@ final class Slot implements MeteredSink {
     if (!held.isOn() || !held.add(this, message)) {
       MeteredSink next = sink;
       if (next == null) {
-        held.refuseLate(this, message);
+        passLate(message);
       } else {
         next.pass(message);
       }
+    }
+  }
+
+  private void passLate(Message message) {
+    MeteredSink heir = sinkFor(message);
+    if (heir == null) {
+      held.refuseLate(this, message);
+    } else {
+      heir.onMessage(message);
+      heir.onBatchEnd();
     }
   }
 

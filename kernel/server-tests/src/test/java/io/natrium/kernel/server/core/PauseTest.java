@@ -37,6 +37,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -136,6 +137,43 @@ class PauseTest {
 
     assertIterableEquals(sent, taken);
     assertEquals(List.of(), answers);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"s.>, s.*", "s.*, s.>"})
+  void shouldPassToAStreamWhatWaitedUnderItsFormerSubject(String former, String changed) {
+    afterwards = () -> subscribeStream(former);
+    reload();
+    meanwhile = () -> ask("s.a", "1");
+    afterwards =
+        () -> {
+          subscribeStream(changed);
+          ask("s.a", "2");
+          ask("s.a.b", "3");
+        };
+
+    assertEquals(PluginResult.Outcome.DONE, reload());
+
+    boolean isWanted = changed.equals("s.>");
+    assertEquals(isWanted ? List.of("1", "2", "3") : List.of("1", "2"), taken);
+    Await.until("all are settled", () -> taken.size() + answers.size() >= 3);
+    assertEquals(isWanted ? List.of() : List.of(nobody("s.a.b")), answers);
+  }
+
+  private void subscribeStream(String subject) {
+    MessageSink stream =
+        new MessageSink() {
+          @Override
+          public void onMessage(Message message) {
+            taken.add(new String(message.payload(), UTF_8));
+          }
+
+          @Override
+          public String stream() {
+            return "S";
+          }
+        };
+    context.sessions().internal("A", "streams").subscribe(subject, null, new LastingSink(stream));
   }
 
   @Test
