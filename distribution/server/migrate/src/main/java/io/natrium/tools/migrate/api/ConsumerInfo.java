@@ -45,6 +45,18 @@ public record ConsumerInfo(JsonObject json) {
     return Mark.of(json.object("ack_floor"));
   }
 
+  /**
+   * Whether it is done with exactly the messages up to its floor. Until the first acknowledgement a
+   * floor may be 0 wherever the consumer began, and that of nats-server can pass the last initial
+   * message of a {@code last_per_subject} consumer. Other consumers look the same while a cluster
+   * of nats-server has yet to store a delivery, but their floor is right.
+   */
+  public boolean knowsFloor() {
+    long floor = floor().sequence();
+    return floor > 0
+        && !(startsAt("last_per_subject") && ackPending() > 0 && floor >= delivered().sequence());
+  }
+
   public long ackPending() {
     return json.number("num_ack_pending");
   }

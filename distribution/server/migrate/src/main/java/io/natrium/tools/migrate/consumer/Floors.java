@@ -110,10 +110,7 @@ public final class Floors implements Pass.Consumers {
             && delivered.number() == floor.number()
             && !consumer.ordersKeys();
     long position = isSettled ? delivered.sequence() : floor.sequence();
-    // Until its first acknowledgement a floor may be 0 wherever the consumer began, and the floor
-    // of nats-server can pass the last initial message of a last_per_subject consumer.
-    if (!isSettled
-        && (position == 0 || (consumer.ackPending() > 0 && position >= delivered.sequence()))) {
+    if (!isSettled && !consumer.knowsFloor()) {
       position =
           former != null
                   && former.created().equals(consumer.created())
