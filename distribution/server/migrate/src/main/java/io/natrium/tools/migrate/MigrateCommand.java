@@ -50,7 +50,7 @@ public final class MigrateCommand implements OfflineCommand {
       if (options.step() == Options.Step.FOLLOW) {
         return new Follow(sides::read, options, new Report(out)).run();
       }
-      run(options, sides.read(), new Report(out));
+      run(options, sides, new Report(out));
       return 0;
     } catch (MigrationException | JsonException e) {
       errors.say("natrium migrate: " + e.getMessage());
@@ -62,7 +62,8 @@ public final class MigrateCommand implements OfflineCommand {
     }
   }
 
-  private static void run(Options options, List<Selection> accounts, Report report) {
+  private static void run(Options options, Sides sides, Report report) {
+    List<Selection> accounts = sides.read();
     Steps steps = new Steps(accounts, options, report);
     switch (options.step()) {
       case COPY -> steps.copy();
@@ -77,7 +78,7 @@ public final class MigrateCommand implements OfflineCommand {
       case SWITCH -> steps.switchOver();
       case ABORT -> steps.abort();
       case REVERT -> steps.revert();
-      case OPEN -> steps.open();
+      case OPEN -> steps.open(sides::read);
     }
   }
 

@@ -28,6 +28,7 @@ import io.natrium.tools.migrate.read.Throttle;
 import io.natrium.tools.migrate.state.Configs;
 import io.natrium.tools.migrate.state.Phase;
 import io.natrium.tools.migrate.state.StreamRecord;
+import io.natrium.tools.migrate.state.TakenOverException;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -36,6 +37,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
@@ -288,7 +290,29 @@ record Steps(List<Selection> accounts, Options options, Report report) {
     }
   }
 
-  void open() {
+  void open(Supplier<List<Selection>> reread) {
+    Steps steps = this;
+    for (int restarts = 0; ; restarts++) {
+      try {
+        steps.openOnce();
+        return;
+      } catch (TakenOverException | RejectedException e) {
+        // Until the first copy opens, a 'follow' that still reaches the origin may remove one.
+        if (restarts == MAX_RESTARTS
+            || (e instanceof RejectedException rejection
+                && rejection.code() != ApiError.STREAM_NOT_FOUND)) {
+          throw e;
+        }
+        steps = new Steps(reread.get(), options, report);
+        if (steps.has(Phase.FENCED)) {
+          throw e; // a switch has taken over
+        }
+        report.say("Starting again, because the copies have changed: " + e.getMessage());
+      }
+    }
+  }
+
+  private void openOnce() {
     requireNone(Phase.REVERTING, "a revert is unfinished; run 'revert'");
     List<StreamRef> closed = accounts.stream().flatMap(each -> each.closed().stream()).toList();
     if (closed.isEmpty() && has(Phase.SWITCHED)) {

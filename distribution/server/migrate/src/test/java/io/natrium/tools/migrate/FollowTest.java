@@ -22,6 +22,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A standby has what was acknowledged before the time that it reports, and skips no job. */
@@ -324,6 +325,36 @@ class FollowTest extends TwoSides {
     target.api("STREAM.DELETE.EMPTY", "");
 
     atTarget("open").expect(0, "EMPTY: the target has no copy of it", "Opened 1 stream");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "_NATRIUM.MIGRATION.EMPTY, 1",
+    "$JS.API.STREAM.UPDATE.EMPTY, 1",
+    "$JS.API.STANDBY.SOURCES.EMPTY, 1",
+    "_NATRIUM.MIGRATION.EMPTY, 2"
+  })
+  void openSucceedsWhileFollowRemovesACopy(String request, int occurrence) throws IOException {
+    create("EMPTY", "limits", 0);
+    create("FULL", "limits", 1);
+    followOnce();
+    origin.api("STREAM.DELETE.EMPTY", "");
+    AtomicInteger seen = new AtomicInteger();
+    try (Relay relay =
+        new Relay(
+            target,
+            subject -> {
+              if (subject.equals(request) && seen.incrementAndGet() == occurrence) {
+                followOnce();
+              }
+              return true;
+            })) {
+      Run.of(List.of("open", "--to", relay.address()), Map.of(), line -> {})
+          .expect(0, "Starting again", "Opened 1 stream");
+    }
+
+    assertEquals(List.of("FULL", "NATRIUM_MIGRATION"), target.streams());
+    assertEquals("m1", target.work("FULL", "worker"));
   }
 
   /** The timeout allows no pause, within which a real {@code follow} would write again. */
