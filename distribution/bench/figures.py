@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Measures the figures of docs/reference/performance.md, and rewrites that page's table and chart. It needs Linux, Go, the nats CLI and an idle machine."""
+"""Measures the figures of docs/reference/performance.md, and rewrites that page's table and chart. It needs Linux, Go, strace, the nats CLI and an idle machine."""
 from __future__ import annotations
 
 import argparse
@@ -12,7 +12,7 @@ import subprocess
 import sys
 import tempfile
 from collections import defaultdict
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 from pathlib import Path
 
@@ -21,6 +21,9 @@ DOCS = HERE.parent / "docs"
 SERVERS = ("reference", "natrium")
 CORE_MODES = "(pub|1to1|fan|fanin|pairs|queue|rtt)-.*|wild|hdr|subj-100k|unbatched|churn"
 CORE_COUNT = 26
+# Unlike a preloaded library, this also reaches Go programs. The filter stops no other system call.
+FSYNCS = "fsync,fdatasync,msync"
+SLOW_DISK = ("strace", "-f", "-qq", "--seccomp-bpf", "-o", "/dev/null", f"--trace={FSYNCS}", f"--inject={FSYNCS}:delay_exit=5ms")
 BETTER, WORSE = "#1a7f5a", "#c2410c"
 
 
@@ -56,7 +59,7 @@ FIGURES = [
     Figure("p99 of a request under that load", "steady request p99_us", "ms", 1e-3),
     Figure("A work queue with 100 workers", "js-workers-100 rate", "k/s", 1e-3, "js-workers-100 cpu"),
     Figure("Publishes to three replicas, 4,000 in flight", "1x4000 messages/s", "k/s", 1e-3, "1x4000 us/message"),
-    Figure("Publishes of 4 kB to three new servers, 2 ms apart", "flood mb_per_s", "MB/s"),
+    Figure("Publishes of 4 kB to three new servers, 2 ms apart", "near flood mb_per_s", "MB/s"),
     Figure("From killing the leader to the next PubAck", "failover s", "s"),
     Figure("MQTT with QoS 1 and a persistent session", "qos1-stored deliveries_per_s", "k/s", 1e-3, "qos1-stored cpu_ns_per_delivery"),
     Figure("Storing an object of 1 GB on a new server", "objects put_ms", "s", 1e-3, "objects put_cpu_ms"),
@@ -65,6 +68,17 @@ FIGURES = [
     Figure("Resident memory with those keys", "keys fill_rss_mb", "MB"),
     Figure("Start, without JetStream", "startup ready_ms", "ms"),
     Figure("Resident memory of that idle server", "startup idle_rss_mb", "MiB"),
+    Figure("Slow disk: JetStream publishes, 4,000 in flight", "slow js-pub-4000 rate", "k/s", 1e-3, "slow js-pub-4000 cpu"),
+    Figure("Slow disk: one publish at a time", "slow serial publish call_us", "ms", 1e-3),
+    Figure("Slow disk: one at a time, when both call fsync", "slow synced publish call_us", "ms", 1e-3),
+    Figure("Slow disk: p99 of a publish under a steady load", "slow steady publish p99_us", "ms", 1e-3),
+    Figure("Slow disk: p99 of a request under that load", "slow steady request p99_us", "ms", 1e-3),
+    Figure("Long link: publishes of 4 kB to three replicas", "long flood mb_per_s", "MB/s"),
+    Figure("Long link: copying 100 MB to two new replicas", "long catchup s", "s"),
+    Figure("Long link: sourcing 50 MB from a leaf node", "long leaf s", "s"),
+    Figure("Thin link: publishes of 4 kB to three replicas", "thin flood mb_per_s", "MB/s"),
+    Figure("Thin link: storing an object of 20 MB on three replicas", "thin upload s", "s"),
+    Figure("Thin link: sourcing 20 MB from a leaf node", "thin leaf s", "s"),
 ]
 
 
@@ -81,16 +95,17 @@ class Measurements:
         reference, natrium = (statistics.median(self.values[name, server]) for server in SERVERS)
         return reference, natrium
 
-    def bench(self, command: str) -> list[str]:
+    def bench(self, command: str, name: str = "", wrapper: Sequence[str] = ()) -> list[str]:
         """Runs bench.sh, and returns the modes that it has measured."""
         servers = [word for server, program in self.programs.items() for word in (f"--{server}", str(program))]
         with tempfile.NamedTemporaryFile("r") as out:
-            run(["./bench.sh", *command.split(), *servers, "--out", out.name])
+            run([*wrapper, "./bench.sh", *command.split(), *servers, "--out", out.name])
             results = [json.loads(line) for line in out]
         for result in results:
             per = "conn" if "conn_rate" in result else "del" if result.get("del_rate") else "pub"
             result.update(rate=result.get(f"{per}_rate"), cpu=result.get(f"us_per_{per}"))
-            self.add(result["mode"], result["label"], [(key, value) for key, value in result.items() if isinstance(value, int | float)])
+            numbers = [(key, value) for key, value in result.items() if isinstance(value, int | float)]
+            self.add(f"{name} {result['mode']}".lstrip(), result["label"], numbers)
         return sorted({result["mode"] for result in results})
 
     def core(self) -> None:
@@ -101,8 +116,8 @@ class Measurements:
             for server, medians in zip(SERVERS, zip(*(self.medians(f"{mode} {key}") for mode in modes), strict=True), strict=True):
                 self.add("core", server, [(key, statistics.geometric_mean(medians))])
 
-    def everyday(self, name: str, arguments: str) -> None:
-        for line in run(["go", "run", ".", "-rounds", str(self.rounds), *arguments.split(), *self.labelled], "everyday"):
+    def everyday(self, name: str, arguments: str, wrapper: Sequence[str] = ()) -> None:
+        for line in run([*wrapper, "go", "run", ".", "-rounds", str(self.rounds), *arguments.split(), *self.labelled], "everyday"):
             if pairs := re.findall(r"(\w+)=([\d.]+)", line):
                 server, operation = line.split()[:2]
                 self.add(f"{name} {operation}", server, pairs)
@@ -119,9 +134,24 @@ class Measurements:
             server, size = line.split()[:2]
             self.add(f"bytes {size}", server, re.findall(r"(\w+)=([\d.]+)", line))
 
-    def flood(self) -> None:
-        for line in run(["go", "run", ".", "-rtt", "2ms", "-size", "4000", "-time", "45s", "flood", *self.labelled * self.rounds], "distance"):
-            self.add("flood", line.split()[0], re.findall(r"(\w+)=([\d.]+)", line))
+    def distance(self, link: str, arguments: str) -> None:
+        for line in run(["go", "run", ".", *arguments.split(), *self.labelled * self.rounds], "distance"):
+            server, scenario = line.split()[:2]
+            self.add(f"{link} {scenario}", server, re.findall(r"(\w+)=([\d.]+)", line))
+            if "done=false" in line:
+                raise SystemExit(f"figures.py: a transfer has failed: {line}")
+
+    def other_machines(self) -> None:
+        self.bench(f"compare --rounds {self.rounds} --warm 5 --time 1 --modes js-pub-4000", "slow", SLOW_DISK)
+        self.everyday("slow serial", "-warm 5s -time 1s -only ^publish$ serial", SLOW_DISK)
+        self.everyday("slow synced", "-sync always -warm 5s -time 1s -only ^publish$ serial", SLOW_DISK)
+        self.everyday("slow steady", "-warm 25s -time 10s steady", SLOW_DISK)
+        self.distance("long", "-rtt 60ms -size 4000 -time 20s flood")
+        self.distance("long", "-rtt 60ms -size 100000 -mb 100 catchup")
+        self.distance("long", "-rtt 60ms -mb 50 leaf")
+        self.distance("thin", "-rtt 60ms -mbit 20 -size 4000 -time 15s flood")
+        self.distance("thin", "-rtt 60ms -mbit 20 -mb 20 upload")
+        self.distance("thin", "-rtt 60ms -mbit 20 -mb 20 leaf")
 
     def scale(self, scenario: str, size: int) -> None:
         for line in run(["go", "run", ".", "-size", str(size), scenario, *self.labelled * self.rounds], "scale"):
@@ -196,12 +226,13 @@ def main() -> None:
     measured.everyday("young", "-sync always -warm 5s -time 1s -only ^publish$ serial")
     measured.everyday("young replicas", "-servers 3 -sync always -warm 15s -time 1s -only ^publish$ serial")
     measured.large_messages()
-    measured.flood()
+    measured.distance("near", "-rtt 2ms -size 4000 -time 45s flood")
     measured.everyday("steady", "-sync always -warm 25s -time 15s steady")
     measured.replication()
     measured.bench(f"mqtt --rounds {rounds} --warm 5 --time 1 --modes qos1-stored")
     measured.scale("objects", 1)
     measured.scale("keys", 2)
+    measured.other_machines()
     page = DOCS / "reference/performance.md"
     before, rest = page.read_text().split("<!-- figures -->\n")
     after = rest.split("\n\n", 1)[1]
