@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Measures the figures of docs/reference/performance.md, and rewrites that page's table and chart. It needs Linux, Go, strace, the nats CLI and an idle machine."""
+"""Measures the figures of docs/reference/performance.md, and rewrites its table and chart. It needs an idle Linux machine, Go, strace and the nats CLI."""
 from __future__ import annotations
 
 import argparse

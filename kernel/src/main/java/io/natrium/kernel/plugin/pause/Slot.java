@@ -63,7 +63,7 @@ final class Slot implements MeteredSink {
     sink = null;
   }
 
-  void sink(MeteredSink next) {
+  void sink(@Nullable MeteredSink next) {
     sink = next;
   }
 
