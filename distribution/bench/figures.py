@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Measures the figures of docs/reference/performance.md, and rewrites its table and chart. It needs an idle Linux machine, Go, strace and the nats CLI."""
+"""Measures the figures of docs/reference/performance.md, and rewrites its table and chart. It needs an idle Linux machine, Go, cc and the nats CLI."""
 from __future__ import annotations
 
 import argparse
@@ -21,9 +21,7 @@ DOCS = HERE.parent / "docs"
 SERVERS = ("reference", "natrium")
 CORE_MODES = "(pub|1to1|fan|fanin|pairs|queue|rtt)-.*|wild|hdr|subj-100k|unbatched|churn"
 CORE_COUNT = 26
-# Unlike a preloaded library, this also reaches Go programs. The filter stops no other system call.
-FSYNCS = "fsync,fdatasync,msync"
-SLOW_DISK = ("strace", "-f", "-qq", "--seccomp-bpf", "-o", "/dev/null", f"--trace={FSYNCS}", f"--inject={FSYNCS}:delay_exit=5ms")
+SLOW_FSYNC = HERE.parent / "tests/rig/machine/slow_fsync.c"
 BETTER, WORSE = "#1a7f5a", "#c2410c"
 
 
@@ -70,7 +68,7 @@ FIGURES = [
     Figure("Resident memory of that idle server", "startup idle_rss_mb", "MiB"),
     Figure("Slow disk: JetStream publishes, 4,000 in flight", "slow js-pub-4000 rate", "k/s", 1e-3, "slow js-pub-4000 cpu"),
     Figure("Slow disk: one publish at a time", "slow serial publish call_us", "ms", 1e-3),
-    Figure("Slow disk: one at a time, when both call fsync", "slow synced publish call_us", "ms", 1e-3),
+    Figure("Slow disk: one at a time, when neither calls fsync", "slow unsynced publish call_us", "µs"),
     Figure("Slow disk: p99 of a publish under a steady load", "slow steady publish p99_us", "ms", 1e-3),
     Figure("Slow disk: p99 of a request under that load", "slow steady request p99_us", "ms", 1e-3),
     Figure("Long link: publishes of 4 kB to three replicas", "long flood mb_per_s", "MB/s"),
@@ -141,11 +139,18 @@ class Measurements:
             if "done=false" in line:
                 raise SystemExit(f"figures.py: a transfer has failed: {line}")
 
-    def other_machines(self) -> None:
-        self.bench(f"compare --rounds {self.rounds} --warm 5 --time 1 --modes js-pub-4000", "slow", SLOW_DISK)
-        self.everyday("slow serial", "-warm 5s -time 1s -only ^publish$ serial", SLOW_DISK)
-        self.everyday("slow synced", "-sync always -warm 5s -time 1s -only ^publish$ serial", SLOW_DISK)
-        self.everyday("slow steady", "-warm 25s -time 10s steady", SLOW_DISK)
+    def slow_disk(self) -> None:
+        """Go programs bypass the preloaded library, so nats-server must not wait for fsync here. strace would reach it, but slows all its system calls."""
+        with tempfile.TemporaryDirectory() as folder:
+            library = f"{folder}/slow_fsync.so"
+            run(["cc", "-O2", "-shared", "-fPIC", "-o", library, str(SLOW_FSYNC)])
+            slow = ("env", "FSYNC_US=5000", f"LD_PRELOAD={library}")
+            self.bench(f"compare --rounds {self.rounds} --warm 5 --time 1 --modes js-pub-4000", "slow", slow)
+            self.everyday("slow serial", "-warm 10s -time 1s -only ^publish$ serial", slow)
+            self.everyday("slow unsynced", "-sync 2m -warm 10s -time 1s -only ^publish$ serial", slow)
+            self.everyday("slow steady", "-warm 25s -time 15s steady", slow)
+
+    def links(self) -> None:
         self.distance("long", "-rtt 60ms -size 4000 -time 20s flood")
         self.distance("long", "-rtt 60ms -size 100000 -mb 100 catchup")
         self.distance("long", "-rtt 60ms -mb 50 leaf")
@@ -232,7 +237,8 @@ def main() -> None:
     measured.bench(f"mqtt --rounds {rounds} --warm 5 --time 1 --modes qos1-stored")
     measured.scale("objects", 1)
     measured.scale("keys", 2)
-    measured.other_machines()
+    measured.slow_disk()
+    measured.links()
     page = DOCS / "reference/performance.md"
     before, rest = page.read_text().split("<!-- figures -->\n")
     after = rest.split("\n\n", 1)[1]
