@@ -43,6 +43,11 @@ public final class Buckets {
 
   private static final long LOG_NANOS = TimeUnit.SECONDS.toNanos(10);
 
+  /** A read waits so long for a plugin that may be reloading. Clients usually wait 5 s. */
+  private static final long RELOAD_MILLIS = 3_000;
+
+  private static final long POLL_MILLIS = 50;
+
   private enum Verb {
     PUT,
     GET,
@@ -161,9 +166,15 @@ public final class Buckets {
     return CompletableFuture.allOf(lanes);
   }
 
-  /** Reads a range. Fails with a {@link DamagedObjectException} if the archive does not have it. */
+  /**
+   * Reads a range, also across a reload of the archive's plugin. Fails with a {@link
+   * DamagedObjectException} if the archive does not have it.
+   */
   public CompletableFuture<byte[]> get(String archive, String name, long offset, int length) {
-    return call(archive, Verb.GET, store -> store.get(name, offset, length))
+    Kind kind = new Kind(archive, Verb.GET);
+    // Otherwise each read would wait for a plugin that is gone for good.
+    long millis = failures.containsKey(kind) ? 0 : RELOAD_MILLIS;
+    return count(kind, sendAcrossReload(archive, store -> store.get(name, offset, length), millis))
         .thenCompose(
             found ->
                 found.isPresent() && found.get().length == length
@@ -198,11 +209,31 @@ public final class Buckets {
 
   private <T> CompletableFuture<T> call(
       String archive, Verb verb, Function<ArchiveStore, CompletionStage<T>> request) {
-    requests.computeIfAbsent(verb, any -> new LongAdder()).increment();
+    return count(new Kind(archive, verb), send(find(archive), request));
+  }
+
+  /** Repeats a request that has failed while no plugin offers the archive, for a limited time. */
+  private <T> CompletableFuture<T> sendAcrossReload(
+      String archive, Function<ArchiveStore, CompletionStage<T>> request, long millisLeft) {
+    Optional<Archive> offered = find(archive);
+    return send(offered, request)
+        .exceptionallyCompose(
+            failure -> {
+              if (millisLeft <= 0 || (offered.isPresent() && find(archive).isPresent())) {
+                return CompletableFuture.failedFuture(failure);
+              }
+              CompletableFuture<Long> pause = new CompletableFuture<>();
+              later(POLL_MILLIS, () -> pause.complete(millisLeft - POLL_MILLIS));
+              return pause.thenCompose(left -> sendAcrossReload(archive, request, left));
+            });
+  }
+
+  private static <T> CompletableFuture<T> send(
+      Optional<Archive> archive, Function<ArchiveStore, CompletionStage<T>> request) {
     CompletableFuture<T> answer = new CompletableFuture<>();
     try {
       ArchiveStore store =
-          find(archive).orElseThrow(() -> new IOException("no plugin offers it")).store();
+          archive.orElseThrow(() -> new IOException("no plugin offers it")).store();
       request
           .apply(store)
           .whenComplete(
@@ -216,17 +247,19 @@ public final class Buckets {
     } catch (IOException | RuntimeException | LinkageError e) {
       answer.completeExceptionally(e);
     }
-    Kind kind = new Kind(archive, verb);
-    return answer
-        .orTimeout(MAX_HOURS, TimeUnit.HOURS)
-        .handle(
-            (result, failure) -> {
-              if (failure != null) {
-                throw new CompletionException(new IOException(failed(kind, failure)));
-              }
-              failures.remove(kind);
-              return result;
-            });
+    return answer.orTimeout(MAX_HOURS, TimeUnit.HOURS);
+  }
+
+  private <T> CompletableFuture<T> count(Kind kind, CompletableFuture<T> answer) {
+    requests.computeIfAbsent(kind.verb(), any -> new LongAdder()).increment();
+    return answer.handle(
+        (result, failure) -> {
+          if (failure != null) {
+            throw new CompletionException(new IOException(failed(kind, cause(failure))));
+          }
+          failures.remove(kind);
+          return result;
+        });
   }
 
   private String failed(Kind kind, Throwable failure) {
