@@ -13,6 +13,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 
 /**
@@ -36,6 +37,7 @@ public final class ModelStreams implements RecordLog.Applier {
   final Map<Long, Codec> codecs = new TreeMap<>();
   public RecordLog log;
   public Runnable onCheckpoint = () -> {};
+  public Consumer<Record> onApply = record -> {};
   public int applied;
   public int losses;
   public int checkpoints;
@@ -151,6 +153,7 @@ public final class ModelStreams implements RecordLog.Applier {
       case PURGED -> releaseInSteps(stream.positions.headMap(record.sequence(), true));
       default -> throw new AssertionError(record.type());
     }
+    onApply.accept(record);
     applied++;
   }
 

@@ -60,6 +60,7 @@ final class LogScheduler implements GroupCommit.Listener {
 
   private Activity activity = Activity.WRITING;
   private long lastWrite;
+  private long lastTrim;
 
   /** What the writer had written at the last review. */
   private long reviewed;
@@ -97,6 +98,7 @@ final class LogScheduler implements GroupCommit.Listener {
     idleAlarm = new Alarm(timers, this::idle);
     checkpointAlarm = new Alarm(timers, this::checkpointIfAwaited);
     lastWrite = timers.now();
+    lastTrim = lastWrite;
   }
 
   /** Begins, once the store is recovered. */
@@ -230,10 +232,9 @@ final class LogScheduler implements GroupCommit.Listener {
     if (!commits.isIdle() || writer.hasFailed()) {
       return; // the end of the fsync sets the alarm again
     }
-    if (!pool.trim() || activity == Activity.WRITING) {
-      idleAlarm.after(IDLE_MILLIS);
-    }
     if (activity == Activity.WRITING) {
+      idleAlarm.after(IDLE_MILLIS);
+      trimPool();
       checkpoints.consider(Occasion.IDLE);
     } else {
       checkpoints.consider(sealer.isWorthEmptying() ? Occasion.EMPTYING : Occasion.QUIET);
@@ -241,9 +242,20 @@ final class LogScheduler implements GroupCommit.Listener {
     commits.advance();
     if (activity == Activity.QUIET) {
       sealer.trim();
+      pool.clear();
     }
     noteDurable();
     jobs.refillReserve();
+  }
+
+  /**
+   * The batches of a burst outlast a short pause, since the next burst would allocate them again.
+   */
+  private void trimPool() {
+    if (timers.now() - lastTrim >= QUIET_NANOS) {
+      lastTrim = timers.now();
+      pool.trim();
+    }
   }
 
   void lastSequences(Supplier<Map<Long, Long>> source) {

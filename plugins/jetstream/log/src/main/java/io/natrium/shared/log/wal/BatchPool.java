@@ -15,11 +15,13 @@ public final class BatchPool {
   private static final class Spare {
     final ArrayDeque<Batch> batches = new ArrayDeque<>();
     long bytes;
+
+    /** The fewest batches since the last trim: so many at the end were not needed. */
+    int fewest;
   }
 
   private final long maxBytes;
   private SoftReference<Spare> kept = new SoftReference<>(null);
-  private boolean isUsed;
 
   /** A pool for a writer that fills one group at a time. */
   public BatchPool() {
@@ -36,13 +38,13 @@ public final class BatchPool {
   }
 
   Batch take() {
-    isUsed = true;
     Spare spare = kept.get();
     if (spare == null || spare.batches.isEmpty()) {
       return new Batch();
     }
     Batch batch = spare.batches.pop();
     spare.bytes -= batch.bytes().length;
+    spare.fewest = Math.min(spare.fewest, spare.batches.size());
     return batch;
   }
 
@@ -59,13 +61,19 @@ public final class BatchPool {
     }
   }
 
-  /** Frees the memory unless a batch was taken since the last call; gives whether it did. */
-  public boolean trim() {
-    if (isUsed) {
-      isUsed = false;
-      return false;
+  /** Frees the batches that nobody has needed since the last call. */
+  public void trim() {
+    Spare spare = kept.get();
+    if (spare != null) {
+      for (int left = spare.fewest; left > 0; left--) {
+        spare.bytes -= spare.batches.removeLast().bytes().length;
+      }
+      spare.fewest = spare.batches.size();
     }
+  }
+
+  /** Frees all batches. */
+  public void clear() {
     kept.clear();
-    return true;
   }
 }
