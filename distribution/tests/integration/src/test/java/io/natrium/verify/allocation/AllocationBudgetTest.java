@@ -12,8 +12,11 @@ import io.natrium.testkit.Await;
 import io.natrium.testkit.EmbeddedServer;
 import io.natrium.testkit.RawClient;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -187,13 +190,13 @@ class AllocationBudgetTest {
           client.send(
               "PUB $JS.API.STREAM.CREATE.S ack " + config.length() + "\r\n" + config + "\r\n");
           assertReply(client, "created");
-          double bytes = leastPerMessage(client, size, replicas * budget) / replicas;
+          double bytes = leastPerMessage(client, replicas, size, replicas * budget) / replicas;
           assertTrue(bytes <= budget, () -> bytes + " B per message and replica");
         }
       }
     }
 
-    private static double leastPerMessage(RawClient client, int size, int enough)
+    private static double leastPerMessage(RawClient client, int replicas, int size, int enough)
         throws IOException {
       int batch = IN_FLIGHT / size;
       String message = "PUB S ack " + size + "\r\n" + "x".repeat(size) + "\r\n";
@@ -208,14 +211,30 @@ class AllocationBudgetTest {
             assertReply(client, "seq");
           }
         }
+        if (replicas > 1) {
+          // A PubAck needs only a majority. The last replica's work belongs to this round too.
+          Await.until("no replica lags", () -> isCaughtUp(client));
+        }
         least = Math.min(least, (double) (allocation.bytes() - before) * size / BYTES_PER_ROUND);
       }
       return least;
     }
 
-    private static void assertReply(RawClient client, String field) throws IOException {
+    /** Asks seldom, because what the server allocates for its answer is counted too. */
+    private static boolean isCaughtUp(RawClient client) {
+      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(30));
+      try {
+        client.send("PUB $JS.API.STREAM.INFO.S ack 0\r\n\r\n");
+        return !assertReply(client, "state").contains("\"lag\"");
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      }
+    }
+
+    private static String assertReply(RawClient client, String field) throws IOException {
       String reply = new String(client.message().body(), ISO_8859_1);
       assertTrue(reply.contains('"' + field + '"') && !reply.contains("error"), reply);
+      return reply;
     }
   }
 

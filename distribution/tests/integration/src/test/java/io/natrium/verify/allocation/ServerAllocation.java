@@ -15,6 +15,7 @@ final class ServerAllocation {
 
   private final ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
   private final long[] ids;
+  private final long[] allocated;
 
   /** Of the threads of servers that there are now. */
   ServerAllocation() {
@@ -27,10 +28,13 @@ final class ServerAllocation {
         own.stream().noneMatch(thread -> thread.getName().contains("loop")),
         () -> "no loop among " + all);
     ids = own.stream().mapToLong(Thread::getId).toArray();
+    allocated = new long[ids.length];
   }
 
-  /** Bytes allocated so far. */
+  /** Bytes allocated so far. A thread that has ended keeps its last count. */
   long bytes() {
-    return Arrays.stream(threads.getThreadAllocatedBytes(ids)).filter(bytes -> bytes > 0).sum();
+    long[] now = threads.getThreadAllocatedBytes(ids);
+    Arrays.setAll(allocated, i -> Math.max(allocated[i], now[i]));
+    return Arrays.stream(allocated).sum();
   }
 }
