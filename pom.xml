@@ -6,7 +6,7 @@
 
   <groupId>io.natrium</groupId>
   <artifactId>natrium</artifactId>
-  <version>0.7.0</version>
+  <version>0.8.0</version>
   <packaging>pom</packaging>
   <name>Natrium</name>
   <description>A NATS server for the JVM, built as a plugin-based microkernel</description>

@@ -5,7 +5,7 @@
   <parent>
     <groupId>io.natrium</groupId>
     <artifactId>natrium-plugins</artifactId>
-    <version>0.7.0</version>
+    <version>0.8.0</version>
   </parent>
   <artifactId>natrium-plugin-websocket</artifactId>
   <name>Natrium plugin: WebSocket</name>

@@ -5,7 +5,7 @@
   <!-- No parent: whoever imports this would inherit the versions of everything that Natrium builds with. -->
   <groupId>io.natrium</groupId>
   <artifactId>natrium-bom</artifactId>
-  <version>0.7.0</version>
+  <version>0.8.0</version>
   <packaging>pom</packaging>
   <name>Natrium versions</name>
   <description>Versions of all parts of Natrium, to be imported</description>

@@ -8,7 +8,7 @@
   <name>Natrium example: an authenticator</name>
 
   <properties>
-    <natrium.version>0.7.0</natrium.version>
+    <natrium.version>0.8.0</natrium.version>
     <natrium.config>server.conf</natrium.config>
     <jspecify.release>1.0.1</jspecify.release>
     <maven.compiler.release>17</maven.compiler.release>

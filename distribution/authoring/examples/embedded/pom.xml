@@ -8,7 +8,7 @@
   <name>Natrium example: a server inside an application</name>
 
   <properties>
-    <natrium.version>0.7.0</natrium.version>
+    <natrium.version>0.8.0</natrium.version>
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>

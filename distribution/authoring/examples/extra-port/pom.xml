@@ -8,7 +8,7 @@
   <name>Natrium example: a transport over TCP</name>
 
   <properties>
-    <natrium.version>0.7.0</natrium.version>
+    <natrium.version>0.8.0</natrium.version>
     <natrium.config>server.conf</natrium.config>
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>

@@ -14,7 +14,7 @@
   <name>Natrium example: a Spring Boot application</name>
 
   <properties>
-    <natrium.version>0.7.0</natrium.version>
+    <natrium.version>0.8.0</natrium.version>
     <maven.deploy.skip>true</maven.deploy.skip>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
     <!-- The tests end before the optimizing compiler would pay. -->
