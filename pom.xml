@@ -98,7 +98,7 @@
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
     <notices.templates>${maven.multiModuleProjectDirectory}/distribution/build/notices</notices.templates>
     <!-- The plugins of this build need the current SPI, which is Version.SPI of the kernel. -->
-    <plugin.requires>&gt;=1.4.0 &amp; &lt;1.5.0</plugin.requires>
+    <plugin.requires>&gt;=1.5.0 &amp; &lt;1.6.0</plugin.requires>
 
     <netty.version>4.2.22.Final</netty.version>
     <pf4j.version>3.16.1</pf4j.version>
@@ -660,6 +660,19 @@
                 <oldVersion>
                   <file>
                     <path>${project.basedir}/src/baseline/${project.artifactId}-0.6.0.jar</path>
+                  </file>
+                </oldVersion>
+              </configuration>
+            </execution>
+            <execution>
+              <id>against-0.7.0</id>
+              <goals>
+                <goal>cmp</goal>
+              </goals>
+              <configuration>
+                <oldVersion>
+                  <file>
+                    <path>${project.basedir}/src/baseline/${project.artifactId}-0.7.0.jar</path>
                   </file>
                 </oldVersion>
               </configuration>

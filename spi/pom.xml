@@ -189,6 +189,26 @@
               </parameter>
             </configuration>
           </execution>
+          <execution>
+            <id>implementers-of-0.7.0</id>
+            <goals>
+              <goal>cmp</goal>
+            </goals>
+            <configuration>
+              <oldVersion>
+                <file>
+                  <path>${project.basedir}/src/baseline/natrium-spi-0.7.0.jar</path>
+                </file>
+              </oldVersion>
+              <parameter>
+                <breakBuildOnSourceIncompatibleModifications>true</breakBuildOnSourceIncompatibleModifications>
+                <excludes>
+                  <exclude>@io.natrium.spi.Preview</exclude>
+                  <exclude>@io.natrium.spi.DoNotImplement</exclude>
+                </excludes>
+              </parameter>
+            </configuration>
+          </execution>
         </executions>
       </plugin>
     </plugins>

@@ -12,7 +12,7 @@ public final class Version {
   public static final String LEVEL = "2.15.4";
 
   /** Version of the contracts that plugins name in {@code Plugin-Requires}. */
-  public static final String SPI = "1.4.0";
+  public static final String SPI = "1.5.0";
 
   private Version() {}
 

@@ -133,7 +133,8 @@ class FixtureStoresTest {
     "natrium-2, key: fixture",
     "release-0.5.0, ''",
     "release-0.5.0-encrypted, key: fixture",
-    "release-0.6.0-encrypted, key: fixture"
+    "release-0.6.0-encrypted, key: fixture",
+    "release-0.7.0-encrypted, key: fixture"
   })
   void opensTheStoreOfEachFormat(String fixture, String keys) throws IOException {
     unpack(fixture);
@@ -154,12 +155,21 @@ class FixtureStoresTest {
     assertEquals(7, server.ask("f", "Nats-Msg-Id: 7", new byte[0]).number("seq"));
   }
 
+  @Test
+  void takesTheAcknowledgementsThatWereInFlightDuringTheUpgrade() throws IOException {
+    unpack("release-0.7.0-encrypted");
+    server.start("key: fixture");
+    server.client().publish("$JS.ACK.S.C.1.1.1.1700000000000000000.52", new byte[0]);
+    assertEquals(1, server.api("CONSUMER.INFO.S.C", "").number("num_ack_pending"));
+  }
+
   @ParameterizedTest
   @CsvSource({
     "natrium-3, '', 0",
     "natrium-3-encrypted, fixture, 0",
     "natrium-6, '', 899",
-    "natrium-0.6.0, '', 899"
+    "natrium-0.6.0, '', 899",
+    "natrium-0.7.0, '', 899"
   })
   void adoptsTheQuarantinedChunksOfFormerReleases(String fixture, String key, int adopted)
       throws IOException {
@@ -214,7 +224,7 @@ class FixtureStoresTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"natrium-6, ''", "natrium-6, key: new", "natrium-0.6.0, ''"})
+  @CsvSource({"natrium-6, ''", "natrium-6, key: new", "natrium-0.6.0, ''", "natrium-0.7.0, ''"})
   void opensAStoreWithAdoptedSegments(String fixture, String keys) throws IOException {
     unpack(fixture);
     assertEquals(6, Files.readAllBytes(server.store().resolve("STORE"))[3]);

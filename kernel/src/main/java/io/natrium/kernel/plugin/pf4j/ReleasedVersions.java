@@ -13,7 +13,7 @@ final class ReleasedVersions {
 
   /** Every version of the SPI, the newest first. */
   static final List<String> SPI =
-      List.of(Version.SPI, "1.3.0", "1.2.0", "1.1.0", "1.0.0", Spi01.VERSION);
+      List.of(Version.SPI, "1.4.0", "1.3.0", "1.2.0", "1.1.0", "1.0.0", Spi01.VERSION);
 
   /** Natrium's plugins that had the version 0.1.0-SNAPSHOT, as all did up to release 0.3.0. */
   private static final Set<String> UNNUMBERED_PLUGINS =

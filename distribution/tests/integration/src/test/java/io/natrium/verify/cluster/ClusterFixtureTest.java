@@ -47,7 +47,7 @@ class ClusterFixtureTest {
   private int mqttPort;
 
   @ParameterizedTest
-  @ValueSource(strings = {"0.5.0", "0.6.0"})
+  @ValueSource(strings = {"0.5.0", "0.6.0", "0.7.0"})
   void opensTheStoresOfAKilledCluster(String release) throws IOException {
     unpack("natrium-" + release + "-cluster.zip");
     try (ClusterUnderTest cluster = ClusterUnderTest.of(3, this::config)) {

@@ -23,7 +23,12 @@ class FormerPluginTest {
   private static final String JAR = "hello-built-against-1.0.0.jar";
 
   @ParameterizedTest
-  @ValueSource(strings = {"door-auth-built-against-1.2.0.jar", "door-auth-built-against-1.3.0.jar"})
+  @ValueSource(
+      strings = {
+        "door-auth-built-against-1.2.0.jar",
+        "door-auth-built-against-1.3.0.jar",
+        "door-auth-built-against-1.4.0.jar"
+      })
   void thePf4jAuthenticatorOfAReleaseStillGuardsAServer(String name, @TempDir Path directory)
       throws Exception {
     try (InputStream jar = FormerPluginTest.class.getResourceAsStream("/plugins/" + name)) {
