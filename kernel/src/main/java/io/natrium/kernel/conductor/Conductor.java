@@ -132,7 +132,7 @@ public final class Conductor {
     connections = new Connections(memory);
     interceptors = new InterceptorRegistry(accounts);
     accountControl = new AccountControl(accounts, auth, connections, traffic, thread::execute);
-    LoopContexts loops = new LoopContexts(traffic, memory.spares());
+    LoopContexts loops = new LoopContexts(traffic, memory, answers);
     this.configuration =
         new Configuration(
             setup.origin(),

@@ -55,6 +55,7 @@ public final class MatchResult {
   private final boolean formsRuns;
   private final boolean headersEverywhere;
   private final boolean reachesGateway;
+  private final SubscriptionEntry contestedStream;
   private final MatchResult run;
   private final int weight;
 
@@ -68,7 +69,9 @@ public final class MatchResult {
       boolean eachOnce,
       QueueGroup[] groups,
       boolean picksMembers,
-      SubjectRule[] rules) {
+      SubjectRule[] rules,
+      SubscriptionEntry contestedStream) {
+    this.contestedStream = contestedStream;
     this.lone = plain.length == 1 && plain[0].head() != null ? plain[0] : null;
     boolean inHead = lone != null && lone.subject() == null && lone.bare() == null;
     this.key = inHead ? lone.head() : subject;
@@ -109,7 +112,7 @@ public final class MatchResult {
   static MatchResult only(SubscriptionEntry entry) {
     Target[] plain = entry == null ? NOBODY : new Target[] {new Target(entry, null, null, null)};
     boolean runs = entry != null && !entry.isWire() && entry.takesRuns();
-    return new MatchResult(new byte[0], 0, 0, 0, 0, plain, runs, NO_GROUPS, true, NO_RULES);
+    return new MatchResult(new byte[0], 0, 0, 0, 0, plain, runs, NO_GROUPS, true, NO_RULES, null);
   }
 
   /** False if it is for one message only and must not be kept. */
@@ -153,7 +156,8 @@ public final class MatchResult {
         eachOnce,
         groups,
         from == null,
-        rules);
+        rules,
+        PubAckMarkers.findContested(index, subject, plain, groups, collector));
   }
 
   /** Bytes of heap that it takes, roughly. */
@@ -168,7 +172,7 @@ public final class MatchResult {
 
   private int weigh() {
     long bytes =
-        (plain == NOBODY ? 88 : 108)
+        (plain == NOBODY ? 92 : 112)
             + (keyOffset == 0 ? weigh(key) : 0)
             + (wires == plain ? 0 : 40)
             + weigh(plain);
@@ -439,6 +443,14 @@ public final class MatchResult {
   /** Not to be changed. */
   public SubjectRule[] rules() {
     return rules;
+  }
+
+  /**
+   * The {@linkplain PubAckMarkers marker} of a stream among the receivers whose PubAck another
+   * receiver's reply could overtake, or null.
+   */
+  public SubscriptionEntry contestedStream() {
+    return contestedStream;
   }
 
   public boolean isEmpty() {

@@ -32,6 +32,7 @@ public final class SubscriptionEntry extends DeliveryGate implements Subscriptio
   private volatile SubscriptionIndex home;
   private volatile DeliveryFilter filter;
   private volatile ReplyTracker replies;
+  private volatile ReplyGate replyGate;
   private volatile MatchResult alone;
   private boolean offered;
   private boolean observer;
@@ -163,6 +164,22 @@ public final class SubscriptionEntry extends DeliveryGate implements Subscriptio
     return replies;
   }
 
+  /** Null unless it has awaited a PubAck that a subscriber's reply could overtake. */
+  public ReplyGate replyGate() {
+    return replyGate;
+  }
+
+  /** Sets the gate unless it has one, and gives the one that it has. Thread: any. */
+  public ReplyGate replyGate(ReplyGate first) {
+    synchronized (home) {
+      if (replyGate == null) {
+        replyGate = first;
+        touch();
+      }
+      return replyGate;
+    }
+  }
+
   /** True if the subscriber gets messages on a matching literal subject. */
   boolean takes(byte[] literal) {
     byte[] own = mapped(literal);
@@ -189,7 +206,7 @@ public final class SubscriptionEntry extends DeliveryGate implements Subscriptio
       return null;
     }
     MatchResult result = alone;
-    if (result == null) {
+    if (result == null || (result.formsRuns() && replyGate != null)) {
       result = MatchResult.only(this);
       alone = result;
     }
@@ -224,6 +241,11 @@ public final class SubscriptionEntry extends DeliveryGate implements Subscriptio
   /** True if it is the interest of another cluster. */
   public boolean isGateway() {
     return link != null && link.role() == LinkRole.GATEWAY;
+  }
+
+  /** True if it is the interest of a leaf node or a hub, of this server or of its cluster. */
+  public boolean isBehindLeafLink() {
+    return link != null && link.origin() != null;
   }
 
   /** Members of the queue group behind it. */
@@ -294,7 +316,7 @@ public final class SubscriptionEntry extends DeliveryGate implements Subscriptio
 
   /** True if it takes several messages at once. */
   boolean takesRuns() {
-    return importTarget == null && replies == null && !observer;
+    return importTarget == null && replies == null && replyGate == null && !observer;
   }
 
   /** Lets go of the owner, and lets the messages pass that have matched already. Thread: any. */

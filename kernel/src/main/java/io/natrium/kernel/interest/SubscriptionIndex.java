@@ -113,11 +113,10 @@ public final class SubscriptionIndex {
     if (Subjects.hasWildcard(subject, 0, subject.length)) {
       root.add(entry);
       wildcards = true;
-      moveWildcardEpoch(subject);
     } else {
       literals.add(entry);
-      moveLiteralEpoch(subject);
     }
+    changed(entry);
     size++;
     inserts++;
     watches.count(entry, 1);
@@ -171,7 +170,14 @@ public final class SubscriptionIndex {
 
   /** Invalidates the cached results of a subscription that changed. */
   public synchronized void changed(SubscriptionEntry entry) {
-    byte[] subject = entry.subjectBytes();
+    moveEpoch(entry.subjectBytes());
+    byte[] marked = PubAckMarkers.marked(entry);
+    if (marked != null) {
+      moveEpoch(marked);
+    }
+  }
+
+  private void moveEpoch(byte[] subject) {
     if (Subjects.hasWildcard(subject, 0, subject.length)) {
       moveWildcardEpoch(subject);
     } else {

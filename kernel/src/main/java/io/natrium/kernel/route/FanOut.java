@@ -61,7 +61,7 @@ public final class FanOut {
   private final FrameWriter frames;
   private final SinkCalls sinks;
   private final Flushes flushes;
-  private final SingleDelivery single = new SingleDelivery(this);
+  private final SingleDelivery single;
   private final FrameRow row;
   private final QueueRow queueRow = new QueueRow(this);
   private SinkRun runSinks;
@@ -91,12 +91,14 @@ public final class FanOut {
     this.sent = new SentCounts(traffic);
     this.origins = new OriginGuard(traffic);
     this.context = context;
+    this.single = new SingleDelivery(this, context);
     this.traced = new TracedDelivery(this, context);
   }
 
   /** Delivers a message, or notes it for its run; true if it has receivers. */
   public boolean route(Publisher publisher, MatchResult match, Publication publication) {
     if (joinsRun(publisher, match, publication)) {
+      context.expectPubAck(publisher, match, publication);
       note(publication, 1, 0);
       return true;
     }
@@ -110,6 +112,7 @@ public final class FanOut {
   public int route(
       Publisher publisher, MatchResult match, Publication publication, int times, int stride) {
     if (joinsRun(publisher, match, publication)) {
+      context.expectPubAck(publisher, match, publication);
       note(publication, times, stride);
       return times;
     }
@@ -320,16 +323,23 @@ public final class FanOut {
 
   boolean deliverTo(Publisher publisher, Target target, Publication publication) {
     SubscriptionEntry entry = target.entry();
-    OutboundBuffer outbound = entry.outbound();
     if (isEcho(publisher, entry) || origins.stops(publication, target)) {
       return false;
     }
+    return entry.replyGate() instanceof PubAckBarrier barrier
+        ? barrier.deliver(this, publisher, target, publication)
+        : pass(publisher, target, publication);
+  }
+
+  /** Delivers a message that may go to a receiver, and may go now. */
+  boolean pass(Publisher publisher, Target target, Publication publication) {
+    SubscriptionEntry entry = target.entry();
     if (!entry.isWire()) {
       return entry.importTarget() instanceof ImportRoute route
           ? imports.cross(this, route, publisher, publication)
           : !withholds(entry, publication) && deliverToSink(target, publication, publisher);
     }
-    if (publisher.dropsWhenStalled() && outbound.stalled()) {
+    if (publisher.dropsWhenStalled() && entry.outbound().stalled()) {
       return false;
     }
     return append(

@@ -3,6 +3,9 @@ package io.natrium.kernel.route;
 import io.natrium.kernel.account.Account;
 import io.natrium.kernel.account.Traffic;
 import io.natrium.kernel.interest.MatchCache;
+import io.natrium.kernel.interest.MatchResult;
+import io.natrium.kernel.interest.ReplyReceivers;
+import io.natrium.kernel.interest.SubscriptionEntry;
 import io.natrium.kernel.outbound.Backlog;
 import io.natrium.spi.link.LinkRole;
 import io.natrium.spi.memory.SpareArrays;
@@ -37,16 +40,32 @@ public final class LoopContext {
   private final BatchMemory memory;
   private final Map<Account, MatchCache> caches = new IdentityHashMap<>(2);
   private final Map<LinkRole, Map<Account, MatchCache>> linkCaches = new EnumMap<>(LinkRole.class);
+  private final PubAckBarriers barriers;
+  private final ReplyReceivers replyReceivers = new ReplyReceivers();
   private volatile boolean remembersMuch;
   private volatile Predicate<Account> asked;
 
+  /** Makes a context for messages that no stream answers. */
   public LoopContext(Traffic traffic, SpareArrays spares, Owner owner) {
+    this(traffic, spares, owner, null);
+  }
+
+  LoopContext(Traffic traffic, SpareArrays spares, Owner owner, PubAckBarriers barriers) {
+    this.barriers = barriers;
     memory = new BatchMemory(spares);
     fanOut = new FanOut(traffic, this, owner);
   }
 
   public FanOut fanOut() {
     return fanOut;
+  }
+
+  /** Makes the PubAck the first answer to a message. Call it before any receiver has that. */
+  void expectPubAck(Publisher publisher, MatchResult match, Publication publication) {
+    SubscriptionEntry marker = match.contestedStream();
+    if (marker != null && publication.message().replyLength() > 0 && barriers != null) {
+      barriers.expect(marker, publisher, publication.message(), replyReceivers);
+    }
   }
 
   public BatchMemory memory() {

@@ -2,6 +2,7 @@ package io.natrium.kernel.route;
 
 import io.natrium.kernel.account.Account;
 import io.natrium.kernel.account.Traffic;
+import io.natrium.spi.memory.MemoryBudget;
 import io.natrium.spi.memory.SpareArrays;
 import io.natrium.spi.transport.IoLoop;
 import java.util.Collections;
@@ -9,6 +10,7 @@ import java.util.IdentityHashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.WeakHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
@@ -21,11 +23,14 @@ public final class LoopContexts {
 
   private final Traffic traffic;
   private final SpareArrays spares;
+  private final PubAckBarriers barriers;
   private final Map<IoLoop, LoopContext> byLoop = new WeakHashMap<>();
   private final Set<LoopContext> inside = Collections.newSetFromMap(new WeakHashMap<>());
 
-  public LoopContexts(Traffic traffic, SpareArrays spares) {
-    this.spares = spares;
+  /** Takes the threads that deliver replies whose PubAck is overdue. */
+  public LoopContexts(Traffic traffic, MemoryBudget memory, Executor threads) {
+    this.spares = memory.spares();
+    this.barriers = new PubAckBarriers(memory, threads, this::inside);
     this.traffic = traffic;
   }
 
@@ -35,12 +40,12 @@ public final class LoopContexts {
 
   public synchronized LoopContext of(IoLoop loop) {
     return byLoop.computeIfAbsent(
-        loop, key -> new LoopContext(traffic, spares, LoopContext.Owner.LOOP));
+        loop, key -> new LoopContext(traffic, spares, LoopContext.Owner.LOOP, barriers));
   }
 
   /** A context for a publisher inside the server, which has no loop. */
   public synchronized LoopContext inside() {
-    LoopContext context = new LoopContext(traffic, spares, LoopContext.Owner.PUBLISHER);
+    LoopContext context = new LoopContext(traffic, spares, LoopContext.Owner.PUBLISHER, barriers);
     inside.add(context);
     return context;
   }

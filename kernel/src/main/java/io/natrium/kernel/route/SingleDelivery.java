@@ -13,10 +13,12 @@ import java.util.List;
 final class SingleDelivery {
 
   private final FanOut fanOut;
+  private final LoopContext context;
   private LinkDelivery spareLinks;
 
-  SingleDelivery(FanOut fanOut) {
+  SingleDelivery(FanOut fanOut, LoopContext context) {
     this.fanOut = fanOut;
+    this.context = context;
   }
 
   /**
@@ -31,6 +33,7 @@ final class SingleDelivery {
       Publication publication,
       List<byte[]> queues,
       boolean service) {
+    context.expectPubAck(publisher, match, publication);
     LinkDelivery links = match.collectsLinks() ? takeLinks() : null;
     boolean delivered = false;
     for (Target target : match.plain()) {

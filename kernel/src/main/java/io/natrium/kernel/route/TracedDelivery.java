@@ -71,6 +71,9 @@ final class TracedDelivery {
       Publisher publisher,
       Publication publication,
       boolean service) {
+    if (!trace.only()) {
+      context.expectPubAck(publisher, match, publication);
+    }
     LinkDelivery links = new LinkDelivery();
     boolean delivered = false;
     for (Target target : match.plain()) {

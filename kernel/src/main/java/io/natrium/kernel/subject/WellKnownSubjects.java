@@ -57,6 +57,9 @@ public final class WellKnownSubjects {
   /** Traffic between the JetStream servers of a cluster. */
   public static final byte[] JS_CLUSTER = "$JSC.".getBytes(US_ASCII);
 
+  /** Before the subjects of the streams that send PubAcks; only subscribed to. */
+  public static final byte[] JS_PUB_ACK = "$JSC.PUBACK.".getBytes(US_ASCII);
+
   /** Natrium's replication. */
   public static final byte[] JS_REPLICATION = "$JSC.NATRIUM.".getBytes(US_ASCII);
 

@@ -41,6 +41,14 @@ final class Subscriptions implements StreamTable.Listener {
   /** The queue group of the replicas and mirrors that answer direct gets. */
   private static final String READERS = "_sys_";
 
+  /**
+   * A subscription to this and a subject tells the routers of all servers that a PubAck answers
+   * publishes there. They hold the replies of plain subscribers behind it.
+   */
+  private static final String PUB_ACK_MARKER = "$JSC.PUBACK.";
+
+  private static final MessageSink IGNORES = message -> {};
+
   private static final int MOST_MESSAGES = 100_000;
   private static final long MOST_BYTES = 128 << 20;
 
@@ -68,6 +76,9 @@ final class Subscriptions implements StreamTable.Listener {
         return wanted;
       }
       if (replica == null || replica.takesPublishes()) {
+        if (!config.noAck()) {
+          config.subjects().forEach(subject -> wanted.put(PUB_ACK_MARKER + subject, IGNORES));
+        }
         config.subjects().forEach(subject -> wanted.put(subject, publishes));
       }
       if (config.allowDirect() && (replica == null || replica.takesGets())) {
@@ -162,7 +173,7 @@ final class Subscriptions implements StreamTable.Listener {
                 any ->
                     client.subscribe(
                         subject,
-                        sink == interest.publishes() ? null : READERS,
+                        sink == interest.publishes() || sink == IGNORES ? null : READERS,
                         new LastingSink(sink))));
     for (String subject : List.copyOf(present.keySet())) {
       if (!wanted.containsKey(subject)) {

@@ -33,6 +33,8 @@ record DomainRules(List<String> denied, List<String> ownApi) {
     if (own.jetStream() && peer.jetStream() && !server.options().sharesObjectStores()) {
       denied.add("$O.>");
     }
+    // The markers of streams whose messages do not cross would only fill the other side's index.
+    denied.addAll(denied.stream().map(subject -> "$JSC.PUBACK." + subject).toList());
     boolean sameDomain = own.jetStream() && peer.jetStream() && own.domain().equals(peer.domain());
     boolean system = account.equals(server.context().accounts().system());
     if (system) {
