@@ -20,6 +20,7 @@ import io.natrium.kernel.trace.MessageTrace;
 import io.natrium.kernel.trace.PeerKind;
 import io.natrium.kernel.trace.TracePeer;
 import io.natrium.kernel.trace.TraceRequest;
+import io.natrium.spi.session.InternalClient;
 import io.natrium.spi.session.Message;
 import io.natrium.spi.session.MessagePublisher;
 import io.natrium.spi.session.PublishResult;
@@ -141,6 +142,28 @@ final class InternalPublisher implements MessagePublisher, Publisher {
       fanOut.endRun();
     }
     return delivered ? PublishResult.DELIVERED : PublishResult.NO_INTEREST;
+  }
+
+  /** See {@link InternalClient#answerNoResponders}. */
+  void answerNoResponders(Message request) {
+    MatchResult others =
+        cache.match(request.buffer(), request.subjectOffset(), request.subjectLength());
+    for (MatchResult.Target other : others.plain()) {
+      if (other.entry().isBehindLeafLink() || other.entry().isGateway()) {
+        return;
+      }
+    }
+    if (closed || !Subjects.isValidLiteral(request.reply())) {
+      return;
+    }
+    Publication status = new Publication();
+    status.encode(InternalClient.noResponders(request));
+    Message copy = status.message();
+    status.origin(origins.apply(copy));
+    MatchResult requesters =
+        cache.matchAmong(
+            entry -> !entry.isBehindLeafLink(), copy.buffer(), 0, copy.subjectLength());
+    context.fanOut().route(this, requesters, status);
   }
 
   private void traceConsumed(Message message, byte[] reply, int replyOffset, int replyLength) {

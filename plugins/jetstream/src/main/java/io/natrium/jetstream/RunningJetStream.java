@@ -10,7 +10,6 @@ import io.natrium.jetstream.config.Feature;
 import io.natrium.jetstream.config.StreamConfig;
 import io.natrium.jetstream.consumer.ConsumerDirectory;
 import io.natrium.jetstream.consumer.HostedConsumers;
-import io.natrium.jetstream.consumer.protocol.AckForm;
 import io.natrium.jetstream.declared.Declarations;
 import io.natrium.jetstream.declared.DeclaredStream;
 import io.natrium.jetstream.heap.CappedHeap;
@@ -51,7 +50,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -112,9 +110,7 @@ final class RunningJetStream {
     EntitledAccounts entitled = new EntitledAccounts(context.accounts());
     ConsumerDirectory consumers = new ConsumerDirectory();
     FeatureFlags flags = kernel.flags();
-    String domain = options.get().domain();
-    BiFunction<String, String, AckForm> ackForms =
-        (account, stream) -> kernel.ackForm(flags, domain, account, stream);
+    BooleanSupplier isLongAckForm = () -> flags.isSet("js_ack_fc_v2");
     streams =
         new StreamHost(
             options,
@@ -127,7 +123,7 @@ final class RunningJetStream {
             entitled::limits,
             shard ->
                 new HostedConsumers(
-                    shard, this::reachable, consumers, options.get().domain(), ackForms),
+                    shard, this::reachable, consumers, options.get().domain(), isLongAckForm),
             shard -> new HostedSources(shard, options.get().domain()));
     disk = new StoreDisk(directory.getParent());
     HostedAccounts accounts = new HostedAccounts(sessions, entitled, streams, consumers, disk);

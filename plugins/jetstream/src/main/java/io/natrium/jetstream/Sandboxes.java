@@ -9,7 +9,6 @@ import io.natrium.jetstream.config.StreamConfig;
 import io.natrium.jetstream.consumer.ConsumerDirectory;
 import io.natrium.jetstream.consumer.ConsumerRequests;
 import io.natrium.jetstream.consumer.HostedConsumers;
-import io.natrium.jetstream.consumer.protocol.AckForm;
 import io.natrium.jetstream.host.StreamHost;
 import io.natrium.jetstream.options.JetStreamOptions;
 import io.natrium.jetstream.source.HostedSources;
@@ -95,9 +94,7 @@ final class Sandboxes implements JetStreamSandbox {
               memory,
               archive -> Optional.empty(),
               account -> Optional.of(AccountLimits.NONE),
-              shard ->
-                  new HostedConsumers(
-                      shard, this::streams, consumers, "", (account, stream) -> AckForm.SHORT),
+              shard -> new HostedConsumers(shard, this::streams, consumers, "", () -> false),
               shard -> new HostedSources(shard, ""));
       if (folder.isEmpty()) {
         host.keepInMemory();

@@ -222,7 +222,10 @@ class EdgeCasesTest {
     stream("'storage':'memory'");
     consumer("'description':''");
     publish("s.a");
-    assertTrue(fetch().reply().startsWith("$JS.ACK._." + AccountHash.of("A") + ".S.C.1.1.1."));
+    String reply = fetch().reply();
+    String names = "$JS.ACK._." + AccountHash.of("A") + ".S.C.";
+    assertTrue(reply.startsWith(names), reply);
+    assertTrue(reply.substring(names.length()).matches("0+1\\.0*1\\.0*1\\.\\d+\\.0+"), reply);
   }
 
   @Test

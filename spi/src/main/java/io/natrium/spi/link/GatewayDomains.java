@@ -18,15 +18,22 @@ public interface GatewayDomains {
    */
   Set<String> foreignClusters();
 
-  /** The domains of those clusters, with {@code _} for an unnamed one. Does not allocate. */
+  /**
+   * Always empty.
+   *
+   * @deprecated each consumer marks its acknowledgements, whatever the other domains are
+   */
+  @Deprecated
   default List<String> foreignDomains() {
     return List.of();
   }
 
   /**
-   * Whether a cluster of another domain has, or has had, consumers on a stream of this name. Does
-   * not allocate.
+   * Always false.
+   *
+   * @deprecated each consumer marks its acknowledgements, so no stream's name is ambiguous
    */
+  @Deprecated
   default boolean isAmbiguous(String account, String stream) {
     return false;
   }

@@ -151,7 +151,11 @@ final class StoredRun {
       }
       int length = headers - head - BEFORE_REPLY - BEHIND_REPLY;
       in.get(head + BEFORE_REPLY, reply, 0, length);
-      boolean isLast = reply[deliveriesAt] - '0' >= scenario.deliveries();
+      int digit = deliveriesAt;
+      while (reply[digit] == '0') {
+        digit++;
+      }
+      boolean isLast = reply[digit] - '0' >= scenario.deliveries();
       if (isLast) {
         check.arrived(0, Payload.sequence(Payload.wordOf(in, payload)));
         acknowledged++;

@@ -1,7 +1,5 @@
 package io.natrium.kernel.plugin.pause;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.natrium.kernel.interest.LocalClient;
 import io.natrium.spi.session.InternalClient;
 import io.natrium.spi.session.Message;
@@ -32,8 +30,7 @@ final class Refusals implements AutoCloseable {
     if (request.replyLength() > 0
         && client(slot.account()) instanceof LocalClient client
         && (slot.isQueue() || client.receivers(request.subject()) <= own)) {
-      String status = "NATS/1.0 503\r\nNats-Subject: " + request.subject() + "\r\n\r\n";
-      client.publish(Message.of(request.reply(), null, status.getBytes(UTF_8), new byte[0]));
+      client.publish(InternalClient.noResponders(request));
     }
   }
 

@@ -11,8 +11,6 @@ final class DomainSubjects {
   static final String UNNAMED = "_";
 
   static final byte[] API = bytes("$JS.API.");
-  static final byte[] ACK = bytes("$JS.ACK.");
-  static final byte[] FLOW_CONTROL = bytes("$JS.FC.");
 
   static final byte[] MQTT_DELIVERY = bytes("$MQTT.sub.");
   static final byte[] MQTT_TAKEOVER = bytes("$MQTT.takeover.");

@@ -36,12 +36,9 @@ public final class Domains implements GatewayDomains {
   private final Executor thread;
   private final ForeignApis apis;
   private final Map<String, Set<String>> others = new HashMap<>();
-  private final Map<String, RemoteStreams> streams = new HashMap<>();
   private final Set<Runnable> listeners = new HashSet<>();
   private volatile Set<String> own = Set.of();
   private volatile Set<String> foreign = Set.of();
-  private volatile List<String> foreignDomains = List.of();
-  private volatile List<RemoteStreams> foreignStreams = List.of();
 
   /** Takes an executor with one thread. */
   public Domains(PluginContext context, Executor thread) {
@@ -74,29 +71,6 @@ public final class Domains implements GatewayDomains {
   @Override
   public Set<String> foreignClusters() {
     return foreign;
-  }
-
-  @Override
-  public List<String> foreignDomains() {
-    return foreignDomains;
-  }
-
-  @Override
-  public boolean isAmbiguous(String account, String stream) {
-    List<RemoteStreams> clusters = foreignStreams;
-    for (int i = 0; i < clusters.size(); i++) { // an iterator would allocate
-      if (clusters.get(i).mayHaveHad(account, stream)) {
-        return true;
-      }
-    }
-    return false;
-  }
-
-  /** Kept for clusters of any domain, because their interest can arrive before that is known. */
-  synchronized RemoteStreams streamsOf(String cluster) {
-    return streams.size() < MAX_CLUSTERS
-        ? streams.computeIfAbsent(cluster, any -> new RemoteStreams())
-        : streams.getOrDefault(cluster, new RemoteStreams());
   }
 
   /** Whether another cluster is known to have JetStream. */
@@ -158,12 +132,6 @@ public final class Domains implements GatewayDomains {
             }
           }
         });
-    foreignDomains =
-        apart.stream()
-            .flatMap(cluster -> others.getOrDefault(cluster, Set.of()).stream())
-            .distinct()
-            .toList();
-    foreignStreams = apart.stream().map(this::streamsOf).toList();
     foreign = Set.copyOf(apart);
     Set<String> named =
         others.values().stream()

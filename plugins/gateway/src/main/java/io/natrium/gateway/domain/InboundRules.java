@@ -32,7 +32,6 @@ public final class InboundRules {
   private Relation relation = Relation.SHARED;
   private Set<String> own = Set.of();
   private @Nullable DomainEntry entry;
-  private @Nullable ShortAcks acks;
 
   /**
    * Makes rules that pass everything until the first {@link #review}.
@@ -66,8 +65,6 @@ public final class InboundRules {
     boolean isAddressed =
         relation != Relation.SHARED && own.size() == 1 && !own.contains(DomainSubjects.UNNAMED);
     entry = isAddressed ? observe(new DomainEntry(own.iterator().next(), peer)) : null;
-    acks =
-        relation == Relation.APART ? observe(new ShortAcks(own, domains.streamsOf(cluster))) : null;
   }
 
   private Relation relation() {
@@ -84,20 +81,20 @@ public final class InboundRules {
 
   /** Whether {@link #admit} may drop or change a message. */
   public boolean concerns(Message message) {
-    return (entry != null || acks != null) && message.buffer()[message.subjectOffset()] == '$';
+    return (entry != null || relation == Relation.APART)
+        && message.buffer()[message.subjectOffset()] == '$';
   }
 
   /** Says whether a message is delivered, and gives it the subject that it has in this domain. */
-  public boolean admit(String account, Message message) {
+  public boolean admit(Message message) {
     if (!concerns(message)) {
       return true;
     }
     byte[] buffer = message.buffer();
     int start = message.subjectOffset();
     int end = start + message.subjectLength();
-    if (acks != null
+    if (relation == Relation.APART
         && (DomainSubjects.isLocal(buffer, start, end)
-            || acks.isAmbiguous(account, buffer, start, end)
             || (DomainSubjects.isMqttState(buffer, start, end)
                 && own.contains(DomainSubjects.UNNAMED)))) {
       return false;

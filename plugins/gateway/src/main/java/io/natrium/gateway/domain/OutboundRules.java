@@ -2,21 +2,15 @@ package io.natrium.gateway.domain;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import org.jspecify.annotations.Nullable;
-
 /**
  * Applies the rules of domains to one outbound connection. Owned by its loop; any thread may call
  * {@link #allows}.
  */
 public final class OutboundRules {
-  private static final int SHORT_INTEREST_TOKENS = 4;
-
   private final Domains domains;
   private final String cluster;
   private final HeartbeatInterest heartbeats;
   private final Runnable onChange;
-  private final RemoteStreams streams;
-  private final StreamInterest acks = new StreamInterest();
 
   /**
    * Whether the other cluster keeps MQTT sessions in this domain. Otherwise it gets no deliveries
@@ -30,25 +24,11 @@ public final class OutboundRules {
     this.cluster = cluster;
     this.heartbeats = domains.interestOf(cluster);
     this.onChange = onChange;
-    this.streams = domains.streamsOf(cluster);
-  }
-
-  /** The other cluster's initial interest has arrived. */
-  public void interestComplete() {
-    streams.connected(acks);
-  }
-
-  /** The connection has ended. */
-  public void close() {
-    streams.disconnected(acks);
   }
 
   /** Takes each change of the other cluster's interest. */
-  public void interest(String account, byte[] subject, byte @Nullable [] queue, int weight) {
+  public void interest(String account, byte[] subject, int weight) {
     heartbeats.changed(account, subject, weight);
-    if (queue == null && DomainSubjects.begins(DomainSubjects.ACK, subject, 0, subject.length)) {
-      ackInterest(account, subject, weight);
-    }
     if (!usesOurSessions
         && DomainSubjects.begins(DomainSubjects.MQTT_TAKEOVER, subject, 0, subject.length)) {
       String rest = new String(subject, UTF_8).substring(DomainSubjects.MQTT_TAKEOVER.length);
@@ -56,18 +36,6 @@ public final class OutboundRules {
         usesOurSessions = true;
         onChange.run();
       }
-    }
-  }
-
-  /**
-   * Natrium subscribes to {@code $JS.ACK.STREAM.>}; a nats-server leaf node has a wildcard for each
-   * number.
-   */
-  private void ackInterest(String account, byte[] subject, int weight) {
-    String[] tokens = new String(subject, UTF_8).split("\\.", -1);
-    if (tokens.length == SHORT_INTEREST_TOKENS || tokens.length == ShortAcks.SHORT_ACK_TOKENS) {
-      streams.remember(account, tokens[2]);
-      acks.changed(account, tokens[2], weight);
     }
   }
 

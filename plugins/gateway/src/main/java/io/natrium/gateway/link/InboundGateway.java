@@ -134,7 +134,7 @@ final class InboundGateway extends GatewayConnection {
 
   @Override
   public void message(String origin, String account, Message message, List<byte[]> queues) {
-    if (rules == null || !rules.admit(account, message)) {
+    if (rules == null || !rules.admit(message)) {
       return;
     }
     linked(origin, account).publish(message, queues);

@@ -60,7 +60,6 @@ final class OutboundGateway extends GatewayConnection {
       }
       case PONG -> {
         if (ponged()) {
-          rules.interestComplete(); // the first PING follows the INFO that asks for it
           LOG.info(
               "{} - gid:{} - Outbound gateway connection to \"{}\" ({}) registered",
               label(),
@@ -131,7 +130,7 @@ final class OutboundGateway extends GatewayConnection {
       refuseForeignStreams();
       return;
     }
-    rules.interest(told.account(), told.subject(), told.queue(), told.weight());
+    rules.interest(told.account(), told.subject(), told.weight());
     linked(told.origin(), told.account()).interest(told.subject(), told.queue(), told.weight());
   }
 
@@ -166,7 +165,6 @@ final class OutboundGateway extends GatewayConnection {
   @Override
   protected void closed(String why) {
     super.closed(why);
-    rules.close();
     supercluster.thread().run(() -> remote.closed(this, why));
   }
 }

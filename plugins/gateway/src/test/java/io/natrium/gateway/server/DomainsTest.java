@@ -213,59 +213,13 @@ class DomainsTest {
       assertEquals("w5", next.text());
       ask(east, next.reply(), "+ACK");
     }
-    assertEquals(1, count(west, "$JS.API.", "JOBS"));
+    assertEquals(0, count(west, "$JS.API.", "JOBS"));
     assertEquals("e5", ask(west, "$JS.east.API." + PULL, "1").text());
     assertEquals(5, count(west, "$JS.east.API.", "JOBS"));
 
     east.close();
     ask(west, "w", "w6");
     assertTrue(ask(west, "$JS.API." + PULL, "1").reply().startsWith("$JS.ACK.JOBS.work.0"));
-  }
-
-  @Test
-  @Tag("long")
-  void shouldNameDomainsWhoseMarksAreEqual() {
-    EmbeddedServer west = start("west", "", domain("Aa"));
-    EmbeddedServer east = start("east", to(west), domain("BB"));
-    fill(west, "w");
-    fill(east, "e");
-    awaitLinks(east, west);
-
-    ask(east, "$JS.API." + PULL, "1");
-    Frame job = ask(east, "$JS.Aa.API." + PULL, "1");
-    assertTrue(job.reply().startsWith("$JS.ACK.Aa."), job.reply());
-    ask(east, job.reply(), "+ACK");
-    assertEquals(2, count(west, "$JS.API.", "JOBS"));
-    assertEquals(3, count(east, "$JS.API.", "JOBS"));
-  }
-
-  @Test
-  @Tag("long")
-  void shouldRepeatAnOpenFlowControlRequestWithTheMark() throws Exception {
-    EmbeddedServer west = start("west", "", domain("west"));
-    EmbeddedServer east = start("east", to(west), domain("east"));
-    create(west, "STREAM.CREATE.JOBS", "{'name':'JOBS'}");
-    List.of("1", "2").forEach(job -> ask(west, "JOBS", job.repeat(600_000)));
-    try (RawClient worker = west.connect()) {
-      worker.subscribe("push", "1");
-      create(
-          west,
-          "CONSUMER.CREATE.JOBS",
-          "{'stream_name':'JOBS','config':{'deliver_subject':'push','flow_control':true,'idle_heartbeat':200000000}}");
-      assertTrue(nextFlowControl(worker).startsWith("$JS.FC.JOBS."));
-      fill(east, "e");
-      assertTrue(nextFlowControl(worker).matches("\\$JS\\.FC\\.JOBS\\.\\w+\\._\\d+_\\w+"));
-    }
-  }
-
-  private static String nextFlowControl(RawClient worker) throws IOException {
-    for (int i = 0; i < 300; i++) {
-      String reply = worker.message().reply();
-      if (reply != null && reply.startsWith("$JS.FC.")) {
-        return reply;
-      }
-    }
-    throw new AssertionError("only heartbeats came");
   }
 
   @Test
@@ -315,13 +269,7 @@ class DomainsTest {
       String ofLeaf = "$JS.ACK.LEAF.work.1.1.1.1.0";
       for (String subject :
           List.of(
-              "$JS.API." + PULL,
-              "$JS.FC.JOBS.work.x",
-              "$JS.ACK.JOBS.work.1.1.1.1.0",
-              "$KV.B.key",
-              "$O.B.M.name",
-              "$MQTT.qos2.in.device.1",
-              ofLeaf)) {
+              "$JS.API." + PULL, "$KV.B.key", "$O.B.M.name", "$MQTT.qos2.in.device.1", ofLeaf)) {
         peer.send("RMSG $G " + subject + " 0~");
       }
       assertEquals(ofLeaf, client.message().subject());

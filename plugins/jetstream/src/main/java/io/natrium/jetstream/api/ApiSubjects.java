@@ -1,7 +1,5 @@
 package io.natrium.jetstream.api;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.natrium.spi.Registration;
 import io.natrium.spi.account.AccountImport;
 import io.natrium.spi.account.AccountSpec;
@@ -126,8 +124,7 @@ final class ApiSubjects {
     Message forwarded = Message.of(subject, message.reply(), message.headers(), message.payload());
     if (publish(account, forwarded, isOfBucket) == PublishResult.NO_INTEREST
         && message.replyLength() > 0) {
-      byte[] nobody = ("NATS/1.0 503\r\nNats-Subject: " + subject + "\r\n\r\n").getBytes(UTF_8);
-      account.client().publish(Message.of(message.reply(), null, nobody, new byte[0]));
+      account.client().answerNoResponders(forwarded);
     }
   }
 

@@ -1,7 +1,6 @@
 package io.natrium.jetstream.consumer;
 
 import io.natrium.jetstream.advisory.Advisories;
-import io.natrium.jetstream.consumer.protocol.DomainMark;
 import io.natrium.jetstream.consumer.protocol.Outlet;
 import io.natrium.jetstream.ingest.Outbox;
 import io.natrium.jetstream.shard.Shard;
@@ -38,10 +37,6 @@ final class AccountOutlet implements Outlet {
     return (domain.isEmpty() ? "_" : domain) + '.' + AccountHash.of(account) + '.';
   }
 
-  int mark() {
-    return DomainMark.of(domain);
-  }
-
   /** What the shard has for the account. */
   Outbox outbox() {
     if (outbox == null) {
@@ -66,6 +61,12 @@ final class AccountOutlet implements Outlet {
   @Override
   public boolean publish(String stream, Message message) {
     return streams.publish(stream, message);
+  }
+
+  @Override
+  public void answerNoResponders(Message request) {
+    outbox().flush(); // so that it does not overtake an earlier answer
+    outbox().client().answerNoResponders(request);
   }
 
   @Override

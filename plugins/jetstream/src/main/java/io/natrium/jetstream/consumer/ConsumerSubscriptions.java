@@ -1,8 +1,6 @@
 package io.natrium.jetstream.consumer;
 
 import io.natrium.jetstream.config.ApiError;
-import io.natrium.jetstream.consumer.protocol.AckForm;
-import io.natrium.jetstream.consumer.protocol.DomainMark;
 import io.natrium.jetstream.consumer.running.ConsumerTraffic;
 import io.natrium.jetstream.ingest.Receiver;
 import io.natrium.jetstream.shard.Junction;
@@ -14,8 +12,6 @@ import io.natrium.spi.session.Subscription;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
-import java.util.function.ToIntFunction;
 
 /**
  * Subscribes to what clients send to the consumers of a stream, from its first consumer on. Owned
@@ -35,7 +31,6 @@ final class ConsumerSubscriptions {
   private final long number;
   private final String stream;
   private final ConsumerTraffic traffic;
-  private final Supplier<AckForm> form;
   private final List<Subscription> subscriptions = new ArrayList<>();
   private Role role = Role.SERVING;
 
@@ -49,18 +44,12 @@ final class ConsumerSubscriptions {
   private Subscription parking;
 
   ConsumerSubscriptions(
-      Shard shard,
-      AccountOutlet outlet,
-      long number,
-      String stream,
-      ConsumerTraffic traffic,
-      Supplier<AckForm> form) {
+      Shard shard, AccountOutlet outlet, long number, String stream, ConsumerTraffic traffic) {
     this.shard = shard;
     this.outlet = outlet;
     this.number = number;
     this.stream = stream;
     this.traffic = traffic;
-    this.form = form;
   }
 
   /** Subscribes, unless it has. */
@@ -75,23 +64,11 @@ final class ConsumerSubscriptions {
       MessageSink acks =
           shard.queues().junction(number).connect(Junction.Kind.ACK, sink(this::acknowledge));
       MessageSink flowControl = sink(traffic::flowControl);
-      // Gateways know the streams of their own domain by the long form.
       subscribe("$JS.ACK." + outlet.origin() + stream + ".>", acks);
       subscribe("$JS.FC." + outlet.origin() + stream + ".>", flowControl);
-      subscribeShort("$JS.ACK.", DomainMark::inAck, acks);
-      subscribeShort("$JS.FC.", DomainMark::inFlowControl, flowControl);
+      subscribe("$JS.ACK." + stream + ".>", acks);
+      subscribe("$JS.FC." + stream + ".>", flowControl);
     }
-  }
-
-  /**
-   * Filters on the publisher's thread. A full or ending shard would answer "no responders" to what
-   * is meant for another domain.
-   */
-  private void subscribeShort(String prefix, ToIntFunction<Message> marks, MessageSink next) {
-    int own = outlet.mark();
-    MessageSink filter =
-        new Filtered(next, message -> form.get().acceptsShort(marks.applyAsInt(message), own));
-    subscribe(prefix + stream + ".>", filter);
   }
 
   private void subscribe(String subject, MessageSink sink) {
@@ -118,26 +95,6 @@ final class ConsumerSubscriptions {
 
   void endRelay() {
     drain(relayed);
-  }
-
-  private record Filtered(MessageSink next, Predicate<Message> accepts) implements MessageSink {
-
-    @Override
-    public void onMessage(Message message) {
-      if (accepts.test(message)) {
-        next.onMessage(message);
-      }
-    }
-
-    @Override
-    public boolean onBatchEnd() {
-      return next.onBatchEnd();
-    }
-
-    @Override
-    public boolean awaitRoom(Runnable resume) {
-      return next.awaitRoom(resume);
-    }
   }
 
   /** Answers what the consumers never get to see. */

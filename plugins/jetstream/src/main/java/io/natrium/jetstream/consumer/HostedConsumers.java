@@ -5,10 +5,8 @@ import io.natrium.jetstream.config.Standby;
 import io.natrium.jetstream.config.StreamConfig;
 import io.natrium.jetstream.consumer.delivery.ConsumerContext;
 import io.natrium.jetstream.consumer.filter.ConsumerIndex;
-import io.natrium.jetstream.consumer.protocol.AckForm;
 import io.natrium.jetstream.consumer.protocol.AddedHeader;
 import io.natrium.jetstream.consumer.protocol.ConsumerAddress;
-import io.natrium.jetstream.consumer.protocol.DomainMark;
 import io.natrium.jetstream.consumer.protocol.Status;
 import io.natrium.jetstream.consumer.receiver.CopyAnswers;
 import io.natrium.jetstream.consumer.receiver.HeldSends;
@@ -41,7 +39,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.BiFunction;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -56,7 +54,7 @@ public final class HostedConsumers implements ShardConsumers {
   private final Function<String, AccountStreams> accountStreams;
   private final ConsumerDirectory directory;
   private final String domain;
-  private final BiFunction<String, String, AckForm> ackForms;
+  private final BooleanSupplier isLongForm;
   private final ConsumerSchedule schedule = new ConsumerSchedule();
   private final ConsumerLog log;
   private final HeldSends.Pool heldSends;
@@ -83,20 +81,20 @@ public final class HostedConsumers implements ShardConsumers {
    * @param accountStreams gives the streams of an account
    * @param directory is told of them
    * @param domain JetStream domain of the server, empty for none
-   * @param ackForms gives the current form for an account and a stream
+   * @param isLongForm whether reply subjects name the domain and the account at the moment
    */
   public HostedConsumers(
       Shard shard,
       Function<String, AccountStreams> accountStreams,
       ConsumerDirectory directory,
       String domain,
-      BiFunction<String, String, AckForm> ackForms) {
+      BooleanSupplier isLongForm) {
     this.shard = shard;
     added = new AddedHeader(shard.buffers().delivered);
     this.accountStreams = accountStreams;
     this.directory = directory;
     this.domain = domain;
-    this.ackForms = ackForms;
+    this.isLongForm = isLongForm;
     heldSends =
         new HeldSends.Pool(
             CappedHeap.HELD_DELIVERIES.ofShard(shard.heapSize(), shard.fileShards()));
@@ -115,7 +113,6 @@ public final class HostedConsumers implements ShardConsumers {
             stream.account(),
             account -> new AccountOutlet(shard, account, domain, accountStreams.apply(account)));
 
-    Supplier<AckForm> form = () -> ackForms.apply(stream.account(), name);
     ConsumerContext context =
         new ConsumerContext(
             name,
@@ -124,9 +121,9 @@ public final class HostedConsumers implements ShardConsumers {
             retention::settled,
             new ConsumerAdvisories(name, outlet, directory.problems()),
             Advisories::id,
-            prefix("$JS.ACK.", outlet, form),
-            prefix("$JS.FC.", outlet, form),
-            () -> form.get() == AckForm.MARKED ? outlet.mark() : DomainMark.NONE,
+            prefix("$JS.ACK.", outlet),
+            prefix("$JS.FC.", outlet),
+            domain,
             config.maxMsgSize() > 0 ? config.maxMsgSize() : 1 << 20,
             record,
             added,
@@ -145,7 +142,7 @@ public final class HostedConsumers implements ShardConsumers {
         number,
         new Hosted(
             consumers,
-            new ConsumerSubscriptions(shard, outlet, number, name, traffic, form),
+            new ConsumerSubscriptions(shard, outlet, number, name, traffic),
             new DelaySampler(consumers)));
     directory
         .streams()
@@ -153,10 +150,9 @@ public final class HostedConsumers implements ShardConsumers {
     return consumers;
   }
 
-  private static Supplier<String> prefix(
-      String shortForm, AccountOutlet outlet, Supplier<AckForm> form) {
+  private Supplier<String> prefix(String shortForm, AccountOutlet outlet) {
     String longForm = shortForm + outlet.origin();
-    return () -> form.get().isShort() ? shortForm : longForm;
+    return () -> isLongForm.getAsBoolean() ? longForm : shortForm;
   }
 
   @Override

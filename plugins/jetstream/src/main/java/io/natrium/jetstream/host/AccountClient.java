@@ -68,6 +68,14 @@ public final class AccountClient implements InternalClient {
   }
 
   @Override
+  public void answerNoResponders(Message request) {
+    InternalClient now = client;
+    if (now != null) {
+      now.answerNoResponders(request);
+    }
+  }
+
+  @Override
   public boolean hasInterest(String subject) {
     InternalClient now = client;
     return now != null && now.hasInterest(subject);

@@ -17,7 +17,6 @@ import io.natrium.jetstream.consumer.filter.ConsumerIndex;
 import io.natrium.jetstream.consumer.info.ConsumerEvents;
 import io.natrium.jetstream.consumer.protocol.AddedHeader;
 import io.natrium.jetstream.consumer.protocol.ConsumerAddress;
-import io.natrium.jetstream.consumer.protocol.DomainMark;
 import io.natrium.jetstream.consumer.protocol.Outlet;
 import io.natrium.jetstream.consumer.receiver.CopyAnswers;
 import io.natrium.jetstream.consumer.running.ConsumerHost;
@@ -114,7 +113,7 @@ final class ConsumerSimulation implements Outlet, ConsumerEvents {
             () -> "id" + ++ids,
             () -> "$JS.ACK.",
             () -> "$JS.FC.",
-            () -> DomainMark.NONE,
+            "",
             1 << 20,
             new Record(),
             new AddedHeader(new ScratchBuffer()),

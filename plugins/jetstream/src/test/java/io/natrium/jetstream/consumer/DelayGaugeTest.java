@@ -342,7 +342,7 @@ class DelayGaugeTest {
 
     it.answer(second, "-NAK");
     Inboxes.Got again = fetch("C", 1).get(0);
-    assertEquals("$JS.ACK.S.C.2.2.2.0.0", activity().ackSubject());
+    assertEquals("$JS.ACK.S.C.02.0002.002.00000000000000000.000", activity().ackSubject());
 
     it.answer(again, "+TERM");
     assertEquals("", activity().ackSubject());

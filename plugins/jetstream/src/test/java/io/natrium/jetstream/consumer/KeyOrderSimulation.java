@@ -18,7 +18,6 @@ import io.natrium.jetstream.consumer.filter.ConsumerIndex;
 import io.natrium.jetstream.consumer.info.ConsumerEvents;
 import io.natrium.jetstream.consumer.protocol.AddedHeader;
 import io.natrium.jetstream.consumer.protocol.ConsumerAddress;
-import io.natrium.jetstream.consumer.protocol.DomainMark;
 import io.natrium.jetstream.consumer.protocol.Inboxes;
 import io.natrium.jetstream.consumer.protocol.Outlet;
 import io.natrium.jetstream.consumer.receiver.CopyAnswers;
@@ -149,7 +148,7 @@ final class KeyOrderSimulation implements Outlet, ConsumerEvents {
             () -> "id",
             () -> "$JS.ACK.",
             () -> "$JS.FC.",
-            () -> DomainMark.NONE,
+            "",
             1 << 20,
             new Record(),
             new AddedHeader(new ScratchBuffer()),

@@ -8,7 +8,6 @@ import io.natrium.jetstream.consumer.AccountConsumers;
 import io.natrium.jetstream.consumer.ConsumerDirectory;
 import io.natrium.jetstream.consumer.ConsumerRequests;
 import io.natrium.jetstream.consumer.HostedConsumers;
-import io.natrium.jetstream.consumer.protocol.AckForm;
 import io.natrium.jetstream.index.DuplicateWindow;
 import io.natrium.jetstream.index.IndexCache;
 import io.natrium.jetstream.index.Lookup;
@@ -397,8 +396,7 @@ final class SimulatedServer implements SimulatedWorld.Node, ShardSetting {
 
   @Override
   public ShardConsumers consumers(Shard of) {
-    return new HostedConsumers(
-        of, account -> streams, directory, "", (account, stream) -> AckForm.SHORT);
+    return new HostedConsumers(of, account -> streams, directory, "", () -> false);
   }
 
   @Override

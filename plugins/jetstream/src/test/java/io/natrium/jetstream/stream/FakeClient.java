@@ -57,6 +57,8 @@ public final class FakeClient {
                   case "publisher" -> publisher;
                   case "hasInterest" -> true;
                   case "publish" -> tell((String) arguments[0]);
+                  case "answerNoResponders" ->
+                      publisher.publish(InternalClient.noResponders((Message) arguments[0]));
                   default -> null;
                 });
   }

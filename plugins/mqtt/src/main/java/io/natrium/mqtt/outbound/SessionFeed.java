@@ -198,7 +198,7 @@ final class SessionFeed implements MessageSink {
         return;
       }
       reported = settled;
-      subject = ackPrefix + "1." + settled + '.' + (expected - 1) + ".0.0";
+      subject = ackPrefix + place.ackSuffix(settled, expected - 1);
     }
     client.streams().publish(subject, ACK);
   }

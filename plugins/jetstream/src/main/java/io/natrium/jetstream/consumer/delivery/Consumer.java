@@ -8,7 +8,8 @@ import io.natrium.jetstream.config.DeliverPolicy;
 import io.natrium.jetstream.consumer.filter.FilterGroup;
 import io.natrium.jetstream.consumer.filter.Upcoming;
 import io.natrium.jetstream.consumer.protocol.Acknowledgement;
-import io.natrium.jetstream.consumer.protocol.DomainMark;
+import io.natrium.jetstream.consumer.protocol.ConsumerAddress;
+import io.natrium.jetstream.consumer.protocol.ConsumerMark;
 import io.natrium.jetstream.consumer.protocol.Status;
 import io.natrium.jetstream.consumer.receiver.DeliveryGate;
 import io.natrium.jetstream.consumer.receiver.PriorityGroup;
@@ -40,6 +41,7 @@ public final class Consumer {
   private final String name;
   private final long created;
   private final long createdAt;
+  private final long mark;
   private final ConsumerState state;
   private final PendingMessages pending;
   private final Redeliveries redeliveries;
@@ -79,7 +81,10 @@ public final class Consumer {
     pending = state.pending();
     this.name = name;
 
-    ConsumerParts parts = new ConsumerParts(context, name, state, group);
+    long identity = ConsumerMark.identity(context.domain(), created);
+    mark = ConsumerMark.ofAcks(identity);
+    state.beginMarking();
+    ConsumerParts parts = new ConsumerParts(context, name, mark, state, group);
     redeliveries = parts.redeliveries();
     upcoming = parts.upcoming();
     gone = parts.gone();
@@ -102,7 +107,7 @@ public final class Consumer {
                         + '.'
                         + name
                         + '.'
-                        + DomainMark.beforeQuestion(context.mark().getAsInt()),
+                        + ConsumerMark.ofFlowControl(identity),
                 context.copyAnswers(),
                 context.heap().total(),
                 now);
@@ -264,6 +269,23 @@ public final class Consumer {
   /** Whether clients may say something about a delivery. */
   public boolean expectsAcks() {
     return config.ackPolicy() == AckPolicy.EXPLICIT || config.ackPolicy() == AckPolicy.ALL;
+  }
+
+  /**
+   * Whether an acknowledgement is for a delivery of this consumer, and not of another one with the
+   * same names. Two consumers can have the same mark, so the time of the message must agree too. A
+   * subject with neither is no delivery's reply subject: its sender has chosen the consumer by
+   * name.
+   */
+  public boolean hasDelivered(ConsumerAddress ack) {
+    long marked = ack.mark();
+    long time = ack.time();
+    if (time == 0) {
+      return marked == mark || marked == ConsumerMark.NONE;
+    }
+    long sequence = ack.sequence();
+    return (marked == mark || (marked == ConsumerMark.NONE && sequence <= state.lastUnmarked()))
+        && pending.mayHaveDate(sequence, time);
   }
 
   /**

@@ -8,7 +8,6 @@ import io.natrium.jetstream.ingest.HeapBudget;
 import io.natrium.jetstream.messages.StoredMessages;
 import io.natrium.jetstream.time.ShardTime;
 import io.natrium.shared.log.Record;
-import java.util.function.IntSupplier;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 
@@ -24,7 +23,7 @@ import java.util.function.Supplier;
  * @param ackPrefix what reply subjects of messages begin with, up to the dot before the stream; a
  *     reload may change it
  * @param flowPrefix what reply subjects of flow control begin with, likewise
- * @param mark the {@code DomainMark} that both have at the moment
+ * @param domain the server's JetStream domain, empty for none
  * @param largest bytes of the largest message there may be
  * @param record what a consumer reads into during its run
  * @param added makes messages with one header more during a run
@@ -41,7 +40,7 @@ public record ConsumerContext(
     Supplier<String> ids,
     Supplier<String> ackPrefix,
     Supplier<String> flowPrefix,
-    IntSupplier mark,
+    String domain,
     long largest,
     Record record,
     AddedHeader added,

@@ -8,16 +8,19 @@ import io.natrium.jetstream.consumer.state.ConsumerState;
 record ConsumerParts(
     ConsumerContext context,
     String name,
+    long mark,
     ConsumerState state,
     Upcoming upcoming,
     Redeliveries redeliveries,
     GoneMessages gone,
     DeliveryReader reader) {
 
-  ConsumerParts(ConsumerContext context, String name, ConsumerState state, FilterGroup group) {
+  ConsumerParts(
+      ConsumerContext context, String name, long mark, ConsumerState state, FilterGroup group) {
     this(
         context,
         name,
+        mark,
         state,
         new Upcoming(context.messages(), state, group),
         new Redeliveries(state.pending()),

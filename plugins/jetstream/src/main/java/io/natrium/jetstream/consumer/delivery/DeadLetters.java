@@ -43,6 +43,7 @@ final class DeadLetters {
   private static final long PAUSE = 1_000_000_000L;
 
   private final String consumer;
+  private final long mark;
   private final GoneMessages gone;
   private final ConsumerContext context;
   private final ConsumerState state;
@@ -59,6 +60,7 @@ final class DeadLetters {
   /** Goes on with the messages that the state of the consumer has. */
   DeadLetters(ConsumerParts parts) {
     consumer = parts.name();
+    mark = parts.mark();
     gone = parts.gone();
     context = parts.context();
     state = parts.state();
@@ -190,10 +192,8 @@ final class DeadLetters {
     if (id != null) {
       header(block, "Natrium-Msg-Id", id);
     }
-    AckSubject reply =
-        new AckSubject(
-            (context.ackPrefix().get() + address).getBytes(UTF_8), context.mark().getAsInt());
-    reply.write(deliveries, sequence, 0, 0, 0);
+    AckSubject reply = new AckSubject((context.ackPrefix().get() + address).getBytes(UTF_8), mark);
+    reply.write(deliveries, sequence, 0, record.time(), 0);
     return Message.of(
         message.subject(),
         new String(reply.bytes(), 0, reply.length(), UTF_8),

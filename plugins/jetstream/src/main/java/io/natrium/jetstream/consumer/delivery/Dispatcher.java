@@ -98,7 +98,7 @@ public final class Dispatcher {
   private static AckSubject ackSubject(String prefix, ConsumerParts parts) {
     return new AckSubject(
         (prefix + parts.context().stream() + '.' + parts.name() + '.').getBytes(UTF_8),
-        parts.context().mark().getAsInt());
+        parts.mark());
   }
 
   /** A subject that settles a delivered message; empty if no client can settle it. */
@@ -125,7 +125,7 @@ public final class Dispatcher {
 
   private void followAckPrefix() {
     String prefix = context.ackPrefix().get();
-    if (!prefix.equals(ackPrefix) || context.mark().getAsInt() != ackSubject.mark()) {
+    if (!prefix.equals(ackPrefix)) {
       ackPrefix = prefix;
       ackSubject = ackSubject(prefix, parts);
     }
@@ -328,8 +328,12 @@ public final class Dispatcher {
   }
 
   private void sent(long sequence, int deliveries, int bytes, long now) {
-    if (bytes == 0 && config.ackPolicy() != AckPolicy.NONE) {
-      pending.withhold(pending.find(sequence));
+    if (config.ackPolicy() != AckPolicy.NONE) {
+      int slot = pending.find(sequence);
+      pending.date(slot, record.time());
+      if (bytes == 0) {
+        pending.withhold(slot);
+      }
     }
     sentBytes += bytes;
     redeliveries.delivered(deliveries, now);

@@ -9,7 +9,7 @@ import java.util.Arrays;
  */
 public final class AckSubject {
 
-  private static final int NUMBERS = 5 * (20 + DomainMark.MAX_ZEROS);
+  private static final int NUMBERS = ConsumerMark.NUMBERS * 20 + ConsumerMark.ZEROS;
 
   /** The digits of all numbers below 100. */
   private static final byte[] PAIRS = new byte[200];
@@ -25,7 +25,7 @@ public final class AckSubject {
   private static final int NANO_DIGITS = 9;
 
   private final int prefix;
-  private final int mark;
+  private final long mark;
   private final byte[] bytes;
   private int length;
 
@@ -44,9 +44,9 @@ public final class AckSubject {
    * Begins with what all subjects have in common.
    *
    * @param prefix with a dot at its end
-   * @param mark a {@link DomainMark}
+   * @param mark a {@link ConsumerMark}
    */
-  public AckSubject(byte[] prefix, int mark) {
+  public AckSubject(byte[] prefix, long mark) {
     this.mark = mark;
     this.prefix = prefix.length;
     bytes = Arrays.copyOf(prefix, prefix.length + NUMBERS);
@@ -75,9 +75,9 @@ public final class AckSubject {
       bytes[sequenceEnd] = '.';
       numberEnd = put(newNumber, pad(2, sequenceEnd + 1));
       bytes[numberEnd] = '.';
-      timeEnd = put(time, numberEnd + 1);
+      timeEnd = put(time, pad(3, numberEnd + 1));
       bytes[timeEnd] = '.';
-      length = put(newPending, pad(3, timeEnd + 1));
+      length = put(newPending, pad(4, timeEnd + 1));
     }
     deliveries = newDeliveries;
     sequence = newSequence;
@@ -94,12 +94,8 @@ public final class AckSubject {
     return length;
   }
 
-  public int mark() {
-    return mark;
-  }
-
   private int pad(int index, int at) {
-    int end = at + DomainMark.zeros(mark, index);
+    int end = at + ConsumerMark.zeros(mark, index);
     Arrays.fill(bytes, at, end, (byte) '0');
     return end;
   }

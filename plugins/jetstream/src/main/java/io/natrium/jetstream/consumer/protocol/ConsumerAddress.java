@@ -43,6 +43,20 @@ public final class ConsumerAddress {
     return number(numbers + 2);
   }
 
+  /** When the message was stored, in ns since 1970; 0 if the subject does not say. */
+  public long time() {
+    return number(numbers + 3);
+  }
+
+  /** The {@link ConsumerMark} of an acknowledgement. */
+  public long mark() {
+    long mark = ConsumerMark.NONE;
+    for (int index = 0; index < ConsumerMark.NUMBERS; index++) {
+      mark += ConsumerMark.withZeros(leadingZeros(numbers + index), index);
+    }
+    return mark;
+  }
+
   /**
    * Reads {@code $JS.ACK.STREAM.CONSUMER.deliveries.sequence.number.time.pending}, where domain and
    * account may stand before the stream, and more behind it all.
@@ -92,9 +106,18 @@ public final class ConsumerAddress {
     return token == 0 ? start : ends[token - 1] + 1;
   }
 
+  /** The zeros at the start of a token, without its last digit. */
+  private int leadingZeros(int token) {
+    int at = from(token);
+    while (at + 1 < ends[token] && bytes[at] == '0') {
+      at++;
+    }
+    return at - from(token);
+  }
+
   private long number(int token) {
     long value = 0;
-    int from = from(token) + DomainMark.leadingZeros(bytes, from(token), ends[token]);
+    int from = from(token) + leadingZeros(token);
     if (ends[token] - from > 19) {
       return 0;
     }

@@ -1,5 +1,7 @@
 package io.natrium.jetstream.consumer.protocol;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.natrium.spi.session.Message;
 import org.jspecify.annotations.Nullable;
 
@@ -24,6 +26,12 @@ public interface Outlet {
    * @return false if there is no such stream
    */
   boolean publish(String stream, Message message);
+
+  /** Answers a request with "no responders", unless another JetStream may have received it. */
+  default void answerNoResponders(Message request) {
+    String status = "503\r\nNats-Subject: " + request.subject();
+    Status.send(this, request.reply().getBytes(UTF_8), status);
+  }
 
   /** Whether anybody is subscribed to a subject. */
   boolean hasInterest(byte[] subject);

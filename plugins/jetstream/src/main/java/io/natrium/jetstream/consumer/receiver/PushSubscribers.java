@@ -250,7 +250,9 @@ public final class PushSubscribers implements Receivers {
     }
   }
 
-  /** After a change of the {@code AckForm}, the answer to an open question may be ignored. */
+  /**
+   * After a change of {@code js_ack_fc_v2}, the client may lack the permission for the former one.
+   */
   private boolean isQuestionOutdated() {
     return questions.isAnyOpen() && !questions.newest().startsWith(answerPrefix.get());
   }

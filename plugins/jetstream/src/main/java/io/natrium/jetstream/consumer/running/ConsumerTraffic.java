@@ -45,7 +45,7 @@ public final class ConsumerTraffic {
   public void acknowledge(Message message, long now) {
     ScheduledConsumer to =
         address.acknowledgement(message) ? consumers.find(address.consumer()) : null;
-    if (to == null || !to.consumer().expectsAcks()) {
+    if (to == null || !to.consumer().expectsAcks() || !to.consumer().hasDelivered(address)) {
       nobody(message);
       return;
     }
@@ -148,7 +148,7 @@ public final class ConsumerTraffic {
   /** Answers as a server does where nobody is subscribed. */
   public void nobody(Message message) {
     if (message.replyLength() > 0) {
-      Status.send(outlet, reply(message), "503\r\nNats-Subject: " + message.subject());
+      outlet.answerNoResponders(message);
     }
   }
 }

@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 public final class ConsumerState implements Progress.Player {
 
   private static final int VERSION = 1;
+  private static final long UNKNOWN = Long.MAX_VALUE;
 
   private final boolean expectsAcks;
   private final PendingMessages pending = new PendingMessages();
@@ -33,6 +34,12 @@ public final class ConsumerState implements Progress.Player {
   private long next;
   private long resume;
   private long dropped;
+
+  /**
+   * Up to this sequence, deliveries without a {@code ConsumerMark} may be in flight. A record of
+   * 0.7.0 does not have it, so it is unknown until the steps behind that record are played.
+   */
+  private long lastUnmarked;
 
   /**
    * Records have dates, which are its times plus this. It has those dates until it {@link #start}s.
@@ -121,6 +128,7 @@ public final class ConsumerState implements Progress.Player {
       pulls.read(from);
     }
     dropped = from.hasMore() ? from.get() : 0;
+    lastUnmarked = from.hasMore() ? from.get() : UNKNOWN;
     isReordered = pending.isReordered();
   }
 
@@ -166,9 +174,19 @@ public final class ConsumerState implements Progress.Player {
     }
     into.put(deliveredFrom);
     pulls.write(into);
-    if (dropped > 0) {
-      into.put(dropped);
+    into.put(dropped);
+    into.put(lastUnmarked);
+  }
+
+  /** All deliveries from now on have a mark. */
+  public void beginMarking() {
+    if (lastUnmarked == UNKNOWN) {
+      lastUnmarked = pending.size() + givenUp.size() == 0 ? 0 : deliveredSequence;
     }
+  }
+
+  public long lastUnmarked() {
+    return lastUnmarked;
   }
 
   /** Sets who is told before a step ends the wait for a message; null for nobody. */
@@ -330,6 +348,7 @@ public final class ConsumerState implements Progress.Player {
     pending.clear();
     givenUp.clear();
     dead = Map.of();
+    lastUnmarked = 0;
     isReordered = false;
     next = first;
     deliveredFrom = Math.max(first, resume + 1);

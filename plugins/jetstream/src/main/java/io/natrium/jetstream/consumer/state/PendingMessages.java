@@ -6,7 +6,7 @@ import java.util.Arrays;
  * The messages that a consumer delivered and that are not acknowledged, in the order of their
  * sequences. First deliveries come in that order, so a ring of primitive arrays does: adding is an
  * append, the oldest message is the first one, and one that is acknowledged out of order leaves a
- * hole until the ring needs its room. Takes 28 bytes for each message and nothing while there is
+ * hole until the ring needs its room. Takes 32 bytes for each message and nothing while there is
  * none. Owned by its consumer.
  *
  * <p>A message that waits for its key is here too, as one that is {@linkplain #HELD held}.
@@ -21,7 +21,7 @@ public final class PendingMessages {
 
   private static final int SMALLEST = 2;
   private static final int KEPT = 1 << 10;
-  private static final int SLOT = 28;
+  private static final int SLOT = 32;
   private static final int QUEUED = 1 << 31;
   private static final int WITHHELD = 1 << 30;
   private static final int COUNT = WITHHELD - 1;
@@ -39,6 +39,11 @@ public final class PendingMessages {
     final long[] times;
     final int[] deliveries;
 
+    /**
+     * A hash of the date of each message, 0 if it was last delivered before a start or election.
+     */
+    final int[] dates;
+
     /** The nodes of {@code KeyQueues}; empty unless the consumer has set one. */
     int[] nodes;
 
@@ -47,6 +52,7 @@ public final class PendingMessages {
       numbers = new long[slots];
       times = new long[slots];
       deliveries = new int[slots];
+      dates = new int[slots];
       nodes = new int[hasNodes ? slots : 0];
     }
 
@@ -55,6 +61,7 @@ public final class PendingMessages {
       target.numbers[to] = numbers[from];
       target.times[to] = times[from];
       target.deliveries[to] = deliveries[from];
+      target.dates[to] = dates[from];
       if (nodes.length > 0) {
         target.nodes[to] = nodes[from];
       }
@@ -138,6 +145,23 @@ public final class PendingMessages {
   void time(int slot, long time) {
     int at = index(slot);
     page(at).times[at & IN_PAGE] = time;
+  }
+
+  /** Notes when the stream has stored a message. It is not recorded. */
+  public void date(int slot, long date) {
+    int at = index(slot);
+    page(at).dates[at & IN_PAGE] = Long.hashCode(date);
+  }
+
+  /** False if a message is here and known to have another {@link #date}. */
+  public boolean mayHaveDate(long sequence, long date) {
+    int slot = find(sequence);
+    if (slot < 0) {
+      return true;
+    }
+    int at = index(slot);
+    int known = page(at).dates[at & IN_PAGE];
+    return known == 0 || known == Long.hashCode(date);
   }
 
   public boolean isHeld(int slot) {
@@ -325,6 +349,7 @@ public final class PendingMessages {
     page(at).numbers[at & IN_PAGE] = number;
     page(at).times[at & IN_PAGE] = time;
     page(at).deliveries[at & IN_PAGE] = Math.min(COUNT, count);
+    page(at).dates[at & IN_PAGE] = 0;
     size++;
     held += time == HELD ? 1 : 0;
     redelivered += count > 1 ? 1 : 0;

@@ -39,8 +39,8 @@ class ConsumerTest {
     it.consumer(config -> config).publish("s.a", "1", "2", "3");
     List<Inboxes.Got> messages = it.fetch(2);
     assertEquals(List.of("1", "2"), payloads(messages));
-    assertEquals("$JS.ACK.S.C.1.1.1." + Fixture.START + ".2", messages.get(0).reply());
-    assertEquals("$JS.ACK.S.C.1.2.2." + Fixture.START + ".1", messages.get(1).reply());
+    assertEquals("$JS.ACK.S.C.1.1.1." + Fixture.START + ".2", messages.get(0).plainReply());
+    assertEquals("$JS.ACK.S.C.1.2.2." + Fixture.START + ".1", messages.get(1).plainReply());
     assertEquals(List.of("3"), payloads(it.fetch(5)));
   }
 
@@ -67,7 +67,7 @@ class ConsumerTest {
     it.pass(1);
     List<Inboxes.Got> again = it.fetch(2);
     assertEquals(List.of("1"), payloads(again));
-    assertEquals("$JS.ACK.S.C.2.1.3." + Fixture.START + ".0", again.get(0).reply());
+    assertEquals("$JS.ACK.S.C.2.1.3." + Fixture.START + ".0", again.get(0).plainReply());
   }
 
   @Test
@@ -187,7 +187,7 @@ class ConsumerTest {
     it.consumer(config -> config).publish("s.a", "1", "2");
     Inboxes.Got message = it.fetch(1).get(0);
     Inboxes.Got forged =
-        new Inboxes.Got("s.a", message.reply().replace(".1.1.1.", ".1.2.2."), "", "");
+        new Inboxes.Got("s.a", message.plainReply().replace(".1.1.1.", ".1.2.2."), "", "");
     assertFalse(it.answer(forged, "+ACK"));
     assertEquals(List.of("2"), payloads(it.fetch(1)));
   }

@@ -8,7 +8,6 @@ import io.natrium.jetstream.consumer.filter.FilterGroup;
 import io.natrium.jetstream.consumer.info.ConsumerEvents;
 import io.natrium.jetstream.consumer.protocol.Acknowledgement;
 import io.natrium.jetstream.consumer.protocol.AddedHeader;
-import io.natrium.jetstream.consumer.protocol.DomainMark;
 import io.natrium.jetstream.consumer.protocol.Inboxes;
 import io.natrium.jetstream.consumer.receiver.CopyAnswers;
 import io.natrium.jetstream.consumer.state.ConsumerState;
@@ -82,7 +81,7 @@ public final class Fixture implements ConsumerEvents {
         () -> "id" + ++ids,
         () -> "$JS.ACK.",
         () -> "$JS.FC.",
-        () -> DomainMark.NONE,
+        "",
         1 << 20,
         new Record(),
         new AddedHeader(new ScratchBuffer()),

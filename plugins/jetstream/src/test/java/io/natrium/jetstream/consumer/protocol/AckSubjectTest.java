@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 class AckSubjectTest {
 
   private final AckSubject subject =
-      new AckSubject("$JS.ACK.S.C.".getBytes(UTF_8), DomainMark.NONE);
+      new AckSubject("$JS.ACK.S.C.".getBytes(UTF_8), ConsumerMark.NONE);
   private final ConsumerAddress address = new ConsumerAddress();
 
   private String write(int deliveries, long sequence, long number, long time, long pending) {

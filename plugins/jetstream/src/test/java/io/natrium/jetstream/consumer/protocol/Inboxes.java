@@ -25,6 +25,11 @@ public final class Inboxes implements Outlet {
       return numbers;
     }
 
+    /** The reply subject without the leading zeros of its mark. */
+    public String plainReply() {
+      return reply.replaceAll("\\.0+(?=\\d)", ".");
+    }
+
     /** The status without the version, or the payload. */
     public String text() {
       return headers.startsWith("NATS/1.0 ")

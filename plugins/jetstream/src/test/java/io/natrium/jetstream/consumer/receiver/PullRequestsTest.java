@@ -84,7 +84,9 @@ class PullRequestsTest {
     assertEquals(List.of("1"), it.inboxes.texts(inbox));
     assertEquals(it.now + SECOND, it.consumer.due());
     it.pass(1000);
-    int taken = "s.a".length() + ("$JS.ACK.S.C.1.1.1." + Fixture.START + ".0").length() + 1;
+    int mark = 24;
+    int reply = ("$JS.ACK.S.C.1.1.1." + Fixture.START + ".0").length() + mark;
+    int taken = "s.a".length() + reply + 1;
     assertEquals(
         List.of(
             "408 Request Timeout | Nats-Pending-Messages: 4 | Nats-Pending-Bytes: "
@@ -100,12 +102,12 @@ class PullRequestsTest {
         List.of(
             "1",
             "2",
-            "409 Message Size Exceeds MaxBytes | Nats-Pending-Messages: 3 | Nats-Pending-Bytes: 114"),
+            "409 Message Size Exceeds MaxBytes | Nats-Pending-Messages: 3 | Nats-Pending-Bytes: 66"),
         ask("{\"batch\":5,\"max_bytes\":200}"));
     assertEquals(
         List.of(
             "x".repeat(500),
-            "409 Batch Completed | Nats-Pending-Messages: 0 | Nats-Pending-Bytes: 58"),
+            "409 Batch Completed | Nats-Pending-Messages: 0 | Nats-Pending-Bytes: 34"),
         ask("{\"batch\":1,\"max_bytes\":600}"));
   }
 

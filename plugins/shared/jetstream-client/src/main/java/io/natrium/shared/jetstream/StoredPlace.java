@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.natrium.spi.session.Message;
 import io.natrium.spi.subject.Subjects;
 import java.util.Arrays;
+import java.util.StringJoiner;
 
 /**
  * Reads the reply subject of a delivery, which says where the message is in its stream and its
@@ -19,6 +20,10 @@ public final class StoredPlace {
   private static final int NAMES_OF_LONG_FORM = 6;
 
   private final long[] numbers = new long[5];
+
+  /** The leading zeros of each number, by which Natrium tells consumers of the same name apart. */
+  private final int[] zeros = new int[5];
+
   private int prefixLength;
 
   /** Reads the reply subject of a message; false if the message is no delivery of a consumer. */
@@ -47,6 +52,10 @@ public final class StoredPlace {
     }
     prefixLength = at - offset;
     for (int i = 0; i < numbers.length; i++, at++) {
+      zeros[i] = 0;
+      for (; at + 1 < end && bytes[at] == '0' && bytes[at + 1] != '.'; at++) {
+        zeros[i]++;
+      }
       long number = 0;
       while (at < end && bytes[at] != '.') {
         int digit = bytes[at++] - '0';
@@ -63,6 +72,16 @@ public final class StoredPlace {
   /** Length of the reply subject up to the dot behind the name of the consumer. */
   public int prefixLength() {
     return prefixLength;
+  }
+
+  /** What follows that prefix in a subject that acknowledges another message of the consumer. */
+  public String ackSuffix(long sequence, long number) {
+    long[] values = {1, sequence, number, 0, 0};
+    StringJoiner suffix = new StringJoiner(".");
+    for (int i = 0; i < values.length; i++) {
+      suffix.add("0".repeat(zeros[i]) + values[i]);
+    }
+    return suffix.toString();
   }
 
   /** How often the consumer has delivered the message. */

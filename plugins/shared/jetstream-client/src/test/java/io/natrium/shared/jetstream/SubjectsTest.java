@@ -1,6 +1,8 @@
 package io.natrium.shared.jetstream;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.natrium.spi.json.JsonObject;
 import java.util.Map;
@@ -10,6 +12,15 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class SubjectsTest {
+
+  @Test
+  void shouldKeepTheMarkInAnotherAcknowledgement() {
+    byte[] reply = "$JS.ACK.S.C.002.10.07.0001700.00".getBytes(UTF_8);
+    StoredPlace place = new StoredPlace();
+    assertTrue(place.read(reply, 0, reply.length));
+    assertEquals("001.9.06.0000.00", place.ackSuffix(9, 6));
+  }
+
   @ParameterizedTest
   @ValueSource(
       strings = {
