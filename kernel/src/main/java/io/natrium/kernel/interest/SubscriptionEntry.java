@@ -171,13 +171,14 @@ public final class SubscriptionEntry extends DeliveryGate implements Subscriptio
 
   /** Sets the gate unless it has one, and gives the one that it has. Thread: any. */
   public ReplyGate replyGate(ReplyGate first) {
-    synchronized (home) {
-      if (replyGate == null) {
-        replyGate = first;
-        touch();
-      }
-      return replyGate;
-    }
+    home.locked(
+        () -> {
+          if (replyGate == null) {
+            replyGate = first;
+            touch();
+          }
+        });
+    return replyGate;
   }
 
   /** True if the subscriber gets messages on a matching literal subject. */
