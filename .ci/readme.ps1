@@ -6,7 +6,7 @@ $start, $commands = [regex]::Matches($section, '(?m)^    (\S[^\r\n]*)') | ForEac
 if ($start -notlike 'mvn *' -or -not $commands) { throw 'expected one Maven command and commands of the CLI' }
 
 $work = New-Item -ItemType Directory (Join-Path ([IO.Path]::GetTempPath()) ([Guid]::NewGuid()))
-$env:TMPDIR = $env:TMP = $env:TEMP = $work.FullName # a new user has no store
+$env:XDG_STATE_HOME = $env:TMPDIR = $env:TMP = $env:TEMP = $work.FullName # a new user has no store
 $logs = (Join-Path $work out), (Join-Path $work err)
 $encoded = [Convert]::ToBase64String([Text.Encoding]::Unicode.GetBytes($start))
 $server = Start-Process pwsh '-NoProfile', '-OutputFormat', 'Text', '-EncodedCommand', $encoded -PassThru `

@@ -23,7 +23,7 @@ payload=$(printf '%s\n' "${commands[@]}" | sed -n 's/^nats pub .* //p')
 # A new user has no store, and no context that sends the CLI to another server.
 work=$(mktemp -d)
 unset "${!NATS_@}"
-export TMPDIR=$work XDG_CONFIG_HOME=$work
+export TMPDIR=$work XDG_CONFIG_HOME=$work XDG_STATE_HOME=$work
 echo "$shell\$ ${commands[0]}"
 : >"$work/log"
 # As in a terminal, the command has a process group of its own, and does not ignore SIGINT.

@@ -4,6 +4,8 @@
 # The command embedded builds by itself what it needs, and runs on the JDK NATRIUM_JAVA if that is set.
 set -eu
 here=$(cd "$(dirname "$0")" && pwd)
+# For a server that is measured without store_dir. It appears only if one is.
+export XDG_STATE_HOME="$here/target/state-$$"
 if [ "${1:-}" = embedded ]; then
   exec "$here/with-server.sh" io.natrium.bench.Bench "$@"
 fi

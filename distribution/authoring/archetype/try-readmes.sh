@@ -16,7 +16,7 @@ stop() {
 }
 trap 'stop; rm -rf "$work"' EXIT
 unset "${!NATS_@}"
-export XDG_CONFIG_HOME=$work
+export XDG_CONFIG_HOME=$work XDG_STATE_HOME=$work
 
 fail() {
   tail -n 60 "$work/log" >&2

@@ -1,6 +1,7 @@
 #!/bin/sh
 # Runs the server as user 1000, or as the user that the container was given.
 set -eu
+export NATRIUM_DATA_DIR="${NATRIUM_DATA_DIR-/data}"
 
 # Flags go to the server. Anything else is a command, such as "natrium import-store /data".
 case ${1:--} in

@@ -33,7 +33,7 @@ http {{
 }}""")
 (work / "index.html").write_text(f"""<script>
 let told = Promise.resolve();
-new EventSource("http://127.0.0.1:{front}/v1/streams/S").onmessage = event => told = told.then(() => fetch("/seen?" + event.lastEventId));
+new EventSource("http://127.0.0.1:{front}/v1/streams/S").onmessage = event => told = told.then(() => fetch("/seen?" + parseInt(event.lastEventId)));
 </script><iframe src="http://localhost:{pages}/stranger.html"></iframe>""")
 (work / "stranger.html").write_text(
     f"""<script>fetch("http://127.0.0.1:{front}/v1/kv/b/k").catch(() => fetch("http://127.0.0.1:{front}/v1/streams/S/s.stranger",

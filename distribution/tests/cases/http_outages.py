@@ -33,7 +33,7 @@ class Site(Cluster):
         self.start(*names)
 
     def routing(self, name: str) -> str:
-        block = f'http_api {{ listen: "127.0.0.1:{API}", unique_ids: true }}\n'
+        block = f'http_api {{ listen: "127.0.0.1:{API}" }}\n'
         return (super().routing(name) if len(self.first) > 1 else "") + (block if name == "a" else "")
 
     def client(self) -> Worker:

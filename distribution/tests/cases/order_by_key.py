@@ -92,7 +92,7 @@ try:
 
     fill(js, "FULL", "aaaab", consumer={"metadata": {"natrium.order_by": "header:key", "natrium.look_ahead": "2"}})
     expect("a full look-ahead stops other keys", fetch(js, "FULL"), [1])
-    said = js.info_of("FULL", "C")["config"]["metadata"].get("natrium.waits_for", "")
+    said = js.info_of("FULL", "C")["delivered"].get("waits_for", "")
     check("waits_for names the key", 'look_ahead is full: key "a" waits for message 1' in said, said)
     held = [line for line in http_text(monitor, "/metrics", 20).splitlines() if line.startswith("jetstream_consumer_order_held") and '"FULL"' in line]
     check("the metrics count what is held", len(held) == 1 and float(held[0].split()[-1]) == 2, held)

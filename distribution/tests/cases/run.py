@@ -99,6 +99,8 @@ class Run:
         limit = os.environ.get("CASE_SECONDS", str(max(300, 4 * case.seconds)))
         wrapper = OWN_NETWORK if "network" not in case.needs and can_isolate() else []
         arguments = [variables.get(word, word) for word in case.args]
+        self.state = tempfile.TemporaryDirectory()  # for servers without store_dir
+        variables = {**variables, "XDG_STATE_HOME": self.state.name}
         self.process = subprocess.Popen(
             [*wrapper, "timeout", "--verbose", "--kill-after=10", limit, sys.executable, "-Bu", case.script, server, *arguments],
             stdin=subprocess.DEVNULL, stdout=self.output, stderr=self.output, env={**os.environ, **variables}, start_new_session=True)
@@ -108,6 +110,7 @@ class Run:
         if pid:
             self.process.returncode, self.cpu = os.waitstatus_to_exitcode(status), usage.ru_utime + usage.ru_stime
             self.signal(signal.SIGKILL)  # whatever it has left behind
+            self.state.cleanup()
         return bool(pid)
 
     def signal(self, how: int) -> None:

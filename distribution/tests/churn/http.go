@@ -49,7 +49,7 @@ type site struct {
 func openSite(c *scenario, moreSettings func(*server) string) *site {
 	each(c.servers, func(s *server) { succeed(c.ports.Assign(&s.api)) })
 	c.settings = func(s *server) string {
-		return s.plainConfig("") + fmt.Sprintf("http_api { listen: %q, unique_ids: true }\n", s.api) + moreSettings(s)
+		return s.plainConfig("") + fmt.Sprintf("http_api { listen: %q }\n", s.api) + moreSettings(s)
 	}
 	c.startAll()
 	w := &site{scenario: c, app: c.open(c.servers[0], appAccount), acknowledged: map[string]int{}}

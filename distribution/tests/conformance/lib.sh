@@ -39,6 +39,7 @@ conf_begin() { # suite exe
   export PATH="$BIN:$PATH"
   # Stores that a test forgets to place land here and not in the shared temporary folder.
   export TMPDIR=$CONF_WORK/tmp/$SUITE
+  export XDG_STATE_HOME=$TMPDIR/state
   rm -rf "$TMPDIR"; mkdir -p "$TMPDIR"
   if [ -z "${CONF_NET:-}" ]; then
     CONF_NET=host
@@ -77,12 +78,12 @@ conf_group() { # logfile command...
   return $rc
 }
 
-# Runs a shell function in the background, at most CONF_JOBS at a time, with a temporary folder of its own (the
-# server's default store is placed there). The function leaves its lines in a file and calls conf_add on it.
+# Runs a shell function in the background, at most CONF_JOBS at a time, with a temporary folder and a state folder
+# of its own (for the servers' default stores). The function leaves its lines in a file and calls conf_add on it.
 conf_job() { # name function arguments...
   local folder=$TMPDIR/$1; shift
   while [ "$(jobs -rp | wc -l)" -ge "$CONF_JOBS" ]; do wait -n; done
-  (mkdir -p "$folder"; TMPDIR=$folder "$@"; rm -rf "$folder") &
+  (mkdir -p "$folder"; TMPDIR=$folder XDG_STATE_HOME=$folder/state "$@"; rm -rf "$folder") &
 }
 conf_add() { # file with result lines, name, start time
   cat "$1" >>"$OUT/results.tsv"

@@ -136,7 +136,8 @@ func (w *site) readKey() {
 	if tag, isCurrent := w.anyTag(k); !k.exists {
 		status = 404
 	} else if w.oneIn(2) {
-		if header.Set("If-None-Match", tag); isCurrent {
+		// A plain revision may be that of a former bucket.
+		if header.Set("If-None-Match", tag); isCurrent && (!w.hasUniqueIDs || strings.Contains(tag, "-")) {
 			status = 304
 		}
 	}

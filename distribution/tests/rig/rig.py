@@ -77,9 +77,10 @@ class ServerProcess:
 
     def launch(self, command: Sequence[str], *, env: Mapping[str, str] | None = None, keep_log: bool = False) -> None:
         """Starts the command and does not wait. env is added to the environment."""
+        state = {"XDG_STATE_HOME": os.path.abspath(self.log_path + ".state")}  # for a server without store_dir
         with open(self.log_path, "ab" if keep_log else "wb") as log:
             self.process = subprocess.Popen(
-                command, stdin=subprocess.DEVNULL, stdout=log, stderr=log, env={**os.environ, **(env or {})}, start_new_session=self.own_group)
+                command, stdin=subprocess.DEVNULL, stdout=log, stderr=log, env={**os.environ, **state, **(env or {})}, start_new_session=self.own_group)
 
     def is_running(self) -> bool:
         return self.process is not None and self.process.poll() is None

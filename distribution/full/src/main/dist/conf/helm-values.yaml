@@ -12,8 +12,6 @@ config:
       maxSize: 9Gi
     merge:
       balance: leaders
-      # NACK and Terraform would take each change of natrium.waits_for for drift.
-      waits_for_in_config: false
       # The servers create these if they are missing, so you need no set-up job. Remove the "# " to use them.
       # streams:
       #   - name: ORDERS

@@ -32,6 +32,12 @@ record Profile(CurrentOptions current, Configuration configuration, boolean list
   }
 
   @Override
+  public int listenPort() {
+    int port = current.options().listener().port();
+    return listening || port < 0 ? port : 0;
+  }
+
+  @Override
   public Optional<TlsOptions> tls() {
     return Optional.ofNullable(current.options().listener().tls());
   }

@@ -49,7 +49,7 @@ record HttpOptions(
               new ReverseProxies(List.of()),
               new HeaderMapping(List.of(), List.of()),
               2048,
-              false),
+              true),
           4096,
           1024,
           OptionalLong.empty(),

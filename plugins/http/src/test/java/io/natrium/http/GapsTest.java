@@ -67,7 +67,7 @@ class GapsTest extends HttpFixture {
 
   @Test
   void shouldSendARecreatedStreamFromItsStart() throws Exception {
-    start("unique_ids: true", USERS);
+    start("", USERS);
     create("aaa");
     String id =
         events("streams/S?start_seq=2")
@@ -88,17 +88,17 @@ class GapsTest extends HttpFixture {
         assertTrue(again.event().contains("event: reset\n"));
         expect("1", again);
       }
-      reload("", USERS); // a marked ID counts without the option too
+      reload("unique_ids: false", USERS); // a marked ID counts without the option too
     }
   }
 
   @Test
   void shouldKeepAnETagThroughARestartButNotForAnotherBucket() throws Exception {
-    start("unique_ids: true", USERS);
+    start("", USERS);
     bucket("b", "");
     String tag = call("PUT kv/b/k", "old").is(200).headers().get("ETag");
     server.close();
-    start("unique_ids: true", USERS);
+    start("", USERS);
     call("GET kv/b/k", "", "If-None-Match: " + tag).is(304);
     api("STREAM.DELETE.KV_b", "");
     bucket("b", "");
@@ -107,11 +107,24 @@ class GapsTest extends HttpFixture {
       assertEquals(
           next,
           call("GET kv/b/k", "", "If-None-Match: " + tag, user).is(200).headers().get("ETag"));
-      call("GET kv/b/k", "", "If-None-Match: 1", user).is(304);
+      call("GET kv/b/k", "", "If-None-Match: 1", user).is(200);
       call("PUT kv/b/k", "", "If-Match: " + tag, user).is(412);
     }
     call("PUT kv/b/k", "", "If-Match: " + next.replace("\"", "")).is(200);
     call("DELETE kv/b/k", "", "If-Match: 2").is(204);
+  }
+
+  @Test
+  void shouldNotLetTheETagOfAMirrorMatchARecreatedOrigin() throws Exception {
+    start("", USERS);
+    bucket("b", "");
+    api("STREAM.CREATE.KV_m", "{'name':'KV_m','mirror':{'name':'KV_b'}}");
+    String first = call("PUT kv/m/k", "old").is(200).headers().get("ETag");
+    api("STREAM.DELETE.KV_b", "");
+    bucket("b", "");
+    String second = call("PUT kv/m/k", "new").is(200).headers().get("ETag");
+    call("PUT kv/m/k", "stale", "If-Match: " + first).is(412);
+    call("PUT kv/m/k", "next", "If-Match: " + second).is(200);
   }
 
   @Test

@@ -51,8 +51,9 @@ class StreamsTest extends HttpFixture {
   @Test
   void shouldBeginWhereItIsAsked() throws Exception {
     store("s.a", "s.b.x", "s.a");
-    assertTrue(
-        events("streams/S").event().startsWith("id: 1\ndata: {\"subject\":\"s.a\",\"seq\":1,"));
+    String first = events("streams/S").event();
+    String mark = first.substring("id: 1".length(), first.indexOf('\n'));
+    assertTrue(first.matches("id: 1-\\w+\ndata: \\{\"subject\":\"s.a\",\"seq\":1,.*"), first);
     JsonObject second = events("streams/S?start_seq=2").data();
     assertEquals("s.b.x", second.text("data"));
     assertEquals(second, events("streams/S?start_time=" + second.text("time")).data());
@@ -61,7 +62,7 @@ class StreamsTest extends HttpFixture {
     call("GET streams/S", "", "Last-Event-ID: 4").is(409);
     HttpPeer onlyNew = events("streams/S?only_new=true");
     HttpPeer later = events("streams/S?start_seq=5");
-    assertEquals("id: 3", onlyNew.event());
+    assertEquals("id: 3" + mark, onlyNew.event());
     store("s.a", "s.a");
     assertEquals(4, onlyNew.data().number("seq"));
     assertEquals(5, later.data().number("seq"));
@@ -106,12 +107,12 @@ class StreamsTest extends HttpFixture {
     KeyValue bucket = nats().keyValue("b");
     call("GET kv/b/a/k", "").is(404);
     call("PUT kv/b/a/k", "", "If-Match: *").is(412);
-    assertEquals(
-        "\"1\"", call("PUT kv/b/a/k", "one", "If-None-Match: *").is(200).headers().get("ETag"));
+    String one = call("PUT kv/b/a/k", "one", "If-None-Match: *").is(200).headers().get("ETag");
+    assertTrue(one.matches("\"1-\\w+\""), one);
     assertEquals("one", bucket.get("a/k").getValueAsString());
     bucket.put("a/k", "two");
-    assertEquals("two", call("GET kv/b/a/k", "", "If-None-Match: \"1\"").is(200).body());
-    call("GET kv/b/a/k", "", "If-None-Match: \"1\", W/\"2\"").is(304);
+    assertEquals("two", call("GET kv/b/a/k", "", "If-None-Match: " + one).is(200).body());
+    call("GET kv/b/a/k", "", "If-None-Match: " + one + ", W/" + one.replace("1-", "2-")).is(304);
     for (String stale :
         List.of("If-None-Match: *", "If-Match: \"1\"", "If-Match: W/\"2\"", "If-Match: \"0\"")) {
       call("PUT kv/b/a/k", "", stale).is(412);

@@ -25,6 +25,7 @@ import io.natrium.spi.store.Archive;
 import io.natrium.spi.store.Archives;
 import io.natrium.spi.store.JournalProvider;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -73,7 +74,11 @@ public final class JetStreamPlugin implements ServerPlugin {
   private volatile RunningJetStream running;
 
   /** Null unless JetStream runs without {@code store_dir}. */
-  private TemporaryStore temporary;
+  private DefaultStore standard;
+
+  private final String application;
+  private final boolean mayTakeOver;
+  private boolean isShuttingDown;
 
   private Optional<StoreClaim> claim = Optional.empty();
 
@@ -85,7 +90,21 @@ public final class JetStreamPlugin implements ServerPlugin {
       new RouteWatch(() -> Optional.ofNullable(isEnding ? null : running));
 
   /** Makes the plugin. */
-  public JetStreamPlugin() {}
+  public JetStreamPlugin() {
+    this("", true);
+  }
+
+  /**
+   * Makes the plugin for the server within an application. Without {@code store_dir}, its store
+   * lasts under the name of that application, also on a random port.
+   *
+   * @param mayTakeOver whether a store that 0.7.0 has left in the temporary directory can be its
+   *     own
+   */
+  public JetStreamPlugin(String application, boolean mayTakeOver) {
+    this.mayTakeOver = mayTakeOver;
+    this.application = application;
+  }
 
   @Override
   public void declare(Declaration declaration) {
@@ -116,6 +135,7 @@ public final class JetStreamPlugin implements ServerPlugin {
     context = given;
     synchronized (this) {
       isEnding = false; // one object may live several times
+      isShuttingDown = false;
       follow();
     }
     provideDeclared();
@@ -216,9 +236,9 @@ public final class JetStreamPlugin implements ServerPlugin {
         stayStopped(failure.get());
         return;
       }
-      store = directory();
-      claimStore();
       try {
+        store = directory();
+        claimStore();
         switchOn();
       } catch (IOException | RuntimeException e) {
         releaseStore();
@@ -255,7 +275,7 @@ public final class JetStreamPlugin implements ServerPlugin {
               }
             });
     // An unused temporary directory is no volume that could come back and hide later streams.
-    if (temporary == null && options.limits().max(Storage.FILE) != 0) {
+    if ((standard == null || !standard.isTemporary()) && options.limits().max(Storage.FILE) != 0) {
       guarded.guard().watch(store.getParent());
     }
   }
@@ -294,9 +314,15 @@ public final class JetStreamPlugin implements ServerPlugin {
 
   private void switchOn() throws IOException {
     journals = chosenJournals().orElseThrow(() -> new IOException(missingJournal()));
-    boolean isTemporary = temporary != null && store.startsWith(temporary.root());
     Optional<ForeignStore> foreign =
-        ForeignStore.admit(store, options, isTemporary, claim.isPresent());
+        ForeignStore.admit(store.getParent(), store, options, claim.isPresent());
+    Path usual = StoreLocation.ofProcess().temporary().resolve("nats").resolve("jetstream");
+    if (foreign.isEmpty()
+        && standard != null
+        && !standard.isTemporary()
+        && Files.isReadable(usual)) {
+      foreign = ForeignStore.admit(usual, store, options, claim.isPresent());
+    }
     MachineLimits bounded =
         new MachineLimits(() -> options, store, context.executors().memory().total());
     RunningJetStream made =
@@ -365,13 +391,17 @@ public final class JetStreamPlugin implements ServerPlugin {
         store.isEmpty()
             ? profile.flatMap(ServerProfile::storeDirectory)
             : Optional.of(Path.of(store));
-    if (named.isEmpty() && temporary == null) {
-      temporary =
-          TemporaryStore.claim(
-              Path.of(System.getProperty("java.io.tmpdir")), context.server().id());
-      LOG.warn("Temporary storage directory used, data could be lost on system reboot");
+    if (named.isPresent()) {
+      FormerStores.reserve(named.get());
+      return DefaultStore.storeIn(named.get());
     }
-    return named.orElseGet(() -> temporary.root()).resolve("jetstream").resolve("natrium");
+    if (standard == null) {
+      int port = profile.orElseThrow().listenPort();
+      standard =
+          new StoreChoice(StoreLocation.ofProcess(), options, application, mayTakeOver)
+              .claim(context.server(), port, kernel.handover());
+    }
+    return DefaultStore.storeIn(standard.root());
   }
 
   /** A transfer of leadership needs the answers of the other servers (CORE-39). */
@@ -395,6 +425,7 @@ public final class JetStreamPlugin implements ServerPlugin {
       return running == null ? CompletableFuture.completedStage(null) : running.leave();
     }
     isEnding = true;
+    isShuttingDown = reason == DrainReason.SHUTDOWN;
     if (running == null) {
       return CompletableFuture.completedStage(null);
     }
@@ -413,10 +444,12 @@ public final class JetStreamPlugin implements ServerPlugin {
       new StoppedStore(kernel.handover()).expect(options.storeDir(), open.guard().directories());
     }
     releaseStore();
-    if (temporary != null) {
-      temporary.close();
-      temporary = null;
+    if (standard != null && isShuttingDown) {
+      standard.end();
+    } else if (standard != null) {
+      standard.release();
     }
+    standard = null;
   }
 
   private static void await(CompletionStage<Void> closed) {

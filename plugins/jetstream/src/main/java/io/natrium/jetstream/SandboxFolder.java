@@ -11,6 +11,7 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,7 +34,7 @@ record SandboxFolder(Path root, StoreClaim claim) {
         return Optional.empty();
       }
       Path root = Files.createTempDirectory(parent, PREFIX);
-      deleteAbandoned(parent, root);
+      deleteAbandoned(root, PREFIX, STORE, other -> other.resolve(STORE));
       return take(root);
     } catch (IOException e) {
       LOG.debug("A sandbox gets no directory: {}", e.toString());
@@ -45,18 +46,20 @@ record SandboxFolder(Path root, StoreClaim claim) {
     return StoreClaim.take(root).map(claim -> new SandboxFolder(root, claim));
   }
 
-  private static void deleteAbandoned(Path parent, Path own) {
-    try (DirectoryStream<Path> all = Files.newDirectoryStream(parent, PREFIX + "[0-9]*")) {
+  /** Deletes this user's folders beside one, if they have the prefix and the mark but no claim. */
+  static void deleteAbandoned(Path own, String prefix, String mark, UnaryOperator<Path> store) {
+    try (DirectoryStream<Path> all =
+        Files.newDirectoryStream(own.toAbsolutePath().getParent(), prefix + "[0-9]*")) {
       for (Path other : all) {
         if (Files.isDirectory(other, NOFOLLOW_LINKS)
             && Files.getOwner(other, NOFOLLOW_LINKS).equals(Files.getOwner(own))
-            && Files.exists(other.resolve(STORE))
-            && !StoreOwner.isTaken(other.resolve(STORE))) {
+            && Files.exists(other.resolve(mark))
+            && !StoreOwner.isTaken(store.apply(other))) {
           take(other).ifPresent(SandboxFolder::delete);
         }
       }
     } catch (IOException | DirectoryIteratorException e) {
-      LOG.debug("Abandoned sandboxes were not deleted: {}", e.toString());
+      LOG.debug("Abandoned folders were not deleted: {}", e.toString());
     }
   }
 

@@ -30,6 +30,14 @@ public interface ServerProfile {
   /** The host on which it listens for clients. */
   String listenHost();
 
+  /**
+   * The port for clients as it is configured: -1 for a random one, and otherwise 0 if the server
+   * has no listener.
+   *
+   * @since 1.5
+   */
+  int listenPort();
+
   /** How it encrypts connections of clients ({@code tls}); empty for not at all. */
   Optional<TlsOptions> tls();
 

@@ -188,7 +188,7 @@ public final class ServerUnderTest implements AutoCloseable {
             || root.block("jetstream")
                 .flatMap(block -> block.findLast("store", "store_dir", "storedir"))
                 .isPresent();
-    // The server's default store outlives it, and is that of other tests and of "nats-server -js".
+    // The default store of a test's server would not outlive a restart.
     return (jetStream || configured) && !namesStore
         ? overlay.text("store_dir", directory().toString())
         : overlay;

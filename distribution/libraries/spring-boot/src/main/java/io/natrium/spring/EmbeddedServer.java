@@ -14,9 +14,6 @@ import io.natrium.spi.json.JsonOut;
 import io.natrium.spi.monitor.MonitorRequest;
 import io.natrium.spi.monitor.Monitoring;
 import io.natrium.tcp.TcpPlugin;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -28,32 +25,31 @@ import org.slf4j.LoggerFactory;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.util.Assert;
-import org.springframework.util.FileSystemUtils;
 
 /**
- * The server inside the application, with its temporary store. Thread: that of the application
- * context starts and closes it; any thread reads it.
+ * The server inside the application. Thread: that of the application context starts and closes it;
+ * any thread reads it.
  */
 final class EmbeddedServer implements NatsConnectionDetails, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(EmbeddedServer.class);
   private static final int ANY_PORT = -1;
 
   private final NatsServer server;
-  private Path temporaryStore;
   private volatile Monitoring monitoring;
 
   /** Starts the server. Blocks until clients can connect. */
   EmbeddedServer(
       NatriumProperties.Server properties,
+      String application,
       ConfigurableEnvironment environment,
-      List<NatsServerCustomizer> customizers)
-      throws IOException {
+      List<NatsServerCustomizer> customizers) {
     ServerUrlProperty url = ServerUrlProperty.of(environment);
     NatsServer.Builder builder =
         NatsServer.builder()
             .plugin("tcp", new TcpPlugin())
             .plugin("auth-basic", new BasicAuthPlugin())
-            .pluginWhenConfigured("jetstream", new JetStreamPlugin())
+            .pluginWhenConfigured(
+                "jetstream", new JetStreamPlugin(application, properties.configFile() != null))
             .plugin("spring", context -> monitoring = context.monitoring())
             .classPathPlugins();
     if (properties.configFile() == null) {
@@ -71,13 +67,8 @@ final class EmbeddedServer implements NatsConnectionDetails, AutoCloseable {
               name ->
                   LOG.warn("natrium.server.{} is ignored beside natrium.server.config-file", name));
     }
-    try {
-      customizers.forEach(customizer -> customizer.customize(builder));
-      server = builder.build().start();
-    } catch (RuntimeException failure) {
-      FileSystemUtils.deleteRecursively(temporaryStore);
-      throw failure;
-    }
+    customizers.forEach(customizer -> customizer.customize(builder));
+    server = builder.build().start();
     server.ports().nats().stream().findFirst().ifPresent(actual -> announce(actual, url));
   }
 
@@ -129,19 +120,15 @@ final class EmbeddedServer implements NatsConnectionDetails, AutoCloseable {
     }
   }
 
-  private Overlay flags(NatriumProperties.Server properties, Overlay flags) throws IOException {
+  private static Overlay flags(NatriumProperties.Server properties, Overlay flags) {
     if (!properties.jetstream()) {
       return flags;
     }
-    Path store = properties.storeDir();
-    if (store == null) {
-      temporaryStore = Files.createTempDirectory("natrium-spring-");
-      store = temporaryStore;
-      LOG.warn(
-          "Streams are deleted when the application stops; set natrium.server.store-dir to keep them");
-    }
+    Overlay enabled = flags.bool("jetstream.enabled", true, "enable");
     // Outside the block, so that a store_dir within it is an error and is not silently replaced.
-    return flags.bool("jetstream.enabled", true, "enable").text("store_dir", store.toString());
+    return properties.storeDir() == null
+        ? enabled
+        : enabled.text("store_dir", properties.storeDir().toString());
   }
 
   NatsServer server() {
@@ -176,8 +163,7 @@ final class EmbeddedServer implements NatsConnectionDetails, AutoCloseable {
   }
 
   @Override
-  public void close() throws IOException {
+  public void close() {
     server.close();
-    FileSystemUtils.deleteRecursively(temporaryStore);
   }
 }

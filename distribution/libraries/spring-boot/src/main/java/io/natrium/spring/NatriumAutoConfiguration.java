@@ -6,12 +6,15 @@ import io.nats.client.Nats;
 import io.nats.client.Options;
 import java.io.IOException;
 import java.util.List;
+import java.util.stream.Stream;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
+import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
@@ -19,6 +22,7 @@ import org.springframework.boot.context.properties.EnableConfigurationProperties
 import org.springframework.context.annotation.Bean;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.util.Assert;
+import org.springframework.util.ClassUtils;
 
 /**
  * Makes the {@link Connection}. It leads to the first of these: a {@link NatsConnectionDetails}
@@ -52,8 +56,8 @@ public final class NatriumAutoConfiguration {
   EmbeddedServer natriumEmbeddedServer(
       NatriumProperties properties,
       ObjectProvider<NatsServerCustomizer> customizers,
-      ConfigurableEnvironment environment)
-      throws IOException {
+      ConfigurableEnvironment environment,
+      ListableBeanFactory beans) {
     Assert.state(properties.server().enabled(), NO_URL);
     if (!environment.containsProperty("natrium.server.enabled")) {
       List<String> unknown = UnknownSettings.in(environment);
@@ -67,7 +71,24 @@ public final class NatriumAutoConfiguration {
       }
     }
     return new EmbeddedServer(
-        properties.server(), environment, customizers.orderedStream().toList());
+        properties.server(),
+        applicationName(environment, beans),
+        environment,
+        customizers.orderedStream().toList());
+  }
+
+  /** Applications without a name must not share a store, so their main classes stand in. */
+  private static String applicationName(
+      ConfigurableEnvironment environment, ListableBeanFactory beans) {
+    String name = environment.getProperty("spring.application.name", "");
+    if (!name.isBlank()) {
+      return name;
+    }
+    return Stream.of(beans.getBeanNamesForAnnotation(EnableAutoConfiguration.class))
+        .flatMap(bean -> Stream.ofNullable(beans.getType(bean, false)))
+        .map(type -> ClassUtils.getUserClass(type).getName())
+        .findFirst()
+        .orElse("application");
   }
 
   @Bean

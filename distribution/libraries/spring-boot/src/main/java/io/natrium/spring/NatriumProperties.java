@@ -38,7 +38,8 @@ public record NatriumProperties(
    * @param host Address to listen on.
    * @param port Port for clients; 0 takes a free one.
    * @param jetstream Whether the server has JetStream.
-   * @param storeDir Directory of the streams. Without it they are deleted when the server closes.
+   * @param storeDir Directory of the streams. By default it lies in the user's state directory,
+   *     under the application's name, and is temporary in a test.
    * @param config Further configuration, in the language of nats-server.
    * @param configFile Configuration file that takes the place of all other properties of the
    *     server.

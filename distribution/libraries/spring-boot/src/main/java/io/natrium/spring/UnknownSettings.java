@@ -21,7 +21,7 @@ final class UnknownSettings {
   private static final Pattern OTHER_VARIABLES =
       Pattern.compile(
           "NATRIUM_((JAVA|CACHE|TRAIN|ARG|JS|LINT|TEST)(_.*)?|VERBOSE|LOCALE|OUTBOUND_MIB|CGROUP_ROOT|JDK"
-              + "|JMODS|HOME|VERSION|NODE|CHROMIUM|STORE_KEY"
+              + "|JMODS|HOME|VERSION|NODE|CHROMIUM|STORE_KEY|DATA_DIR"
               + "|(.*_)?(SERVICE_(HOST|PORT.*)|PORT_\\d+_(TCP|UDP).*))");
 
   /** The server has many system properties of its own, so only those about a connection count. */

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.natrium.kernel.NatsServer;
+import io.natrium.spi.json.JsonObject;
 import io.natrium.spi.monitor.HealthCheck;
 import io.natrium.spi.plugin.ServerPlugin;
 import io.natrium.testcontainers.NatriumContainer;
@@ -62,11 +63,12 @@ class NatriumAutoConfigurationTest {
     application.run(
         context -> {
           context.getBean(Connection.class).keyValueManagement().create(COLORS);
-          stores.add(Path.of(context.getBean(NatsServer.class).options().files().storeDir()));
+          JsonObject jsz = context.getBean(EmbeddedServer.class).document("JSZ").orElseThrow();
+          stores.add(Path.of(jsz.object("config").text("store_dir")));
           assertThat(stores.get(0)).isNotEmptyDirectory();
         });
     assertThat(stores.get(0)).doesNotExist();
-    assertThat(log).contains("set natrium.server.store-dir to keep them");
+    assertThat(log).contains("The store of a test's server is temporary");
   }
 
   private ApplicationContextRunner withVariables(Map<String, Object> variables) {
@@ -220,7 +222,10 @@ class NatriumAutoConfigurationTest {
     assertRefused("natrium.url[0]", "natrium.url[0]=nats://127.0.0.1:1");
     assertRefused("natrium.url is empty", "natrium.url=");
     assertRefused("unknown field \"max_paylod\"", "natrium.server.config=max_paylod: 1");
-    assertRefused("store_dir", "natrium.server.config=jetstream { store_dir: target/streams }");
+    assertRefused(
+        "store_dir",
+        "natrium.server.config=jetstream { store_dir: a }",
+        "natrium.server.store-dir=b");
     assertRefused("stands alone", "natrium.server.config-file=a", "natrium.server.store-dir=b");
   }
 

@@ -25,7 +25,7 @@ public final class BucketKey {
   public record Value(Message message, String etag, boolean isKnown) {}
 
   /** A write that is stored, now or before. */
-  public record Written(long revision, String etag, boolean isDuplicate) {}
+  public record Written(long revision, Optional<String> etag, boolean isDuplicate) {}
 
   private record Write(
       Headers headers, byte[] value, Precondition condition, Optional<KeyTtl> ttl) {}
@@ -45,25 +45,42 @@ public final class BucketKey {
   public CompletableFuture<Value> get(Precondition condition) {
     boolean needsMark = uniqueIds || condition.hasMarks();
     // The info comes first: an old value with a new bucket's mark would hide a later one.
-    return infoIf(needsMark)
+    return (needsMark ? offeredInfo() : infoIf(false))
         .thenCompose(
             info ->
                 read()
                     .thenApply(
                         entry -> {
-                          String mark =
-                              !needsMark
-                                  ? ""
-                                  : MessageId.mayStartOver(info)
-                                      ? MessageId.markOf(entry.time())
-                                      : MessageId.markOf(info);
+                          String own = MessageId.markOf(entry.time());
+                          String mark = marksByEntry(info) ? own : MessageId.markOf(info);
                           return new Value(
                               entry.message(),
                               etag(entry.sequence(), mark),
-                              condition
+                              (uniqueIds ? condition.withoutCachedRevisions() : condition)
                                   .withoutMark(mark)
+                                  .withoutMark(own)
                                   .isKnown(Precondition.etag(entry.sequence())));
                         }));
+  }
+
+  /**
+   * Whether only its own time tells an entry from a former one. A mirror outlives its origin, to
+   * which the writes go.
+   */
+  private static boolean marksByEntry(Optional<JsonObject> info) {
+    return info.isEmpty()
+        || MessageId.mayStartOver(info)
+        || info.get().object("config").has("mirror");
+  }
+
+  /** An import of the API may offer the gets alone. */
+  private CompletableFuture<Optional<JsonObject>> offeredInfo() {
+    return Stages.recover(
+        stream.inspect(Map.of()),
+        problem ->
+            problem.fate() == Problem.Fate.NO_RESPONDERS
+                ? CompletableFuture.completedFuture(Optional.empty())
+                : CompletableFuture.failedFuture(problem));
   }
 
   private CompletableFuture<Optional<JsonObject>> infoIf(boolean isNeeded) {
@@ -89,13 +106,7 @@ public final class BucketKey {
 
   /** A mirror has the subjects of its origin. */
   private CompletableFuture<Optional<Stored>> lastOfOrigin() {
-    // An import of the API may offer the gets alone.
-    return Stages.recover(
-            stream.inspect(Map.of()),
-            problem ->
-                problem.fate() == Problem.Fate.NO_RESPONDERS
-                    ? CompletableFuture.completedFuture(Optional.empty())
-                    : CompletableFuture.failedFuture(problem))
+    return offeredInfo()
         .thenCompose(
             info ->
                 origin(info)
@@ -135,33 +146,25 @@ public final class BucketKey {
     }
     requireOwnKey(given);
     Headers headers = id.isEmpty() ? given : given.with(StreamClient.MESSAGE_ID, id);
-    boolean needsMark = uniqueIds || condition.hasMarks();
     // A mirror has to be known before a condition is checked against it. Others find out by trying.
-    if (!needsMark && !readsFirst(condition)) {
-      return writeOrForward(headers, value, condition).thenApply(ack -> written(ack, ""));
+    boolean needsInfo = condition.hasMarks() || readsFirst(condition);
+    if (!needsInfo && !uniqueIds) {
+      return writeOrForward(headers, value, condition)
+          .thenApply(ack -> written(ack, Optional.of("")));
     }
-    return stream
-        .inspect(Map.of())
+    return (needsInfo ? infoIf(true) : offeredInfo())
         .thenCompose(
             info -> {
               BucketKey target = origin(info).orElse(this);
               CompletableFuture<Void> permitted =
-                  needsMark && info.isEmpty()
+                  condition.hasMarks() && info.isEmpty()
                       ? stream.caller().requirePublish(stream.api().forKey(subject))
                       : Stages.done();
               return permitted
+                  .thenCompose(may -> target.withoutMarks(condition, info))
+                  .thenCompose(plain -> target.writeOrForward(headers, value, plain))
                   .thenCompose(
-                      may -> target.markIf(needsMark, info, Map.of("last_by_subj", target.subject)))
-                  .thenCompose(
-                      mark -> target.writeOrForward(headers, value, condition.withoutMark(mark)))
-                  .thenCompose(
-                      ack ->
-                          Stages.recover(
-                                  target.markIf(uniqueIds, info, Map.of("seq", ack.sequence())),
-                                  problem ->
-                                      CompletableFuture.failedFuture(
-                                          problem.with(Problem.Fate.UNKNOWN)))
-                              .thenApply(mark -> written(ack, mark)));
+                      ack -> target.markOf(ack, info).thenApply(mark -> written(ack, mark)));
             });
   }
 
@@ -178,16 +181,34 @@ public final class BucketKey {
     }
   }
 
-  private Written written(PubAck ack, String mark) {
-    return new Written(ack.sequence(), etag(ack.sequence(), mark), ack.isDuplicate());
+  private Written written(PubAck ack, Optional<String> mark) {
+    return new Written(
+        ack.sequence(), mark.map(known -> etag(ack.sequence(), known)), ack.isDuplicate());
   }
 
-  /** Where a bucket may start over, only its own time tells an entry from a former one. */
-  private CompletableFuture<String> markIf(
-      boolean isNeeded, Optional<JsonObject> info, Map<String, ?> entry) {
-    if (!isNeeded || !MessageId.mayStartOver(info)) {
-      return CompletableFuture.completedFuture(isNeeded ? MessageId.markOf(info) : "");
+  /** A tag that was given out without the bucket's info has the mark of its entry. */
+  private CompletableFuture<Precondition> withoutMarks(
+      Precondition condition, Optional<JsonObject> info) {
+    if (!condition.hasMarks()) {
+      return CompletableFuture.completedFuture(condition);
     }
+    String ofBucket = MessageId.markOf(info);
+    Precondition rest = marksByEntry(info) ? condition : condition.withoutMark(ofBucket);
+    return rest.hasMarks()
+        ? markOf(Map.of("last_by_subj", subject)).thenApply(rest::withoutMark)
+        : CompletableFuture.completedFuture(rest);
+  }
+
+  /** Empty if JetStream does not tell it, which must not make a stored write look failed. */
+  private CompletableFuture<Optional<String>> markOf(PubAck ack, Optional<JsonObject> info) {
+    if (!uniqueIds || !marksByEntry(info)) {
+      return CompletableFuture.completedFuture(
+          Optional.of(uniqueIds ? MessageId.markOf(info) : ""));
+    }
+    return StreamClient.orNothing(markOf(Map.of("seq", ack.sequence())).thenApply(Optional::of));
+  }
+
+  private CompletableFuture<String> markOf(Map<String, ?> entry) {
     return StreamClient.messageOf(stream.callAsServer(stream.subject("STREAM.MSG.GET"), entry))
         .thenApply(found -> MessageId.markOf(found.map(Stored::time).orElse("")));
   }

@@ -61,6 +61,12 @@ public record Precondition(List<String> ifMatch, List<String> ifNoneMatch) {
     return mark.isEmpty() ? this : replace('-' + mark + '"', "\"");
   }
 
+  /** The condition of a read, for which a plain revision does not prove that a copy is current. */
+  Precondition withoutCachedRevisions() {
+    return new Precondition(
+        ifMatch, ifNoneMatch.stream().filter(tag -> tag.equals("*") || tag.contains("-")).toList());
+  }
+
   /** The same condition with another text in its tags. */
   Precondition replace(String text, String other) {
     UnaryOperator<String> change = tag -> tag.replace(text, other);

@@ -48,7 +48,7 @@ final class BucketRoutes {
               .thenCompose(value -> key.put(request.writeId(), request.headers(), value, condition))
               .thenCompose(
                   written -> {
-                    tag(response, written.etag());
+                    written.etag().ifPresent(etag -> tag(response, etag));
                     return response.send(
                         200,
                         new JsonOut()

@@ -21,7 +21,9 @@ import io.natrium.spi.wire.Quoted;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -132,7 +134,8 @@ final class ConsumerEndpoints {
     MaxDelay.check(config);
     rules.checkDeadLetterStream(config.deadLetterStream(), call.served().streams());
     AccountConsumers consumers = call.served().consumers();
-    return SourcingConsumers.identify(call, config)
+    return checkKeys(call, stream, config)
+        .thenCompose(checked -> SourcingConsumers.identify(call, config))
         .thenCompose(
             same ->
                 consumers.create(
@@ -150,6 +153,25 @@ final class ConsumerEndpoints {
               warn(call, info.name(), config);
               return out -> json.answering(call).writeChanged(shown(call, info), out);
             });
+  }
+
+  /** The consumers of a copy on standby have the metadata of their origins. */
+  private static CompletionStage<Void> checkKeys(
+      ApiCall call, StreamConfig stream, ConsumerConfig config) {
+    if (stream.isStandby() || MetadataKeys.CONSUMER.unknown(config.metadata()).isEmpty()) {
+      return CompletableFuture.completedStage(null);
+    }
+    String name = config.durableName().isEmpty() ? config.name() : config.durableName();
+    return call.served()
+        .consumers()
+        .info(call.stream(), name)
+        .thenApply(info -> info.config().metadata())
+        .exceptionallyCompose(
+            failure ->
+                ErrorCode.CONSUMER_NOT_FOUND.isCauseOf(failure)
+                    ? CompletableFuture.completedStage(Map.of())
+                    : CompletableFuture.failedStage(failure))
+        .thenAccept(stored -> MetadataKeys.CONSUMER.check(config.metadata(), stored));
   }
 
   private static void warn(ApiCall call, String name, ConsumerConfig config) {

@@ -123,7 +123,6 @@ final class ConsumerInfoJson {
     return info.pending() > 0 || info.ackPending() > 0 ? info.waitsFor() : "";
   }
 
-  /** By default the info has the same fields as that of the older servers in a cluster. */
   private String outsideConfig(ConsumerInfo info) {
     return options.get().waitsForInConfig() ? "" : waitsFor(info);
   }

@@ -8,8 +8,8 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * The metadata keys that switch on features of Natrium. Other keys with their prefix are accepted,
- * as they always were, but a misspelt one must not go unnoticed. Thread: any.
+ * The metadata keys that switch on features of Natrium. A new key with their prefix is refused. One
+ * that is stored or copied only gets a warning. Thread: any.
  */
 public enum MetadataKeys {
   STREAM(
@@ -54,8 +54,8 @@ public enum MetadataKeys {
     return warnings;
   }
 
-  /** One sentence for each key that has the prefix, in any case, and no effect. */
-  public List<String> warnings(Map<String, String> metadata) {
+  /** The keys that have the prefix, in any case, and no effect; sorted. */
+  public List<String> unknown(Map<String, String> metadata) {
     List<String> unknown = new ArrayList<>();
     for (String key : metadata.keySet()) {
       if (key.regionMatches(true, 0, PREFIX, 0, PREFIX.length()) && !known().contains(key)) {
@@ -63,6 +63,23 @@ public enum MetadataKeys {
       }
     }
     unknown.sort(null);
+    return unknown;
+  }
+
+  /** Rejects a request with an unknown key that the stream or consumer does not have yet. */
+  public void check(Map<String, String> wanted, Map<String, String> stored) {
+    ErrorCode code =
+        this == STREAM ? ErrorCode.STREAM_INVALID_CONFIG : ErrorCode.CONSUMER_CREATE_FAILED;
+    for (String key : unknown(wanted)) {
+      if (!stored.containsKey(key)) {
+        throw new ApiException(code.with(warning(key)));
+      }
+    }
+  }
+
+  /** One sentence for each unknown key. */
+  public List<String> warnings(Map<String, String> metadata) {
+    List<String> unknown = unknown(metadata);
     List<String> warnings = new ArrayList<>();
     for (int at = 0; at < Math.min(unknown.size(), MAX_WARNINGS); at++) {
       warnings.add(warning(unknown.get(at)));

@@ -5,6 +5,7 @@ import static io.natrium.jetstream.config.ErrorCode.STREAM_INVALID_CONFIG;
 import io.natrium.spi.subject.Subjects;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.ToLongFunction;
 
@@ -34,6 +35,20 @@ public record StreamRules(
    * @return the configuration with its defaults; that of the stream there is if it is the same
    */
   public StreamConfig create(StreamConfig wanted, boolean pedantic) {
+    StreamConfig config = declare(wanted, pedantic);
+    checkKeys(config, streams.config(config.name()).map(StreamConfig::metadata).orElse(Map.of()));
+    return config;
+  }
+
+  /** A copy on standby has the metadata of its origin. */
+  private static void checkKeys(StreamConfig config, Map<String, String> stored) {
+    if (!config.isStandby()) {
+      MetadataKeys.STREAM.check(config.metadata(), stored);
+    }
+  }
+
+  /** Checks a declared stream likewise. The store is not open yet, and may have it with any key. */
+  public StreamConfig declare(StreamConfig wanted, boolean pedantic) {
     StreamConfig config = restore(wanted, pedantic);
     KeptVersions.check(config, streams.config(config.name()));
     return config;
@@ -89,6 +104,7 @@ public record StreamRules(
     ErrorCode.STREAM_REPLICAS_NOT_SUPPORTED.when(config.numReplicas() > 1 && reserved.isPresent());
     StreamConfig changed = StreamChange.check(current, config);
     KeptVersions.check(changed, Optional.of(current));
+    checkKeys(changed, current.metadata());
     List<StreamConfig> others = others(changed);
     if (changed.numReplicas() != current.numReplicas()) {
       enterTier(changed, others);

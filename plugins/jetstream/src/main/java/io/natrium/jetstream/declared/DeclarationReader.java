@@ -202,7 +202,7 @@ public final class DeclarationReader {
       return Optional.empty();
     }
     try {
-      StreamConfig config = rules.create(stream.config(), false);
+      StreamConfig config = rules.declare(stream.config(), false);
       MetadataKeys.warnings(config).forEach(text -> problems.advice(at, title + ": " + text));
       return Optional.of(config);
     } catch (ApiException refusal) {

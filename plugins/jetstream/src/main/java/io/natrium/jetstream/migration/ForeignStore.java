@@ -38,30 +38,29 @@ public final class ForeignStore {
   private final Path root;
   private final List<StreamFolder> streams;
 
-  private ForeignStore(Path store, List<StreamFolder> streams) {
+  private ForeignStore(Path root, Path store, List<StreamFolder> streams) {
     this.store = store;
     this.streams = streams;
-    root = store.getParent();
+    this.root = root;
   }
 
   /**
    * Applies {@code nats_server_store}, before the server opens its own store.
    *
+   * @param root the folder {@code jetstream} of nats-server. One that is not the store's is its
+   *     default, which refuses no start, because test suites leave streams there
    * @param store Natrium's, which need not exist
-   * @param isTemporary whether no {@code store_dir} is set; test suites leave streams there
    * @param isLocked whether this server has the directory to itself
    * @return empty if nats-server has left no streams
    * @throws IOException if JetStream must not start
    */
   public static Optional<ForeignStore> admit(
-      Path store, JetStreamOptions options, boolean isTemporary, boolean isLocked)
-      throws IOException {
+      Path root, Path store, JetStreamOptions options, boolean isLocked) throws IOException {
     ForeignStorePolicy policy = options.foreignStore();
     boolean mayStart =
         policy == ForeignStorePolicy.IGNORE
-            || (policy == ForeignStorePolicy.REFUSE && isTemporary)
+            || (policy == ForeignStorePolicy.REFUSE && !root.equals(store.getParent()))
             || hasFiles(store);
-    Path root = store.getParent();
     List<StreamFolder> streams;
     try {
       streams = Files.isDirectory(root) ? StreamFolder.all(root) : List.of();
@@ -76,7 +75,7 @@ public final class ForeignStore {
     if (streams.isEmpty()) {
       return Optional.empty();
     }
-    ForeignStore found = new ForeignStore(store.toAbsolutePath(), streams);
+    ForeignStore found = new ForeignStore(root.toAbsolutePath(), store.toAbsolutePath(), streams);
     if (!mayStart) {
       found.requireImportable(options, isLocked);
       found.importStreams();
@@ -118,7 +117,7 @@ public final class ForeignStore {
 
   private void importStreams() throws IOException {
     // Only the holder of the lock writes here, so anything in it is from an interrupted start.
-    Path staging = root.resolve(".natrium-import");
+    Path staging = store.resolveSibling(".natrium-import");
     if (Files.exists(staging)) {
       StoreBackup.clear(staging);
     }
@@ -127,7 +126,7 @@ public final class ForeignStore {
     try {
       new StoreImport(root, false, ForeignStore::logImported).copyTo(copy, Encryption.NONE);
       Files.move(copy, store, StandardCopyOption.ATOMIC_MOVE);
-      SegmentFiles.forceDirectory(root);
+      SegmentFiles.forceDirectory(store.getParent());
     } finally {
       StoreBackup.clear(staging);
     }

@@ -74,7 +74,7 @@ public record JetStreamOptions(
         false,
         "",
         true,
-        true,
+        false,
         10_000,
         10_000,
         0,

@@ -98,7 +98,7 @@ public final class JetStreamSection implements ConfigSection<JetStreamOptions> {
             tarBackups(fields),
             domain(fields),
             fields.bool("strict").orElse(true),
-            fields.bool("waits_for_in_config").orElse(true),
+            fields.bool("waits_for_in_config").orElse(false),
             limit(fields, "request_queue_limit", standard.requestQueueLimit()),
             limit(fields, "info_queue_limit", standard.infoQueueLimit()),
             limit(fields, "max_buffered_msgs", 0),

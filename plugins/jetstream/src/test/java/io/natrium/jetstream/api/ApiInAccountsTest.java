@@ -269,7 +269,8 @@ class ApiInAccountsTest {
   }
 
   private static String waitsFor(JsonObject consumer) {
-    return consumer.object("config").object("metadata").text("natrium.waits_for");
+    assertEquals("", consumer.object("config").object("metadata").text("natrium.waits_for"));
+    return consumer.object("delivered").text("waits_for");
   }
 
   @Test

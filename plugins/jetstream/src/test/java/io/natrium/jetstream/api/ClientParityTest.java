@@ -329,14 +329,16 @@ class ClientParityTest {
   }
 
   @Test
-  void waitsForCanBeKeptOutOfTheConfig() {
+  void waitsForIsInTheConfigOnlyOnRequest() {
+    stop();
+    start("waits_for_in_config: true");
     publish(1);
     consumer("'durable_name':'C'");
     assertEquals("", info().object("delivered").text("waits_for"));
     assertEquals("", info().text("waits_for"), "strict clients reject unknown fields there");
     assertTrue(info().object("config").object("metadata").has("natrium.waits_for"));
     stop();
-    start("waits_for_in_config: false");
+    start("");
     publish(1);
     JsonObject created = consumer("'durable_name':'C'").object("config");
     JsonObject listed = api("CONSUMER.LIST.S", "").objects("consumers").get(0);

@@ -17,15 +17,51 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class MetadataKeysTest {
 
+  private static String refusal(JsonObject answer) {
+    return answer.object("error").text("description");
+  }
+
+  private static JsonObject consumer(
+      StoreServer server, String name, String metadata, boolean isOfSource) {
+    return server.api(
+        "CONSUMER.CREATE.S." + name,
+        "{'stream_name':'S','config':{'durable_name':'%s','sourcing':%s,'metadata':{%s}}}"
+            .formatted(name, isOfSource, metadata));
+  }
+
   @Test
-  void shouldWarnInTheInfoOfStreamsAndConsumers(@TempDir Path directory) {
+  void shouldRefuseANewUnknownKey(@TempDir Path directory) {
+    try (StoreServer server = new StoreServer(directory).start("")) {
+      String stream = "{'name':'S','metadata':{'Natrium.VERSIONS':'3'}}";
+      assertTrue(refusal(server.api("STREAM.CREATE.S", stream)).endsWith("\"natrium.versions\""));
+      assertEquals("", refusal(server.api("STREAM.CREATE.S", "{'name':'S'}")));
+      assertTrue(refusal(server.api("STREAM.UPDATE.S", stream)).endsWith("\"natrium.versions\""));
+      assertEquals("", refusal(consumer(server, "old", "", false)));
+      for (String name : List.of("old", "new", "")) {
+        String config = name.isEmpty() ? "" : "'durable_name':'" + name + "',";
+        JsonObject answer =
+            server.api(
+                name.isEmpty() ? "CONSUMER.CREATE.S" : "CONSUMER.CREATE.S." + name,
+                "{'stream_name':'S','config':{%s'metadata':{'natrium.dead_leter':'T'}}}"
+                    .formatted(config));
+        assertTrue(refusal(answer).endsWith("\"natrium.dead_letter\""), answer.toString());
+      }
+      assertEquals(1, server.state("S").number("consumer_count"));
+    }
+  }
+
+  @Test
+  void shouldKeepACopiedKeyWithAWarning(@TempDir Path directory) {
     try (StoreServer server = new StoreServer(directory).start("")) {
       assertFalse(server.api("STREAM.CREATE.T", "{'name':'T'}").has("warnings"));
-      server.api("STREAM.CREATE.S", "{'name':'S','metadata':{'Natrium.VERSIONS':'3'}}");
-      server.api(
-          "CONSUMER.CREATE.S.c",
-          "{'stream_name':'S','config':{'durable_name':'c','metadata':{'natrium.dead_leter':'T'}}}");
-      server.start("");
+      String config = "{'name':'S','metadata':{'Natrium.VERSIONS':'3',%s}}";
+      server.api("STREAM.CREATE.S", config.formatted("'natrium.standby':'origin'"));
+      consumer(server, "c", "'natrium.dead_leter':'T'", true);
+      server.api("STREAM.UPDATE.S", config.formatted("'natrium.standby':'open'"));
+      server.start("streams: [{name: S, metadata: {'Natrium.VERSIONS': '3'}}]");
+      assertEquals("", refusal(server.api("STREAM.UPDATE.S", config.formatted("'a':'b'"))));
+      assertEquals("", refusal(server.api("STREAM.CREATE.S", config.formatted("'a':'b'"))));
+      assertEquals("", refusal(consumer(server, "c", "'natrium.dead_leter':'U','a':'b'", true)));
       JsonObject stream = server.api("STREAM.INFO.S", "");
       assertTrue(stream.texts("warnings").get(0).endsWith("\"natrium.versions\""));
       assertEquals(

@@ -46,6 +46,7 @@ public final class ServerUnderTest implements AutoCloseable {
     builder.environment().put("NATRIUM_CACHE", "off");
     builder.environment().put("NATRIUM_JAVA", System.getProperty("java.home"));
     builder.environment().put("NATRIUM_JAVA_OPTS", options);
+    builder.environment().put("XDG_STATE_HOME", directory.toAbsolutePath() + "/state");
     process = builder.start();
     reader = new Thread(this::follow, "log of " + process.pid());
     reader.setDaemon(true);
