@@ -126,7 +126,7 @@ def flatten(facts: Json, path: str, value: object) -> None:
     """Leaves out what tells of the server's version or of the moment."""
     if isinstance(value, dict):
         for name, part in value.items():
-            if not name.startswith(("_nats.", "natrium.waits_for", "last_active")):
+            if not name.startswith(("_nats.", "natrium.waits_for", "waits_for", "last_active")):
                 flatten(facts, f"{path}/{name}", part)
     elif isinstance(value, list) and value and isinstance(value[0], dict):
         flatten(facts, path, {"count": len(value), **{str(n): part for n, part in enumerate(value)}})
