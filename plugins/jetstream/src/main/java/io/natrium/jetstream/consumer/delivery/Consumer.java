@@ -82,7 +82,7 @@ public final class Consumer {
     this.name = name;
 
     long identity = ConsumerMark.identity(context.domain(), created);
-    mark = ConsumerMark.ofAcks(identity);
+    mark = expectsAcks() ? ConsumerMark.ofAcks(identity) : ConsumerMark.NONE;
     state.beginMarking();
     ConsumerParts parts = new ConsumerParts(context, name, mark, state, group);
     redeliveries = parts.redeliveries();
