@@ -107,7 +107,9 @@ final class BackupEndpoints {
         streams.info(call.stream()),
         (all, info) -> {
           byte[] state = state(info, all.size());
-          StreamBackup backup = new StreamBackup(streams, info, state, all);
+          StreamBackup backup =
+              new StreamBackup(
+                  streams, info, begun -> state(begun, all.size()), all, workers.folder());
           call.extras().afterwards(() -> workers.run(() -> send(call, backup, state, wanted)));
           return out -> {
             StreamConfigJson.write(info.config(), out.name("config"));

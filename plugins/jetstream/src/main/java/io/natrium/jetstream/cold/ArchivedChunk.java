@@ -156,7 +156,7 @@ public final class ArchivedChunk implements SealedChunk {
       throw new IOException("The chunk " + object.name() + " is gone");
     }
     try {
-      return catalog.log.copyPayload(footerPosition);
+      return catalog.log.copy(footerPosition).message().payload();
     } catch (CorruptRecordException damaged) {
       fetchFooter();
       throw new IOException("The local footer of " + object.name() + " is damaged", damaged);

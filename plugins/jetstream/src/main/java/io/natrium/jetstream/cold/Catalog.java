@@ -481,7 +481,7 @@ public final class Catalog {
 
   private Optional<byte[]> readFooter(long position) throws IOException {
     try {
-      return Optional.of(log.copyPayload(position));
+      return Optional.of(log.copy(position).message().payload());
     } catch (CorruptRecordException damage) {
       return Optional.empty(); // fetch reports it
     }

@@ -342,6 +342,11 @@ public final class MessageQueries implements StoredMessages {
   }
 
   @Override
+  public MessageReader reader() {
+    return reader;
+  }
+
+  @Override
   public Lookup describe(long sequence, Record into) {
     Lookup result = index.get(sequence, entry);
     if (result == Lookup.FOUND) {

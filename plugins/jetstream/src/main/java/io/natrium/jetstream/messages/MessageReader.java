@@ -1,5 +1,6 @@
 package io.natrium.jetstream.messages;
 
+import io.natrium.jetstream.cold.ArchivedChunk;
 import io.natrium.jetstream.cold.Catalog;
 import io.natrium.jetstream.cold.ColdReads;
 import io.natrium.jetstream.index.IndexPages;
@@ -10,7 +11,10 @@ import io.natrium.jetstream.index.Waiter;
 import io.natrium.shared.log.CorruptRecordException;
 import io.natrium.shared.log.Record;
 import io.natrium.shared.log.RecordLog;
+import io.natrium.spi.Registration;
 import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -41,6 +45,7 @@ public final class MessageReader {
 
   private long time;
   private final Waiter timing = Waiter.detached();
+  private final List<RemovalWatcher> watchers = new CopyOnWriteArrayList<>();
 
   MessageReader(
       RecordLog log, long stream, IndexPages pages, LostMessages losses, Catalog catalog) {
@@ -50,6 +55,35 @@ public final class MessageReader {
     index = pages.index();
     this.pages = pages;
     this.losses = losses;
+  }
+
+  /** Tells a watcher of removals until the registration is closed, which any thread may do. */
+  public Registration watch(RemovalWatcher watcher) {
+    watchers.add(watcher);
+    return () -> watchers.remove(watcher);
+  }
+
+  boolean isWatched() {
+    return !watchers.isEmpty();
+  }
+
+  void removing(long sequence, long position, long now) {
+    watchers.forEach(watcher -> watcher.removing(sequence, position, now));
+  }
+
+  /** Copies the message at a position that is not archived. Blocks on the local disk. */
+  public Record copyAt(long position) throws IOException {
+    return log.copy(position);
+  }
+
+  /** The chunk of an archived position. */
+  public ArchivedChunk chunkAt(long position) {
+    return catalog.at(position);
+  }
+
+  /** Reads the message at an archived position, also a removed one while its chunk has others. */
+  public ReadResult readArchived(long sequence, long position, Record into, Waiter waiter) {
+    return load(position, waiter) ? readAt(sequence, position, into) : ReadResult.PENDING;
   }
 
   /** Whether a message is there, and can be read without a disk or an archive. */

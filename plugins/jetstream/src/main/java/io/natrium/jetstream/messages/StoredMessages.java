@@ -139,6 +139,9 @@ public interface StoredMessages {
    */
   ReadResult read(long sequence, Record into, Waiter waiter);
 
+  /** What reads messages by their positions, and tells of their removal. */
+  MessageReader reader();
+
   /**
    * Looks up the subject of a message in the index. Begins no load if that is pending.
    *

@@ -361,6 +361,9 @@ public final class StreamMessages {
     }
     int subject = removed.subject;
     long position = removed.position;
+    if (reader.isWatched()) {
+      reader.removing(sequence, position, timeline.clock().now());
+    }
     totals.count--;
     totals.bytes -= removed.size;
     positions.detached(removed);
@@ -477,6 +480,9 @@ public final class StreamMessages {
     removeFor(RemovalCause.PURGE);
     try {
       if (before > totals.last) {
+        while (totals.count > 0 && reader.isWatched() && !pages.hasPaged()) {
+          remove(totals.first, false);
+        }
         positions.releaseAll(pages);
         search.invalidate();
         removal.forget();

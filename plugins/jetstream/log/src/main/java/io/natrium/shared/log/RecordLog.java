@@ -276,14 +276,11 @@ public interface RecordLog extends AutoCloseable {
   /** Overwrites soon what is left in the files of a message that was released earlier. */
   default void eraseCopies(long stream, long sequence) {}
 
-  /**
-   * Reads the payload of a message like {@link #read}, but the last record that was read stays
-   * valid.
-   */
-  default byte[] copyPayload(long position) throws IOException {
+  /** Copies a message like {@link #read}, but the last record that was read stays valid. */
+  default Record copy(long position) throws IOException {
     Record record = new Record();
     read(position, record);
-    return record.message().payload();
+    return record.with(record.message().copy());
   }
 
   /** Begins an empty run in the chunk of a message; empty if the message is not sealed. */

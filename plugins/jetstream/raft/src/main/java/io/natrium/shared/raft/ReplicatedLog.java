@@ -335,8 +335,8 @@ public final class ReplicatedLog implements RecordLog {
   }
 
   @Override
-  public byte[] copyPayload(long position) throws IOException {
-    return journal.copyPayload(position);
+  public Record copy(long position) throws IOException {
+    return journal.copy(position);
   }
 
   @Override

@@ -8,6 +8,7 @@ import io.natrium.jetstream.index.ReadQueue;
 import io.natrium.jetstream.index.SubjectListing;
 import io.natrium.jetstream.index.Waiter;
 import io.natrium.jetstream.messages.MessageCount;
+import io.natrium.jetstream.messages.MessageReader;
 import io.natrium.jetstream.messages.Query;
 import io.natrium.jetstream.messages.ReadResult;
 import io.natrium.jetstream.messages.StoredMessages;
@@ -172,6 +173,11 @@ public final class SimpleStream implements StoredMessages {
   @Override
   public boolean mayContain(long sequence) {
     return contains(sequence);
+  }
+
+  @Override
+  public MessageReader reader() {
+    throw new UnsupportedOperationException();
   }
 
   @Override

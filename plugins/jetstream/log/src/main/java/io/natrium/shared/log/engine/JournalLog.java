@@ -502,8 +502,8 @@ public final class JournalLog implements RecordLog {
   }
 
   @Override
-  public byte[] copyPayload(long position) throws IOException {
-    return reads.copyPayload(position);
+  public Record copy(long position) throws IOException {
+    return reads.copy(position);
   }
 
   @Override

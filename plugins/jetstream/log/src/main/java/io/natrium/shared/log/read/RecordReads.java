@@ -57,7 +57,7 @@ public final class RecordReads {
         : segmentReads.isCached(position);
   }
 
-  public byte[] copyPayload(long position) throws IOException {
+  public Record copy(long position) throws IOException {
     byte[] inUse = cache.exchangeCopy(new byte[0]);
     try {
       Record record = new Record();
@@ -67,7 +67,7 @@ public final class RecordReads {
         segmentReads.read(position, record);
         new RecordDecoder(files.keys()).decode(record, true);
       }
-      return record.message().payload();
+      return record.with(record.message().copy());
     } finally {
       cache.exchangeCopy(inUse);
     }
