@@ -63,7 +63,8 @@ public final class MessageReader {
     return () -> watchers.remove(watcher);
   }
 
-  boolean isWatched() {
+  /** Whether a removal costs more than usual, because a backup may copy its message. */
+  public boolean isWatched() {
     return !watchers.isEmpty();
   }
 

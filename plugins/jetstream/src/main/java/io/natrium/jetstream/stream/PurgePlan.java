@@ -2,10 +2,11 @@ package io.natrium.jetstream.stream;
 
 import io.natrium.jetstream.index.Cursor;
 import io.natrium.jetstream.index.Lookup;
+import io.natrium.jetstream.index.MessageIndex;
 import io.natrium.jetstream.index.ReadQueue;
 import io.natrium.jetstream.index.Waiter;
 import io.natrium.jetstream.messages.MessageCount;
-import io.natrium.jetstream.messages.StoredMessages;
+import io.natrium.jetstream.messages.MessageQueries;
 import io.natrium.jetstream.messages.StoredMessages.Filter;
 import io.natrium.jetstream.messages.StreamMessages;
 import io.natrium.jetstream.stream.AccountStreams.Purge;
@@ -21,6 +22,9 @@ public final class PurgePlan implements RemovalPlan {
 
   /** Steps that the search for one batch may take. */
   private static final long MAX_STEPS = 2 * ReadQueue.SLICE_STEPS;
+
+  /** Bytes of a batch while a backup copies what is removed. */
+  private static final long WATCHED_BYTES = 4 << 20;
 
   private final StreamMessages messages;
   private final Purge purge;
@@ -60,7 +64,10 @@ public final class PurgePlan implements RemovalPlan {
             && (purge.before() == 0 ? purge.keep() == 0 : purge.before() > stream.lastGiven());
     StreamMessages messages = stream.messages();
     WorkMeter meter = messages.queries().readers().meter();
-    if (isWhole || messages.count() <= BATCH && !messages.pages().hasPaged()) {
+    if (isWhole
+        || messages.count() <= BATCH
+            && !messages.pages().hasPaged()
+            && messages.bytes() < maxBytes(messages)) {
       meter.spend(Math.min(BATCH, messages.count()) * WorkMeter.REMOVAL);
       return true;
     }
@@ -70,6 +77,10 @@ public final class PurgePlan implements RemovalPlan {
     }
     trial.collect(BATCH, sequence -> meter.spend(WorkMeter.REMOVAL), Waiter.detached());
     return trial.cursor.sequence >= trial.end;
+  }
+
+  private static long maxBytes(StreamMessages messages) {
+    return messages.reader().isWatched() ? WATCHED_BYTES : Long.MAX_VALUE;
   }
 
   @Override
@@ -117,10 +128,12 @@ public final class PurgePlan implements RemovalPlan {
   }
 
   private void collect(long max, LongConsumer batch, Waiter waiter) {
-    StoredMessages queries = messages.queries();
+    MessageQueries queries = messages.queries();
+    MessageIndex.Entry entry = new MessageIndex.Entry();
+    long room = maxBytes(messages);
     long limit = queries.searchSteps() + MAX_STEPS;
     for (long left = max;
-        left > 0 && cursor.sequence < end && queries.searchSteps() < limit;
+        left > 0 && room > 0 && cursor.sequence < end && queries.searchSteps() < limit;
         left--) {
       Lookup next = queries.seek(cursor, filter, limit - queries.searchSteps(), waiter);
       if (next == Lookup.ABSENT || cursor.sequence >= end) {
@@ -128,6 +141,9 @@ public final class PurgePlan implements RemovalPlan {
       } else if (next == Lookup.PENDING) {
         return;
       } else {
+        if (room < Long.MAX_VALUE && queries.find(cursor.sequence, entry, waiter) == Lookup.FOUND) {
+          room -= entry.size;
+        }
         batch.accept(cursor.sequence++);
       }
     }

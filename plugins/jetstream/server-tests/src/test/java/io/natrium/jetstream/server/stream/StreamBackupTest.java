@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.natrium.jetstream.JetStreamPlugin;
 import io.natrium.testkit.EmbeddedServer;
-import io.natrium.testkit.LogLines;
 import io.nats.client.Connection;
 import io.nats.client.JetStreamManagement;
 import io.nats.client.Message;
@@ -14,16 +13,23 @@ import io.nats.client.Nats;
 import io.nats.client.Subscription;
 import io.nats.client.api.ConsumerConfiguration;
 import io.nats.client.api.ConsumerInfo;
+import io.nats.client.api.MessageInfo;
 import io.nats.client.api.StreamConfiguration;
 import io.nats.client.api.StreamState;
+import io.nats.client.impl.Headers;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** A stream comes back from its backup as it was, with its consumers. */
 @Timeout(60)
@@ -74,10 +80,7 @@ class StreamBackupTest {
 
   @Test
   void aStreamComesBackWithItsConsumers() throws Exception {
-    try (EmbeddedServer server =
-            EmbeddedServer.start(
-                "port: -1\njetstream { store_dir: '" + directory + "' }\n",
-                builder -> builder.plugin("jetstream", new JetStreamPlugin()));
+    try (EmbeddedServer server = start();
         Connection client = Nats.connect(server.clientOptions().build())) {
       JetStreamManagement streams = client.jetStreamManagement();
       streams.addStream(StreamConfiguration.builder().name("S").subjects("s.>").build());
@@ -111,16 +114,78 @@ class StreamBackupTest {
     }
   }
 
-  @Test
-  void aBackupThatWritersOutrunIsReported() throws Exception {
-    try (LogLines log = new LogLines(directory);
-        EmbeddedServer server =
-            EmbeddedServer.start(
-                "port: -1\njetstream { store_dir: '" + directory + "' }\n",
-                builder -> builder.plugin("jetstream", new JetStreamPlugin()));
+  private EmbeddedServer start() {
+    return EmbeddedServer.start(
+        "port: -1\njetstream { store_dir: '" + directory + "' }\n",
+        builder -> builder.plugin("jetstream", new JetStreamPlugin()));
+  }
+
+  /** Each message by its sequence, as its subject and a hash of its payload. */
+  private static Map<Long, String> content(Connection client) throws Exception {
+    JetStreamManagement streams = client.jetStreamManagement();
+    Map<Long, String> found = new TreeMap<>();
+    long next = 1;
+    for (long left = streams.getStreamInfo("S").getStreamState().getMsgCount(); left > 0; left--) {
+      MessageInfo message = streams.getNextMessage("S", next, ">");
+      found.put(message.getSeq(), message.getSubject() + Arrays.hashCode(message.getData()));
+      next = message.getSeq() + 1;
+    }
+    return found;
+  }
+
+  @ParameterizedTest
+  @CsvSource({"file, 1", "file, 3", "memory, 3", "file, -1"})
+  void aBucketComesBackAsItWasWhateverBecomesOfItsKeys(String storage, int history)
+      throws Exception {
+    try (EmbeddedServer server = start();
         Connection client = Nats.connect(server.clientOptions().build())) {
-      ask(client, "CREATE.S", "{\"name\":\"S\",\"subjects\":[\"s.>\"],\"max_msgs_per_subject\":1}");
-      byte[] value = new byte[600_000];
+      ask(
+          client,
+          "CREATE.S",
+          "{'name':'S','subjects':['s.>'],'storage':'%s','max_msgs_per_subject':%d,'allow_rollup_hdrs':true}"
+              .formatted(storage, history)
+              .replace('\'', '"'));
+      Random random = new Random(1);
+      byte[] value = new byte[60_000];
+      for (int i = 0; i < 300; i++) {
+        random.nextBytes(value);
+        client.request("s." + i % 100, value, LIMIT);
+      }
+      Map<Long, String> before = content(client);
+      Subscription chunks = client.subscribe("backup");
+      ask(
+          client,
+          "SNAPSHOT.S",
+          "{\"deliver_subject\":\"backup\",\"chunk_size\":4096,\"window_size\":1}");
+      List<byte[]> backup = new ArrayList<>();
+      for (int i = 0; i < 200; i++) {
+        Message chunk = chunks.nextMessage(LIMIT);
+        String key = "s." + random.nextInt(100);
+        switch (i % 4) {
+          case 0 -> ask(client, "PURGE.S", "{\"filter\":\"" + key + "\"}");
+          case 1 -> client.request(key, new Headers().put("Nats-Rollup", "sub"), null, LIMIT);
+          default -> client.request(key, new byte[1], LIMIT);
+        }
+        backup.add(chunk.getData());
+        client.publish(chunk.getReplyTo(), null);
+      }
+      String all = history == 1 ? "" : "{\"filter\":\"s.*\"}";
+      assertTrue(ask(client, "PURGE.S", all).contains("\"success\":true"));
+      assertEquals(Map.of(), content(client));
+      backup.addAll(receive(client, chunks));
+      client.jetStreamManagement().deleteStream("S");
+      restore(client, backup);
+      assertEquals(before, content(client));
+    }
+  }
+
+  @Test
+  void aBackupFailsWhenItsBucketIsReplaced() throws Exception {
+    try (EmbeddedServer server = start();
+        Connection client = Nats.connect(server.clientOptions().build())) {
+      String config = "{\"name\":\"S\",\"subjects\":[\"s.>\"],\"max_msgs_per_subject\":1}";
+      ask(client, "CREATE.S", config);
+      byte[] value = new byte[100_000];
       new Random(1).nextBytes(value);
       for (int key = 1; key <= 8; key++) {
         client.request("s." + key, value, LIMIT);
@@ -130,17 +195,13 @@ class StreamBackupTest {
           client,
           "SNAPSHOT.S",
           "{\"deliver_subject\":\"backup\",\"chunk_size\":4096,\"window_size\":1}");
-
-      for (int batch = 0; batch < 101; batch++) {
-        for (int key = 0; key < 1000; key++) {
-          client.publish("s." + batch + "." + key, null);
-        }
-        client.request("s.8", new byte[1], LIMIT);
-        client.publish(chunks.nextMessage(LIMIT).getReplyTo(), null); // keeps the backup alive
+      Message chunk = chunks.nextMessage(LIMIT);
+      ask(client, "DELETE.S", "");
+      ask(client, "CREATE.S", config);
+      for (; chunk.getData().length > 0; chunk = chunks.nextMessage(LIMIT)) {
+        client.publish(chunk.getReplyTo(), null);
       }
-      receive(client, chunks);
-
-      log.await("The backup of stream S may lack keys");
+      assertEquals(500, chunk.getStatus().getCode());
     }
   }
 }
