@@ -29,8 +29,10 @@ import java.util.function.Supplier;
  * of the places that the others leave, so requests that wait for it hold up no other stream. Gets
  * that have met a stalled archive wait in a queue of that archive, which has places of its own.
  * Thread: any.
+ *
+ * @param <T> what answers a request
  */
-final class ApiQueue {
+final class ApiQueue<T extends Supplier<CompletionStage<?>>> {
 
   /** Bytes of heap that a waiting request takes beside its text. */
   private static final int OVERHEAD = 256;
@@ -39,9 +41,9 @@ final class ApiQueue {
   private static final int RESERVE = 16;
 
   /** The requests of one account that have no answer yet. */
-  private static final class Account {
+  private static final class Account<T> {
     final String name;
-    final Map<Lane, Deque<Request>> waiting = new EnumMap<>(Lane.class);
+    final Map<Lane, Deque<Request<T>>> waiting = new EnumMap<>(Lane.class);
     final Map<Object, Share> shares = new HashMap<>();
     long bytes;
     int busy;
@@ -54,8 +56,7 @@ final class ApiQueue {
     }
   }
 
-  private record Request(
-      long bytes, Account account, Lane lane, Share share, Supplier<CompletionStage<?>> answer) {}
+  private record Request<T>(long bytes, Account<T> account, Lane lane, Share share, T answer) {}
 
   /** The requests about one stream that have no answer yet, and those of them in progress. */
   private static final class Share {
@@ -79,13 +80,13 @@ final class ApiQueue {
   private final long maxAtATime;
 
   /** Its lock guards all fields. */
-  private final Map<String, Account> accounts = new LinkedHashMap<>();
+  private final Map<String, Account<T>> accounts = new LinkedHashMap<>();
 
   /** The requests that wait in each lane. */
   private final int[] queued = new int[Lane.values().length];
 
   /** Those that have a place, and wait for the executor. */
-  private final FairQueue<Request> placed = new FairQueue<>();
+  private final FairQueue<Request<T>> placed = new FairQueue<>();
 
   private final Map<String, Stalled> stalled = new HashMap<>();
   private CompletableFuture<Void> idle = CompletableFuture.completedFuture(null);
@@ -109,29 +110,23 @@ final class ApiQueue {
    *     are dropped, as nobody waits any longer for the answers to the oldest
    * @param length characters of the request. It is dropped alone if the heap has no room for it;
    *     long ones are dropped earlier than short ones
-   * @return how many were dropped
+   * @return those that were dropped, which the caller refuses
    */
-  int add(
-      String name,
-      Object stream,
-      Lane lane,
-      int limit,
-      int length,
-      Supplier<CompletionStage<?>> answer) {
+  List<T> add(String name, Object stream, Lane lane, int limit, int length, T answer) {
     long size = 2L * length + OVERHEAD;
-    int dropped = 0;
+    List<T> dropped = List.of();
     synchronized (accounts) {
-      Account known = accounts.get(name);
+      Account<T> known = accounts.get(name);
       if (heap.used() > 0 && 2 * size + (known == null ? 0 : known.bytes / RESERVE) > heap.free()) {
-        return 1;
+        return List.of(answer);
       }
-      Account account = accounts.computeIfAbsent(name, Account::new);
+      Account<T> account = accounts.computeIfAbsent(name, Account::new);
       Share share = account.shares.computeIfAbsent(stream, Share::new);
-      Request request = new Request(size, account, lane, share, answer);
+      Request<T> request = new Request<>(size, account, lane, share, answer);
       share.open++;
       account.bytes += size;
       heap.add(size);
-      Deque<Request> queue = account.waiting.get(lane);
+      Deque<Request<T>> queue = account.waiting.get(lane);
       queue.add(request);
       if (++queued[lane.ordinal()] >= limit) {
         dropped = dropLongest(lane);
@@ -146,16 +141,16 @@ final class ApiQueue {
     return dropped;
   }
 
-  private int dropLongest(Lane lane) {
-    Deque<Request> longest =
+  private List<T> dropLongest(Lane lane) {
+    Deque<Request<T>> longest =
         accounts.values().stream()
             .map(account -> account.waiting.get(lane))
             .max(Comparator.comparingInt(Deque::size))
             .orElseThrow();
-    int dropped = longest.size();
+    List<T> dropped = longest.stream().map(Request::answer).toList();
     longest.forEach(this::forget);
     longest.clear();
-    queued[lane.ordinal()] -= dropped;
+    queued[lane.ordinal()] -= dropped.size();
     return dropped;
   }
 
@@ -243,12 +238,12 @@ final class ApiQueue {
     }
   }
 
-  private boolean hasPlace(Account account, int busyOfStream) {
+  private boolean hasPlace(Account<T> account, int busyOfStream) {
     return busyOfStream < maxAtATime - busy
         || (account.busy < maxAtATime / RESERVE && busy < 2 * maxAtATime);
   }
 
-  private void place(Request request) {
+  private void place(Request<T> request) {
     queued[request.lane().ordinal()]--;
     busy++;
     request.account().busy++;
@@ -257,7 +252,7 @@ final class ApiQueue {
   }
 
   private void begin() {
-    Request request;
+    Request<T> request;
     synchronized (accounts) {
       request = placed.next();
       placed.charge(request.bytes());
@@ -267,10 +262,10 @@ final class ApiQueue {
 
   /** Gives the next request a place; false if none can begin. */
   private boolean placeNext() {
-    Request next = null;
-    for (Account account : accounts.values()) {
+    Request<T> next = null;
+    for (Account<T> account : accounts.values()) {
       if (hasPlace(account, 0) && (next == null || account.busy < next.account().busy)) {
-        Request first = first(account, Lane.REQUEST);
+        Request<T> first = first(account, Lane.REQUEST);
         first = first == null ? first(account, Lane.INFO) : first;
         next = first == null ? next : first;
       }
@@ -282,8 +277,8 @@ final class ApiQueue {
     return next != null;
   }
 
-  private Request first(Account account, Lane lane) {
-    for (Request request : account.waiting.get(lane)) {
+  private Request<T> first(Account<T> account, Lane lane) {
+    for (Request<T> request : account.waiting.get(lane)) {
       if (hasPlace(account, request.share().busy)) {
         return request;
       }
@@ -291,8 +286,8 @@ final class ApiQueue {
     return null;
   }
 
-  private void forget(Request request) {
-    Account account = request.account();
+  private void forget(Request<T> request) {
+    Account<T> account = request.account();
     heap.add(-request.bytes());
     account.bytes -= request.bytes();
     if (--request.share().open == 0) {
@@ -303,7 +298,7 @@ final class ApiQueue {
     }
   }
 
-  private void ended(Request request) {
+  private void ended(Request<T> request) {
     CompletableFuture<Void> reached;
     int count = 0;
     synchronized (accounts) {

@@ -39,6 +39,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -63,6 +64,21 @@ public final class JetStreamApi {
     JetStreamAccount stored(String account);
   }
 
+  /** A request in the queue, whose reply subject is one of the account {@code via}. */
+  private record Queued(
+      JetStreamApi api,
+      ApiAccount account,
+      ApiRequest request,
+      Endpoints.Match found,
+      ApiAccount via)
+      implements Supplier<CompletionStage<?>> {
+
+    @Override
+    public CompletionStage<?> get() {
+      return api.answer(account, request, found, via);
+    }
+  }
+
   private static final Logger LOG = LoggerFactory.getLogger(JetStreamApi.class);
 
   /** For about so long a get waits for a stalled archive, with its time in the queue. */
@@ -77,7 +93,7 @@ public final class JetStreamApi {
   private final Supplier<JetStreamOptions> options;
   private final ApiAccounts accounts;
   private final Map<Address, String> troubled;
-  private final ApiQueue queue;
+  private final ApiQueue<Queued> queue;
   private final OpenResults replies = new OpenResults();
   private final Optional<JetStreamCluster> cluster;
   private final Responder responder;
@@ -122,7 +138,7 @@ public final class JetStreamApi {
     this.options = options;
     this.accounts = new ApiAccounts(hosted::served);
     cluster.ifPresent(all -> all.usage().countRequestsWith(accounts::counts));
-    this.queue = new ApiQueue(executor, memory);
+    this.queue = new ApiQueue<>(executor, memory);
     // A timer keeps its thread, for whose start the loop of a request must not wait.
     executor.schedule(() -> {}, Long.MAX_VALUE, TimeUnit.DAYS);
     List<Endpoint> all = new ArrayList<>(AccountEndpoints.all());
@@ -225,8 +241,17 @@ public final class JetStreamApi {
       boolean isChecked = Boolean.TRUE.equals(request.client().members().get(ReadLimit.APPLIED));
       clustered
           .resolve(request.origin())
-          .thenAccept(
-              account -> take(account, accounts.limited(account, request, isChecked), system));
+          .whenComplete(
+              (account, failure) -> {
+                if (failure == null) {
+                  take(account, accounts.limited(account, request, isChecked), system);
+                } else {
+                  responder
+                      .find(system, request.subject())
+                      .map(found -> new Queued(this, system, request, found, system))
+                      .ifPresent(unknown -> refuse(system, List.of(unknown), failure));
+                }
+              });
     } else {
       systemRequests.ifUnclaimed(request, () -> take(system, request, system));
     }
@@ -309,11 +334,33 @@ public final class JetStreamApi {
     Lane lane = found.endpoint().lane();
     JetStreamOptions now = options.get();
     int limit = lane == Lane.INFO ? now.infoQueueLimit() : now.requestQueueLimit();
-    Supplier<CompletionStage<?>> answer = () -> answer(account, request, found, via);
+    Queued queued = new Queued(this, account, request, found, via);
     Object stream = found.names().isEmpty() ? new Object() : found.names().get(0);
-    int dropped = queue.add(account.name(), stream, lane, limit, request.length(), answer);
-    if (dropped > 0 && untold.getAndAdd(dropped) == 0) {
+    List<Queued> dropped = queue.add(account.name(), stream, lane, limit, request.length(), queued);
+    if (dropped.isEmpty()) {
+      return;
+    }
+    Throwable full = ErrorCode.STREAM_TOO_MANY_REQUESTS.exception();
+    dropped.stream()
+        .collect(Collectors.groupingBy(Queued::via))
+        .forEach((its, requests) -> refuse(its, requests, full));
+    if (untold.getAndAdd(dropped.size()) == 0) {
       executor.execute(this::tellDropped);
+    }
+  }
+
+  /**
+   * Answers requests with an error on the thread of a publisher, so that a flood needs no memory.
+   * That thread may hold the lock of an internal client, and must not wait for that of another.
+   */
+  private static void refuse(ApiAccount via, List<Queued> requests, Throwable why) {
+    try (InternalClient client = via.open(true)) {
+      for (Queued each : requests) {
+        each.account().answered(true);
+        if (each.request().reply() != null) {
+          client.publish(Reply.error(each.found().endpoint(), why).to(each.request().reply()));
+        }
+      }
     }
   }
 

@@ -55,7 +55,7 @@ final class JetStreamDocument implements MonitorEndpoint {
   private final ServerIdentity server;
   private final Supplier<JetStreamOptions> options;
   private final ApiAccounts accounts;
-  private final ApiQueue queue;
+  private final ApiQueue<?> queue;
   private final StoreDisk disk;
   private final Optional<JetStreamCluster> cluster;
   private final Optional<GroupJson> groups;
@@ -66,7 +66,7 @@ final class JetStreamDocument implements MonitorEndpoint {
       ServerIdentity server,
       Supplier<JetStreamOptions> options,
       ApiAccounts accounts,
-      ApiQueue queue,
+      ApiQueue<?> queue,
       StoreDisk disk,
       Optional<JetStreamCluster> cluster) {
     this.cluster = cluster;

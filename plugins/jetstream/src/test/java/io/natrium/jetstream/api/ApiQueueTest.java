@@ -12,12 +12,15 @@ import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
 class ApiQueueTest {
 
   private final Deque<Runnable> tasks = new ArrayDeque<>();
-  private final ApiQueue queue = new ApiQueue(tasks::add, MemoryBudget.of(1 << 30));
+  private final ApiQueue<Supplier<CompletionStage<?>>> queue =
+      new ApiQueue<>(tasks::add, MemoryBudget.of(1 << 30));
   private final List<String> begun = new ArrayList<>();
   private final Deque<CompletableFuture<Void>> unanswered = new ArrayDeque<>();
 
@@ -26,18 +29,20 @@ class ApiQueueTest {
   }
 
   private int add(String account, Lane lane, String request) {
-    return queue.add(
-        account,
-        new Object(),
-        lane,
-        10,
-        request.length(),
-        () -> {
-          begun.add(request);
-          CompletableFuture<Void> answer = new CompletableFuture<>();
-          unanswered.add(answer);
-          return answer;
-        });
+    return queue
+        .add(
+            account,
+            new Object(),
+            lane,
+            10,
+            request.length(),
+            () -> {
+              begun.add(request);
+              CompletableFuture<Void> answer = new CompletableFuture<>();
+              unanswered.add(answer);
+              return answer;
+            })
+        .size();
   }
 
   private void run() {
@@ -97,7 +102,8 @@ class ApiQueueTest {
 
   @Test
   void shouldAnswerForOtherStreamsWhileTheRequestsOfOneWait() {
-    ApiQueue small = new ApiQueue(Runnable::run, MemoryBudget.of(64 << 20));
+    ApiQueue<Supplier<CompletionStage<?>>> small =
+        new ApiQueue<>(Runnable::run, MemoryBudget.of(64 << 20));
     CompletableFuture<Void> archive = new CompletableFuture<>();
     List<String> started = new ArrayList<>();
     for (int i = 0; i < 100; i++) {
