@@ -29,6 +29,9 @@ import java.util.function.LongConsumer;
  */
 final class AtomicBatches {
 
+  /** Why the messages of a batch are dropped when this server stops taking publishes. */
+  static final String INTERRUPTED = "this server has stopped taking their atomic batch";
+
   private static final int LONGEST_ID = 64;
   private static final byte[] NOTHING = {};
   private static final byte[] WITH_THIS = {'1'};
@@ -44,6 +47,7 @@ final class AtomicBatches {
   private final Publishing publishing;
   private final OpenBatches all;
   private final Abandoned abandoned;
+  private final Ingest.Drops drops;
   private final LongConsumer onDue;
 
   /** The one that nothing has come for longest is the first. */
@@ -60,19 +64,21 @@ final class AtomicBatches {
       Publishing publishing,
       OpenBatches all,
       Abandoned abandoned,
+      Ingest.Drops drops,
       LongConsumer onDue) {
     this.config = config;
     this.log = log;
     this.publishing = publishing;
     this.all = all;
     this.abandoned = abandoned;
+    this.drops = drops;
     this.onDue = onDue;
   }
 
   void configure(StreamConfig changed) {
     config = changed;
     if (!changed.allowAtomic()) {
-      close();
+      close(ErrorCode.ATOMIC_PUBLISH_DISABLED.with().description());
     }
   }
 
@@ -102,8 +108,8 @@ final class AtomicBatches {
     }
     boolean isLast = isEnd || of.is(BATCH_COMMIT, WITH_THIS);
     if (of.has(BATCH_COMMIT) && !isLast) {
-      close(batch);
       answer.rejected(ErrorCode.ATOMIC_PUBLISH_INVALID_BATCH_COMMIT.with());
+      drop(batch, answer.error().description());
       return Outcome.ANSWER;
     }
     if (of.has(REQUIRED_API_LEVEL) && of.number(REQUIRED_API_LEVEL) > Versions.LEVEL) {
@@ -196,10 +202,18 @@ final class AtomicBatches {
   }
 
   private Outcome abandon(AtomicBatch batch, String reason, Answer answer, ApiError error) {
-    close(batch);
+    drop(batch, error.description());
     abandoned.tell(batch.id(), reason);
     answer.rejected(error);
     return Outcome.ANSWER;
+  }
+
+  /** Ends a batch that is not stored. None of the messages that it holds has got an error. */
+  private void drop(AtomicBatch batch, String reason) {
+    close(batch);
+    if (batch.count() > 0) {
+      drops.dropped(batch.count(), reason);
+    }
   }
 
   private void close(AtomicBatch batch) {
@@ -208,8 +222,8 @@ final class AtomicBatches {
   }
 
   /** Ends all, because the stream is gone or takes none any more. */
-  void close() {
-    List.copyOf(open.values()).forEach(this::close);
+  void close(String reason) {
+    List.copyOf(open.values()).forEach(batch -> drop(batch, reason));
   }
 
   /** Stores a batch, or nothing of it. */
@@ -222,7 +236,7 @@ final class AtomicBatches {
     for (ListIterator<Message> each = messages.listIterator(); each.hasNext(); ) {
       Outcome outcome = check(each.next(), now, before, answer);
       if (outcome == Outcome.ANSWER) {
-        close(batch);
+        drop(batch, answer.error().description());
       }
       if (outcome != Outcome.STORE) {
         return outcome;
@@ -277,7 +291,7 @@ final class AtomicBatches {
       if (first.active() + timeout > now) {
         return first.active() + timeout;
       }
-      close(first);
+      drop(first, "their atomic batch has timed out");
       abandoned.tell(first.id(), "timeout");
     }
     return PublishTarget.NEVER;
@@ -285,23 +299,28 @@ final class AtomicBatches {
 
   /** Writes the open batches that fit into so many bytes for the next leader, and ends all. */
   void handOver(Packed to, long maxBytes) {
-    for (AtomicBatch batch : open.values()) {
+    for (AtomicBatch batch : List.copyOf(open.values())) {
       if (to.position() + batch.bytes() <= maxBytes) {
         to.put(batch.count());
         batch.messages().forEach(message -> PackedMessage.write(message, to));
+        close(batch);
       }
     }
     to.put(0);
-    close();
+    close(INTERRUPTED);
   }
 
   /** Goes on with the batches of the former leader, as far as the limits here allow. */
   void takeOver(Packed from, long now) {
-    close();
+    close(INTERRUPTED);
     for (long count = from.get(); count > 0; count = from.get()) {
       for (long i = 0; i < count; i++) {
         Message message = PackedMessage.read(from);
-        take(message, headers.read(message), now, new Answer());
+        Answer answer = new Answer();
+        take(message, headers.read(message), now, answer);
+        if (answer.error() != null) {
+          drops.dropped(1, answer.error().description());
+        }
       }
     }
   }

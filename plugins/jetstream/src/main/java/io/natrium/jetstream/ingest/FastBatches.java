@@ -32,6 +32,7 @@ final class FastBatches {
   private final RecordLog log;
   private final Publishing publishing;
   private final OpenBatches all;
+  private final Ingest.Drops drops;
   private final LongConsumer onDue;
 
   /** The one that nothing has come for longest is the first. */
@@ -49,11 +50,13 @@ final class FastBatches {
       RecordLog log,
       Publishing publishing,
       OpenBatches all,
+      Ingest.Drops drops,
       LongConsumer onDue) {
     this.stream = stream;
     this.log = log;
     this.publishing = publishing;
     this.all = all;
+    this.drops = drops;
     this.onDue = onDue;
   }
 
@@ -102,6 +105,8 @@ final class FastBatches {
       if (!stream.config().noAck()) {
         answers.next().rejected(error);
         answers.add(stream, received);
+      } else if (!isValid || !(reply.isPing() || reply.isEnd())) {
+        drops.dropped(1, error.description());
       }
       return true;
     }

@@ -81,8 +81,21 @@ public final class Ingest {
     address = new StreamAddress(stream.config().name(), stream.domain());
     atomic =
         new AtomicBatches(
-            stream.config(), log, publishing, batches, this::abandoned, time -> onDue.accept(time));
-    fast = new FastBatches(stream, log, publishing, batches, time -> onDue.accept(time));
+            stream.config(),
+            log,
+            publishing,
+            batches,
+            this::abandoned,
+            (count, reason) -> drops.dropped(count, reason),
+            time -> onDue.accept(time));
+    fast =
+        new FastBatches(
+            stream,
+            log,
+            publishing,
+            batches,
+            (count, reason) -> drops.dropped(count, reason),
+            time -> onDue.accept(time));
   }
 
   private static TransformedSubjects subjects(StreamConfig config) {
@@ -197,8 +210,11 @@ public final class Ingest {
       reject(message, unreadable.error(), answers);
       return true;
     }
+    long first = publishing.inFlight().next();
     if (isFast) {
-      return fast.take(message, asked, clean, headers, now, answers);
+      boolean isTaken = fast.take(message, asked, clean, headers, now, answers);
+      lastUnanswered = publishing.inFlight().next() > first ? first : lastUnanswered;
+      return isTaken;
     }
     Answer answer = answers.next();
     Outcome outcome;
@@ -213,12 +229,16 @@ public final class Ingest {
     if (outcome == Outcome.WAIT) {
       return false;
     }
+    long last = publishing.inFlight().next() - 1;
     if (message.replyLength() > 0 && (isAddressed || !stream.config().noAck())) {
       answers.add(stream, message);
+      if (last > first && headers.has(PublishHeader.BATCH_ID)) {
+        lastUnanswered = last - 1;
+      }
     } else if (answer.error() != null) {
       drops.dropped(1, answer.error().description());
-    } else if (outcome == Outcome.STORE) {
-      lastUnanswered = answer.sequence;
+    } else if (last >= first) {
+      lastUnanswered = last;
     }
     return true;
   }
@@ -369,7 +389,7 @@ public final class Ingest {
 
   /** The stream is gone. */
   public void close() {
-    atomic.close();
+    atomic.close(AtomicBatches.INTERRUPTED);
     fast.close();
   }
 

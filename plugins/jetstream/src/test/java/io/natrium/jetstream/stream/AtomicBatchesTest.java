@@ -6,7 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.natrium.jetstream.config.Discard;
+import io.natrium.shared.log.Packed;
 import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
 /** Of an atomic batch all messages are stored or none. */
@@ -101,6 +104,45 @@ class AtomicBatchesTest {
     it.pass(5 * SECOND);
     assertEquals("$JS.EVENT.ADVISORY.STREAM.BATCH_ABANDONED.S", it.answer());
     assertEquals("error 10176", commit("a", 3, "s.1"));
+  }
+
+  @Test
+  void shouldCountEachMessageOfAFailedBatchThatGetsNoError() {
+    AtomicLong dropped = new AtomicLong();
+    it.stream.ingest().onDrop((count, reason) -> dropped.addAndGet(count));
+    List<Runnable> failures =
+        List.of(
+            () -> add("a", 4, "s.1"),
+            () -> add("a", 3, "s.1", "Nats-Batch-Commit", "maybe"),
+            () -> add("a", 3, "s.1", "Nats-Required-Api-Level", "99"),
+            () -> add("a", 3, "s.1", "Nats-Batch-Commit", "1", "Nats-Expected-Stream", "T"),
+            () -> {
+              add("a", 3, "s.1");
+              it.pass(11 * SECOND);
+            },
+            () -> {
+              add("a", 3, "s.1");
+              it.stream.follow();
+            },
+            () -> {
+              add("a", 3, "s.1");
+              it.stream.ingest().handOverBatches(new Packed(), 0);
+            });
+    for (Runnable failure : failures) {
+      add("a", 1, "s.1");
+      add("a", 2, "s.1");
+      failure.run();
+      assertEquals(3, dropped.getAndSet(0), "failure " + failures.indexOf(failure));
+    }
+
+    add("a", 1, "s.1");
+    Packed handed = new Packed();
+    it.stream.ingest().handOverBatches(handed, 1 << 20);
+    it.stream.ingest().takeOverBatches(new Packed(handed.bytes(), 0, handed.position()), 1);
+    add("a", 2, "s.1", "Nats-Batch-Commit", "1");
+    assertEquals(0, dropped.get());
+    it.stream.rejected();
+    assertEquals(2, dropped.get(), "the log has not stored the batch");
   }
 
   @Test
