@@ -87,6 +87,11 @@ final class ClientPublishing implements PublishPipeline.Peer {
   }
 
   @Override
+  public void overQuota(Message message, String reason, String error) {
+    refused(message, reason, error);
+  }
+
+  @Override
   public void accepted() {
     connection.acknowledge();
   }

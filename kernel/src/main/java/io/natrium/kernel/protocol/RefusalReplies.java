@@ -14,7 +14,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Answers the requests of one client that an interceptor has refused with a reason. A reply is
+ * Answers the requests of one client that an interceptor or a limiter has refused. A reply is
  * written to the client's own subscriptions and never routed, because the client chose its subject.
  * Owned by the loop.
  */

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * The memory for messages that full sinks have taken while their publishers wait.
@@ -32,6 +33,9 @@ public final class OverdraftBudget {
   /** Bytes of the largest read of the built-in transports. */
   private static final int READ = 64 << 10;
 
+  /** More bytes in flight make an upload no faster, and let its chunks time out in the client. */
+  private static final long MAX_UPLOADS = 16 << 20;
+
   /** An account with publishers that wait. */
   private static final class Debtor {
     final Set<Waiter> waiters = new LinkedHashSet<>();
@@ -44,6 +48,7 @@ public final class OverdraftBudget {
   @SuppressWarnings("ThreadLocalUsage") // two servers in one JVM share nothing
   private final ThreadLocal<Pausable> current = new ThreadLocal<>();
 
+  private final AtomicInteger uploads = new AtomicInteger();
   private volatile boolean isShort;
 
   /** Bytes that stalled sinks keep. Nobody waits for them. */
@@ -62,6 +67,16 @@ public final class OverdraftBudget {
     Pausable former = current.get();
     current.set(next);
     return former;
+  }
+
+  /** Counts clients that begin or cease to wait for the PubAcks of an object's chunks. */
+  void addUploads(int more) {
+    uploads.addAndGet(more);
+  }
+
+  /** An upload's share of the bytes that a server like this one can lend to those of several. */
+  long uploadShare() {
+    return Math.min(MAX_UPLOADS, meter.max() / 8) / Math.max(1, uploads.get());
   }
 
   boolean owes(String account) {

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.natrium.kernel.account.PublishHooks;
 import io.natrium.kernel.intercept.InterceptorRule;
+import io.natrium.kernel.intercept.LimiterSlot;
 import io.natrium.kernel.interest.MatchResult;
 import io.natrium.kernel.interest.SubjectRule;
 import io.natrium.kernel.permission.LimitedReads;
@@ -22,6 +23,7 @@ import io.natrium.spi.session.PublishResult;
 import io.natrium.spi.session.SenderHeaders;
 import io.natrium.spi.wire.Quoted;
 import java.time.Duration;
+import java.util.Arrays;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -45,6 +47,11 @@ public final class PublishPipeline {
 
     /** A message is refused with a reason; the error has it in the form of {@link #denied}. */
     void refused(Message message, String reason, String error);
+
+    /** As {@link #refused}, when a limiter has refused a message for JetStream. */
+    default void overQuota(Message message, String reason, String error) {
+      denied(error);
+    }
 
     /** A message passed the checks and is routed next. */
     default void accepted() {}
@@ -78,6 +85,7 @@ public final class PublishPipeline {
   private final InterceptedPublishes held;
   private final PublishHooks hooks;
   private ClientLimit limit;
+  private UploadWindow uploads; // null until the first chunk of an object
   private SenderStamp stamp; // null until verified_sender is on
   private MatchResult receivers;
   private long messages;
@@ -238,7 +246,7 @@ public final class PublishPipeline {
   private PublishResult restrain(
       Message message, Origin origin, PublishLimiter.Verdict verdict, MessageTrace traced) {
     if (!verdict.refusal().isEmpty()) {
-      return overQuota(message, verdict.refusal(), traced);
+      return overQuota(message, verdict, traced);
     }
     session.endRun();
     return verdict.undecided()
@@ -259,9 +267,25 @@ public final class PublishPipeline {
         .rules();
   }
 
-  PublishResult overQuota(Message message, String reason, MessageTrace traced) {
-    deny(violation(message, reason), traced);
+  PublishResult overQuota(Message message, PublishLimiter.Verdict verdict, MessageTrace traced) {
+    String error = violation(message, verdict.refusal());
+    if (verdict.forJetStream() || (verdict == LimiterSlot.UNAVAILABLE && feedsStream(message))) {
+      peer.overQuota(message, verdict.refusal(), error);
+    } else {
+      peer.denied(error);
+    }
+    if (traced != null) {
+      traces.refused(traced, error);
+    }
     return PublishResult.OVER_QUOTA;
+  }
+
+  private boolean feedsStream(Message message) {
+    return Arrays.stream(
+            session
+                .match(message.buffer(), message.subjectOffset(), message.subjectLength())
+                .sinks())
+        .anyMatch(sink -> sink.entry().feedsStream());
   }
 
   /** Clients close their connection for good at an error that begins otherwise. */
@@ -304,6 +328,10 @@ public final class PublishPipeline {
   private PublishResult route(MatchResult match, Publication publication, MessageTrace traced) {
     peer.routing(publication.message());
     session.pausable().takeDropped(); // of an earlier message that a sink has passed on
+    if (UploadWindow.isChunk(publication.message()) && !match.isEmpty()) {
+      uploads = uploads == null ? new UploadWindow(session) : uploads;
+      uploads.add(publication.message());
+    }
     boolean delivered;
     if (traced == null) {
       delivered = !match.isEmpty() && session.route(match, publication);

@@ -6,9 +6,11 @@ import io.natrium.spi.json.JsonOut;
 import io.natrium.spi.session.Message;
 import java.time.Duration;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /** Slows a client that is over a quota, and refuses its excess if it stays so. Thread: any. */
 final class QuotaLimiter implements PublishLimiter {
@@ -20,11 +22,16 @@ final class QuotaLimiter implements PublishLimiter {
   private static final long CALM = TimeUnit.SECONDS.toNanos(1);
 
   private static final Verdict UNMEASURED = Verdict.askAgainAfter(Duration.ofMillis(20));
+  private static final Verdict LOOKING_UP = Verdict.askAgainAfter(Duration.ofMillis(2));
 
   /** A client that publishes. Owned by its loop, except for {@code busyUntil}. */
   private static final class Publisher {
 
     private final Tenant[] tenants;
+
+    /** Whether the message that waits for its verdict is a deletion; null unless it was asked. */
+    private CompletableFuture<Boolean> deletes;
+
     private long overSince;
     private long overUntil;
     private volatile long busyUntil;
@@ -39,13 +46,15 @@ final class QuotaLimiter implements PublishLimiter {
   private final long slowFor;
   private final SubjectSet exempt;
   private final Tenants tenants;
+  private final JetStreamSubjects jetStream;
   private final LongSupplier nanoTime;
   private final Map<Client, Publisher> publishers = new ConcurrentHashMap<>();
 
-  QuotaLimiter(QuotaOptions options, Tenants tenants, LongSupplier nanoTime) {
+  QuotaLimiter(QuotaOptions options, Tenants tenants, StreamLists streams, LongSupplier nanoTime) {
     this.slowFor = options.slowFor().toNanos();
     this.exempt = new SubjectSet(options.exempt());
     this.tenants = tenants;
+    this.jetStream = new JetStreamSubjects(streams, nanoTime);
     this.nanoTime = nanoTime;
   }
 
@@ -65,33 +74,53 @@ final class QuotaLimiter implements PublishLimiter {
       publisher = new Publisher(tenants.of(client, now), now);
       publishers.put(client, publisher);
     }
-    Verdict verdict = judge(publisher, message, now);
+    Verdict verdict = judge(client, publisher, message, now);
+    if (!verdict.undecided()) {
+      publisher.deletes = null;
+    }
     publisher.busyUntil = now + verdict.delay().toNanos();
     return verdict;
   }
 
   /** A message that one tenant refuses costs the others nothing. */
-  private Verdict judge(Publisher publisher, Message message, long now) {
+  private Verdict judge(Client client, Publisher publisher, Message message, long now) {
     int size = message.headerLength() + message.payloadLength();
     for (Tenant tenant : publisher.tenants) {
       if (tenant.storage().refuses(message)) {
-        return tenant.refuseForStorage();
-      }
-      if (tenant.storage().awaitsMeasurement(message, now)) {
+        if (publisher.deletes == null) {
+          publisher.deletes = tenant.storage().deletes(message);
+        }
+        if (!publisher.deletes.isDone()) {
+          return LOOKING_UP;
+        }
+        if (!publisher.deletes.join()) {
+          return refuse(client, message, now, tenant::refuseForStorage);
+        }
+      } else if (tenant.storage().awaitsMeasurement(message, now)) {
         return UNMEASURED;
       }
       long needed = tenant.delay(size, now);
       if (needed > 0 && !mayWait(publisher, needed, now)) {
-        return tenant.refuseForRate(size, now);
+        return refuse(client, message, now, () -> tenant.refuseForRate(size, now));
       }
     }
+    boolean isDeletion = publisher.deletes != null && publisher.deletes.getNow(false);
     long delay = 0;
     for (Tenant tenant : publisher.tenants) {
-      delay = Math.max(delay, tenant.charge(message, size, now));
+      delay = Math.max(delay, tenant.charge(message, size, isDeletion, now));
     }
     return delay == 0
         ? Verdict.PASS
         : Verdict.after(Duration.ofNanos(Math.max(delay, SHORTEST_DELAY)));
+  }
+
+  /** The refusal counts itself and gives the reason, so it is called only with the decision. */
+  private Verdict refuse(Client client, Message message, long now, Supplier<String> refusal) {
+    return switch (jetStream.responder(client.account(), message, now)) {
+      case JETSTREAM -> Verdict.refuseForJetStream(refusal.get());
+      case OTHER -> Verdict.refuse(refusal.get());
+      case PENDING -> UNMEASURED;
+    };
   }
 
   private boolean mayWait(Publisher publisher, long delay, long now) {
@@ -144,5 +173,6 @@ final class QuotaLimiter implements PublishLimiter {
       }
     }
     tenants.sweep(now);
+    jetStream.sweep(now);
   }
 }

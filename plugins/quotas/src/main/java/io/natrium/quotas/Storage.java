@@ -6,7 +6,9 @@ import io.natrium.spi.json.JsonOut;
 import io.natrium.spi.session.Message;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
@@ -59,6 +61,22 @@ final class Storage {
         && last.subjects().matches(message);
   }
 
+  /** Gives whether a message that it {@link #refuses} only deletes something that is stored. */
+  CompletableFuture<Boolean> deletes(Message message) {
+    Optional<DeleteMarker> marker = DeleteMarker.of(message);
+    if (marker.isPresent()) {
+      for (Usage stream : measured.streams().values()) {
+        if (new SubjectSet(stream.subjects()).matches(message)) {
+          return lists
+              .lastMessage(account, stream.name(), message.subject())
+              .thenApply(marker.get()::deletes)
+              .exceptionally(unknown -> false);
+        }
+      }
+    }
+    return CompletableFuture.completedFuture(false);
+  }
+
   /** True if the message may exceed the limit, and the measurement that would tell is late. */
   boolean awaitsMeasurement(Message message, long now) {
     long late = now - askedAt.orElse(now);
@@ -100,7 +118,7 @@ final class Storage {
     long bytes = newBytes.get();
     long since = askedAt.orElse(now);
     askedAt = OptionalLong.of(since);
-    lists.list(
+    lists.measure(
         account,
         streams -> {
           List<Usage> own = own(streams.orElse(List.of()));
@@ -166,6 +184,7 @@ final class Storage {
     return new Usage(
         saved.text("name"),
         saved.texts("subjects"),
+        true,
         saved.number("messages"),
         saved.number("bytes"),
         true);

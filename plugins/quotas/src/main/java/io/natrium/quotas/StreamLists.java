@@ -39,16 +39,31 @@ final class StreamLists {
   private static final long GATHER_MILLIS = 20;
 
   /** What one stream takes and holds; if it is not known, the stream exists but did not answer. */
-  record Usage(String name, List<String> subjects, long messages, long bytes, boolean isKnown) {}
+  record Usage(
+      String name,
+      List<String> subjects,
+      boolean acknowledges,
+      long messages,
+      long bytes,
+      boolean isKnown) {}
 
   private final Sessions sessions;
   private final ScheduledExecutorService timer;
   private final Map<String, List<Consumer<Optional<List<Usage>>>>> waiting = new HashMap<>();
   private final Set<String> failing = new HashSet<>();
 
+  /** The accounts whose list a storage limit needs. Others may well have no JetStream. */
+  private final Set<String> measured = new HashSet<>();
+
   StreamLists(Sessions sessions, ScheduledExecutorService timer) {
     this.sessions = sessions;
     this.timer = timer;
+  }
+
+  /** As {@link #list}, and warns if JetStream does not answer. */
+  void measure(String account, Consumer<Optional<List<Usage>>> answer) {
+    timer.execute(() -> measured.add(account));
+    list(account, answer);
   }
 
   /** Calls {@code answer} on the timer, with nothing if JetStream does not answer. */
@@ -73,8 +88,9 @@ final class StreamLists {
         .whenComplete(
             (streams, failure) -> {
               if (failure == null) {
+                measured.remove(account);
                 failing.remove(account);
-              } else if (failing.add(account)) {
+              } else if (measured.remove(account) && failing.add(account)) {
                 LOG.warn(
                     "Quotas: the streams of account {} cannot be listed: {}",
                     account,
@@ -84,13 +100,28 @@ final class StreamLists {
             });
   }
 
+  /** Gives the last message on a subject as the API has it, or no fields if there is none. */
+  CompletableFuture<JsonObject> lastMessage(String account, String stream, String subject) {
+    byte[] request =
+        new JsonOut().beginObject().name("last_by_subj").value(subject).endObject().bytes();
+    return CompletableFuture.supplyAsync(
+            () -> new ApiClient(sessions.internal(account, "quotas")), timer)
+        .thenCompose(
+            client ->
+                request(client, "STREAM.MSG.GET." + stream, request)
+                    .whenCompleteAsync((answer, failure) -> client.close(), timer))
+        .thenApply(answer -> JsonObject.read(new String(answer, UTF_8)).object("message"));
+  }
+
+  private CompletableFuture<byte[]> request(ApiClient client, String subject, byte[] body) {
+    Future<?> timeout = timer.schedule(client::close, TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
+    return client.request(subject, body).whenComplete((answer, failure) -> timeout.cancel(false));
+  }
+
   private CompletionStage<List<Usage>> pages(ApiClient client, List<Usage> found) {
     byte[] request =
         new JsonOut().beginObject().name("offset").value(found.size()).endObject().bytes();
-    Future<?> timeout = timer.schedule(client::close, TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
-    return client
-        .request("STREAM.LIST", request)
-        .whenComplete((answer, failure) -> timeout.cancel(false))
+    return request(client, "STREAM.LIST", request)
         .thenComposeAsync(
             answer -> {
               JsonObject page = JsonObject.read(new String(answer, UTF_8));
@@ -103,7 +134,7 @@ final class StreamLists {
               for (JsonObject stream : page.objects("streams")) {
                 found.add(usage(stream, !missing.remove(stream.object("config").text("name"))));
               }
-              missing.forEach(name -> found.add(new Usage(name, List.of(), 0, 0, false)));
+              missing.forEach(name -> found.add(new Usage(name, List.of(), false, 0, 0, false)));
               boolean more =
                   found.size() > before
                       && found.size() < Math.min(page.number("total"), MOST_STREAMS);
@@ -118,6 +149,7 @@ final class StreamLists {
     return new Usage(
         config.text("name"),
         config.texts("subjects"),
+        !config.flag("no_ack"),
         state.number("messages"),
         state.number("bytes"),
         hasAnswered && !Leadership.isLeaderless(stream));

@@ -1,7 +1,6 @@
 package io.natrium.quotas;
 
 import io.natrium.spi.intercept.PublishLimiter.Client;
-import io.natrium.spi.intercept.PublishLimiter.Verdict;
 import io.natrium.spi.json.JsonObject;
 import io.natrium.spi.json.JsonOut;
 import io.natrium.spi.monitor.Metric;
@@ -26,9 +25,9 @@ final class Tenant {
   private final TokenBucket messageRate;
   private final TokenBucket byteRate;
   private final Storage storage;
-  private final Verdict tooManyMessages;
-  private final Verdict tooManyBytes;
-  private final Verdict full;
+  private final String tooManyMessages;
+  private final String tooManyBytes;
+  private final String full;
   private final LongAdder messages = new LongAdder();
   private final LongAdder bytes = new LongAdder();
   private final LongAdder slowed = new LongAdder();
@@ -48,8 +47,8 @@ final class Tenant {
     this.seen = now;
   }
 
-  private Verdict exceeded(String limit) {
-    return Verdict.refuse(id.kind().key() + " quota exceeded (" + limit + ")");
+  private String exceeded(String limit) {
+    return id.kind().key() + " quota exceeded (" + limit + ")";
   }
 
   Storage storage() {
@@ -61,19 +60,19 @@ final class Tenant {
     return Math.max(messageRate.delay(1, now), byteRate.delay(size, now));
   }
 
-  Verdict refuseForRate(int size, long now) {
+  String refuseForRate(int size, long now) {
     refused.increment();
     return messageRate.delay(1, now) >= byteRate.delay(size, now) ? tooManyMessages : tooManyBytes;
   }
 
-  Verdict refuseForStorage() {
+  String refuseForStorage() {
     refused.increment();
     return full;
   }
 
   /** Charges a message; gives the nanoseconds that it has to wait. */
-  long charge(Message message, int size, long now) {
-    long delay = Math.max(delay(size, now), storage.charge(message, size, now));
+  long charge(Message message, int size, boolean isDeletion, long now) {
+    long delay = Math.max(delay(size, now), isDeletion ? 0 : storage.charge(message, size, now));
     messageRate.take(1, now);
     byteRate.take(size, now);
     messages.increment();

@@ -258,7 +258,7 @@ public final class PublishCheck {
     if (addsId && heap.isFullOfIds(config.storage())) {
       return reject(answer, WINDOW_FULL);
     }
-    if (isRoomWaived || own == Ingest.Own.MARKER || deletesKey(headers)) {
+    if (isRoomWaived || own == Ingest.Own.MARKER || deletesKey(headers) || deletesObject(headers)) {
       return Outcome.STORE;
     }
     if (messages.isDiskFull() || !heap.admits(config, passed, headers, batch)) {
@@ -296,6 +296,17 @@ public final class PublishCheck {
         && passed.payloadLength() == 0
         && passed.headerLength() <= MOST_MARKER_HEADERS
         && find(passed) != SubjectIndex.NONE;
+  }
+
+  /** Likewise for an object, whose description it replaces by one that is short or no longer. */
+  private boolean deletesObject(PublishHeaders headers) {
+    return headers.has(PublishHeader.ROLLUP)
+        && headers.rollsUpSubject()
+        && config.allowRollupHdrs()
+        && ObjectMarker.isIn(passed)
+        && find(passed) != SubjectIndex.NONE
+        && messages.size(passed)
+            <= Math.max(ObjectMarker.SHORT, messages.queries().oldestSize(find(passed)));
   }
 
   /**

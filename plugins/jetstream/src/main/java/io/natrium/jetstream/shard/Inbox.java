@@ -110,6 +110,7 @@ final class Inbox {
   private static final long STEP = 64 << 10;
 
   private static final String MQTT_STREAMS = "$MQTT_";
+  private static final String OBJECT_BUCKETS = "OBJ_";
   private static final String NOT_TAKEN = "an overloaded stream has not stored the message";
   private static final String TOO_FAST = "they came faster than it could store them";
   private static final String STUCK = "it makes no progress; check its disk and its quorum";
@@ -193,8 +194,8 @@ final class Inbox {
 
   /**
    * Has the publisher wait for this message. That begins while there is still room, which keeps the
-   * wait short and leaves the room to those who cannot wait. MQTT's own publishes get answers, but
-   * its clients could do nothing with a refusal.
+   * wait short and leaves the room to those who cannot wait. MQTT's own publishes and the chunks of
+   * an object get answers, but their clients could do nothing with a refusal.
    */
   private boolean overdraws(Entrance entrance, Message message, int length, boolean hasRoom) {
     Receiver receiver = entrance.receiver;
@@ -202,7 +203,7 @@ final class Inbox {
       return false;
     }
     boolean isAnswered = receiver.tellsRefusal(message);
-    if (isAnswered && (hasRoom || !receiver.stream().startsWith(MQTT_STREAMS))) {
+    if (isAnswered && (hasRoom || canRetry(receiver.stream()))) {
       return false;
     }
     StreamQueue queue = entrance.queue;
@@ -210,6 +211,10 @@ final class Inbox {
         .mailbox()
         .publishers
         .borrow(overload.backpressure(), queue, length + OVERHEAD, isAnswered);
+  }
+
+  private static boolean canRetry(String stream) {
+    return !stream.startsWith(MQTT_STREAMS) && !stream.startsWith(OBJECT_BUCKETS);
   }
 
   /** Refuses or drops a message; true if a refusal waits for the shard. */

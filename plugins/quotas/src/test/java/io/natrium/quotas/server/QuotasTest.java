@@ -1,6 +1,7 @@
 package io.natrium.quotas.server;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -25,6 +26,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
@@ -314,6 +316,86 @@ class QuotasTest {
       assertEquals(
           3, bob.flush().stream().filter(frame -> frame.line().contains("(storage)")).count());
     }
+  }
+
+  /** Sends a request; gives its answer or the error, whichever comes first. */
+  private String request(RawClient client, String subject, String headers, String body)
+      throws IOException {
+    String block = "NATS/1.0\r\n" + headers.replace(";", "\r\n") + "\r\n";
+    String payload = body.replace('\'', '"');
+    client.send(
+        "HPUB %s r %d %d\r\n%s%s\r\n"
+            .formatted(subject, block.length(), block.length() + payload.length(), block, payload));
+    FutureTask<Frame> answer = new FutureTask<>(client::frame);
+    new Thread(answer).start();
+    Await.until(
+        "the request is judged",
+        () -> {
+          clock.advance(Duration.ofMillis(5));
+          return answer.isDone();
+        });
+    Frame frame = assertDoesNotThrow(() -> answer.get());
+    return frame.isMessage() ? frame.text() : frame.line();
+  }
+
+  private RawClient requester() throws IOException {
+    RawClient client = server.open();
+    clients.add(client);
+    client.handshake("{\"verbose\":false,\"headers\":true,\"user\":\"ann\",\"pass\":\"x\"}");
+    client.subscribe("r", "1");
+    return client;
+  }
+
+  @Test
+  void givesAJetStreamErrorOnlyToThoseWhoExpectOne() throws IOException {
+    more = "jetstream { store_dir: '" + folder + "' }";
+    start(REFUSE, "{user: ann, bytes_per_second: 1}");
+    ask("A", "$JS.API.STREAM.CREATE.S", "{'name':'S','storage':'memory'}");
+    ask("A", "$JS.API.STREAM.CREATE.QUIET", "{'name':'QUIET','storage':'memory','no_ack':true}");
+    RawClient ann = requester();
+    ann.publish("debt", "x".repeat(10_000));
+    for (String subject : List.of("S", "$JS.API.INFO", "$KV.elsewhere.key")) {
+      assertTrue(
+          request(ann, subject, "", "x")
+              .endsWith("19002,\"description\":\"user quota exceeded (bytes_per_second)\"}}"));
+    }
+    for (String subject : List.of("service", "QUIET", "$JS.ACK.S.C.1.1.1.1.0")) {
+      assertTrue(request(ann, subject, "", "x").startsWith("-ERR"), subject);
+    }
+    assertEquals(List.of(), ann.flush());
+    assertEquals(6, tenants().get(0).number("refused"));
+  }
+
+  @Test
+  void letsAFullTenantDeleteButNotStore() throws IOException {
+    more = "jetstream { store_dir: '" + folder + "' }";
+    start(REFUSE, "{account: A, stored_messages: 2}");
+    ask(
+        "A",
+        "$JS.API.STREAM.CREATE.S",
+        "{'name':'S','subjects':['$KV.B.>','$O.B.>'],'storage':'memory','allow_rollup_hdrs':true}");
+    RawClient ann = requester();
+    String rollup = "Nats-Rollup: sub;";
+    request(ann, "$KV.B.key", "", "value");
+    request(ann, "$O.B.M.bmFtZQ==", rollup, "{'name':'name','size':5}");
+    awaitStored(2);
+    String delete = "KV-Operation: DEL;";
+    String deleted = "{'name':'name','size':0,'deleted':true}";
+    for (String answer :
+        List.of(
+            request(ann, "$KV.B.key", "", "other"),
+            request(ann, "$KV.B.key", delete, "data"),
+            request(ann, "$KV.B.key", delete + "Data: x;", ""),
+            request(ann, "$KV.B.data", delete, ""),
+            request(ann, "$O.B.M.ZGF0YQ==", rollup, deleted),
+            request(ann, "$O.B.M.bmFtZQ==", "", deleted),
+            request(ann, "$O.B.M.bmFtZQ==", rollup, deleted + " ".repeat(1000)))) {
+      assertTrue(answer.endsWith("account quota exceeded (storage)\"}}"), answer);
+    }
+    assertTrue(request(ann, "$KV.B.key", delete, "").contains("\"seq\":3"));
+    assertTrue(request(ann, "$KV.B.key", delete, "").contains("(storage)"));
+    assertTrue(request(ann, "$KV.B.key", "KV-Operation: PURGE;" + rollup, "").contains(":4"));
+    assertTrue(request(ann, "$O.B.M.bmFtZQ==", rollup, deleted).contains("\"seq\":5"));
   }
 
   private void reload(String plugin) {
