@@ -14,6 +14,7 @@ import io.natrium.kernel.permission.SenderRules;
 import io.natrium.kernel.route.BatchMemory;
 import io.natrium.kernel.route.Publication;
 import io.natrium.kernel.subject.Origin;
+import io.natrium.kernel.subject.WellKnownSubjects;
 import io.natrium.kernel.trace.MessageTrace;
 import io.natrium.spi.account.ReadLimit;
 import io.natrium.spi.intercept.Interception;
@@ -269,7 +270,7 @@ public final class PublishPipeline {
 
   PublishResult overQuota(Message message, PublishLimiter.Verdict verdict, MessageTrace traced) {
     String error = violation(message, verdict.refusal());
-    if (verdict.forJetStream() || (verdict == LimiterSlot.UNAVAILABLE && feedsStream(message))) {
+    if (verdict.forJetStream() || (verdict == LimiterSlot.UNAVAILABLE && isForJetStream(message))) {
       peer.overQuota(message, verdict.refusal(), error);
     } else {
       peer.denied(error);
@@ -280,12 +281,14 @@ public final class PublishPipeline {
     return PublishResult.OVER_QUOTA;
   }
 
-  private boolean feedsStream(Message message) {
-    return Arrays.stream(
-            session
-                .match(message.buffer(), message.subjectOffset(), message.subjectLength())
-                .sinks())
-        .anyMatch(sink -> sink.entry().feedsStream());
+  /** Without a limiter, only the API and the streams of this server are known. */
+  private boolean isForJetStream(Message message) {
+    return WellKnownSubjects.JS_API_OF_ANY_DOMAIN.matcher(message.subject()).lookingAt()
+        || Arrays.stream(
+                session
+                    .match(message.buffer(), message.subjectOffset(), message.subjectLength())
+                    .sinks())
+            .anyMatch(sink -> sink.entry().feedsStream());
   }
 
   /** Clients close their connection for good at an error that begins otherwise. */

@@ -29,8 +29,9 @@ record DeleteMarker(boolean rollsUp, int size) {
   /** The headers that clients and the server give to a marker. */
   private static final Pattern HEADERS =
       Pattern.compile(
-          "NATS/1\\.0\r\n((KV-Operation|Nats-(Rollup|TTL|Msg-Id|Expected-(Stream|Last-Subject-"
-              + "Sequence))|Natrium-Sender(-Account)?|Content-Type|trace(parent|state)):.*\r\n)*\r\n",
+          "NATS/1\\.0\r\n((KV-Operation|Nats-(Rollup|TTL|Msg-Id|Expected-(Stream|Address|"
+              + "Last-Subject-Sequence))|Natrium-Sender(-Account)?"
+              + "|Content-Type|trace(parent|state)):.*\r\n)*\r\n",
           Pattern.CASE_INSENSITIVE);
 
   /** The description of a deleted object may be so much longer, as another client writes it. */
