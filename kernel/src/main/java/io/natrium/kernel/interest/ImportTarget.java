@@ -7,4 +7,9 @@ public interface ImportTarget {
   default boolean isAnnounced() {
     return true;
   }
+
+  /** True if a stream of the other account acknowledges the messages on a subject of this one. */
+  default boolean leadsToStream(String subject) {
+    return false;
+  }
 }

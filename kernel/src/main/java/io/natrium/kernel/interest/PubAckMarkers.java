@@ -1,9 +1,11 @@
 package io.natrium.kernel.interest;
 
 import static io.natrium.kernel.subject.WellKnownSubjects.JS_PUB_ACK;
+import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.natrium.kernel.interest.MatchResult.Target;
 import java.util.Arrays;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -15,9 +17,22 @@ import org.jspecify.annotations.Nullable;
  * interest does, so each server learns in which direction such a stream lies. Thread: any.
  */
 @NullMarked
-final class PubAckMarkers {
+public final class PubAckMarkers {
 
   private PubAckMarkers() {}
+
+  /** Whether a stream on any server acknowledges the publishes on a subject. Allocates. */
+  public static boolean hasStream(SubscriptionIndex index, String subject) {
+    MatchCollector found = new MatchCollector();
+    match(index, subject.getBytes(UTF_8), found);
+    return IntStream.range(0, found.count()).anyMatch(i -> isMarker(found.get(i)));
+  }
+
+  private static void match(SubscriptionIndex index, byte[] subject, MatchCollector into) {
+    byte[] marked = Arrays.copyOf(JS_PUB_ACK, JS_PUB_ACK.length + subject.length);
+    System.arraycopy(subject, 0, marked, JS_PUB_ACK.length, subject.length);
+    index.match(marked, 0, marked.length, SubjectHash.of(marked, 0, marked.length), into);
+  }
 
   /** The subject that a subscription marks, or null if it is no marker. */
   static byte @Nullable [] marked(SubscriptionEntry entry) {
@@ -46,9 +61,7 @@ final class PubAckMarkers {
     if (plain.length + groups.length < 2 || !mayHaveStream(plain)) {
       return null;
     }
-    byte[] marked = Arrays.copyOf(JS_PUB_ACK, JS_PUB_ACK.length + subject.length);
-    System.arraycopy(subject, 0, marked, JS_PUB_ACK.length, subject.length);
-    index.match(marked, 0, marked.length, SubjectHash.of(marked, 0, marked.length), markers);
+    match(index, subject, markers);
     SubscriptionEntry source = null;
     boolean hasSubscriber = false;
     for (Target target : plain) {

@@ -8,6 +8,7 @@ import io.natrium.kernel.account.MappingTable;
 import io.natrium.kernel.account.PendingReplies;
 import io.natrium.kernel.account.ServiceImport;
 import io.natrium.kernel.interest.ByteKey;
+import io.natrium.kernel.interest.PubAckMarkers;
 import io.natrium.kernel.outbound.OutboundBuffer;
 import io.natrium.kernel.permission.LimitedReads;
 import io.natrium.kernel.route.FanOut;
@@ -43,6 +44,12 @@ final class ServiceImportRoute extends ImportRoute {
     this.toSystem = toSystem;
     this.gate = gate;
     this.expiry = expiry;
+  }
+
+  @Override
+  public boolean leadsToStream(String subject) {
+    byte[] there = mapped(service.to(), service.remote(subject).getBytes(UTF_8));
+    return PubAckMarkers.hasStream(service.to().index(), new String(there, UTF_8));
   }
 
   /** Other servers take the request into the account by themselves. */

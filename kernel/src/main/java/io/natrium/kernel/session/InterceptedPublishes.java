@@ -94,7 +94,7 @@ final class InterceptedPublishes {
           new Held(held.message(), held.origin(), rules, held.trace(), verdict.delay()));
     } else {
       release();
-      peer.judged(pipeline.overQuota(held.message(), verdict, held.trace()));
+      peer.judged(pipeline.overQuota(held.message(), verdict.refusal(), held.trace()));
     }
     proceed();
   }

@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.natrium.kernel.account.PublishHooks;
 import io.natrium.kernel.intercept.InterceptorRule;
-import io.natrium.kernel.intercept.LimiterSlot;
 import io.natrium.kernel.interest.MatchResult;
 import io.natrium.kernel.interest.SubjectRule;
 import io.natrium.kernel.permission.LimitedReads;
@@ -14,7 +13,6 @@ import io.natrium.kernel.permission.SenderRules;
 import io.natrium.kernel.route.BatchMemory;
 import io.natrium.kernel.route.Publication;
 import io.natrium.kernel.subject.Origin;
-import io.natrium.kernel.subject.WellKnownSubjects;
 import io.natrium.kernel.trace.MessageTrace;
 import io.natrium.spi.account.ReadLimit;
 import io.natrium.spi.intercept.Interception;
@@ -24,7 +22,6 @@ import io.natrium.spi.session.PublishResult;
 import io.natrium.spi.session.SenderHeaders;
 import io.natrium.spi.wire.Quoted;
 import java.time.Duration;
-import java.util.Arrays;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -247,7 +244,7 @@ public final class PublishPipeline {
   private PublishResult restrain(
       Message message, Origin origin, PublishLimiter.Verdict verdict, MessageTrace traced) {
     if (!verdict.refusal().isEmpty()) {
-      return overQuota(message, verdict, traced);
+      return overQuota(message, verdict.refusal(), traced);
     }
     session.endRun();
     return verdict.undecided()
@@ -268,10 +265,10 @@ public final class PublishPipeline {
         .rules();
   }
 
-  PublishResult overQuota(Message message, PublishLimiter.Verdict verdict, MessageTrace traced) {
-    String error = violation(message, verdict.refusal());
-    if (verdict.forJetStream() || (verdict == LimiterSlot.UNAVAILABLE && isForJetStream(message))) {
-      peer.overQuota(message, verdict.refusal(), error);
+  PublishResult overQuota(Message message, String reason, MessageTrace traced) {
+    String error = violation(message, reason);
+    if (JetStreamRequests.isForJetStream(session, message)) {
+      peer.overQuota(message, reason, error);
     } else {
       peer.denied(error);
     }
@@ -279,16 +276,6 @@ public final class PublishPipeline {
       traces.refused(traced, error);
     }
     return PublishResult.OVER_QUOTA;
-  }
-
-  /** Without a limiter, only the API and the streams of this server are known. */
-  private boolean isForJetStream(Message message) {
-    return WellKnownSubjects.JS_API_OF_ANY_DOMAIN.matcher(message.subject()).lookingAt()
-        || Arrays.stream(
-                session
-                    .match(message.buffer(), message.subjectOffset(), message.subjectLength())
-                    .sinks())
-            .anyMatch(sink -> sink.entry().feedsStream());
   }
 
   /** Clients close their connection for good at an error that begins otherwise. */

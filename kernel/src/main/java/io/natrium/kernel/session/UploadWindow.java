@@ -1,6 +1,6 @@
 package io.natrium.kernel.session;
 
-import static java.nio.charset.StandardCharsets.US_ASCII;
+import static io.natrium.kernel.subject.WellKnownSubjects.OBJECT_CHUNKS;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.natrium.kernel.subject.Origin;
@@ -27,7 +27,6 @@ import org.slf4j.LoggerFactory;
 final class UploadWindow {
 
   private static final Logger LOG = LoggerFactory.getLogger(UploadWindow.class);
-  private static final byte[] CHUNKS = "$O.*.C.*".getBytes(US_ASCII);
   private static final long MIN_WINDOW = 512 << 10;
   private static final int PROBES_PER_WINDOW = 4;
 
@@ -73,7 +72,7 @@ final class UploadWindow {
     return message.replyLength() > 0
         && message.buffer()[message.subjectOffset()] == '$'
         && Subjects.matches(
-            CHUNKS, message.buffer(), message.subjectOffset(), message.subjectLength())
+            OBJECT_CHUNKS, message.buffer(), message.subjectOffset(), message.subjectLength())
         && Subjects.isValidLiteral(message.buffer(), message.replyOffset(), message.replyLength());
   }
 

@@ -72,6 +72,12 @@ public final class WellKnownSubjects {
   /** The publishes with QoS 2 that their clients have yet to release. */
   public static final byte[] MQTT_UNRELEASED = "$MQTT.qos2.in.".getBytes(US_ASCII);
 
+  /** Matches the chunks of objects. */
+  public static final byte[] OBJECT_CHUNKS = "$O.*.C.*".getBytes(US_ASCII);
+
+  /** How the subjects of JetStream and of its buckets begin. */
+  public static final Pattern JS_OR_BUCKET = Pattern.compile("\\$(JS|KV|O)\\.");
+
   /** A domain's prefix may also stand before the subjects of buckets, which are no requests. */
   public static final Pattern JS_API_OF_ANY_DOMAIN =
       Pattern.compile("\\$JS\\.(API\\.|[^.]+\\.API\\.(?!\\$KV\\.|\\$OBJ\\.))");

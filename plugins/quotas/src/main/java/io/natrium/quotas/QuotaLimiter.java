@@ -10,7 +10,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 
 /** Slows a client that is over a quota, and refuses its excess if it stays so. Thread: any. */
 final class QuotaLimiter implements PublishLimiter {
@@ -46,15 +45,13 @@ final class QuotaLimiter implements PublishLimiter {
   private final long slowFor;
   private final SubjectSet exempt;
   private final Tenants tenants;
-  private final JetStreamSubjects jetStream;
   private final LongSupplier nanoTime;
   private final Map<Client, Publisher> publishers = new ConcurrentHashMap<>();
 
-  QuotaLimiter(QuotaOptions options, Tenants tenants, StreamLists streams, LongSupplier nanoTime) {
+  QuotaLimiter(QuotaOptions options, Tenants tenants, LongSupplier nanoTime) {
     this.slowFor = options.slowFor().toNanos();
     this.exempt = new SubjectSet(options.exempt());
     this.tenants = tenants;
-    this.jetStream = new JetStreamSubjects(streams, nanoTime);
     this.nanoTime = nanoTime;
   }
 
@@ -74,7 +71,7 @@ final class QuotaLimiter implements PublishLimiter {
       publisher = new Publisher(tenants.of(client, now), now);
       publishers.put(client, publisher);
     }
-    Verdict verdict = judge(client, publisher, message, now);
+    Verdict verdict = judge(publisher, message, now);
     if (!verdict.undecided()) {
       publisher.deletes = null;
     }
@@ -83,7 +80,7 @@ final class QuotaLimiter implements PublishLimiter {
   }
 
   /** A message that one tenant refuses costs the others nothing. */
-  private Verdict judge(Client client, Publisher publisher, Message message, long now) {
+  private Verdict judge(Publisher publisher, Message message, long now) {
     int size = message.headerLength() + message.payloadLength();
     for (Tenant tenant : publisher.tenants) {
       if (tenant.storage().refuses(message)) {
@@ -94,14 +91,14 @@ final class QuotaLimiter implements PublishLimiter {
           return LOOKING_UP;
         }
         if (!publisher.deletes.join()) {
-          return refuse(client, message, now, tenant::refuseForStorage);
+          return tenant.refuseForStorage();
         }
       } else if (tenant.storage().awaitsMeasurement(message, now)) {
         return UNMEASURED;
       }
       long needed = tenant.delay(size, now);
       if (needed > 0 && !mayWait(publisher, needed, now)) {
-        return refuse(client, message, now, () -> tenant.refuseForRate(size, now));
+        return tenant.refuseForRate(size, now);
       }
     }
     boolean isDeletion = publisher.deletes != null && publisher.deletes.getNow(false);
@@ -112,15 +109,6 @@ final class QuotaLimiter implements PublishLimiter {
     return delay == 0
         ? Verdict.PASS
         : Verdict.after(Duration.ofNanos(Math.max(delay, SHORTEST_DELAY)));
-  }
-
-  /** The refusal counts itself and gives the reason, so it is called only with the decision. */
-  private Verdict refuse(Client client, Message message, long now, Supplier<String> refusal) {
-    return switch (jetStream.responder(client.account(), message, now)) {
-      case JETSTREAM -> Verdict.refuseForJetStream(refusal.get());
-      case OTHER -> Verdict.refuse(refusal.get());
-      case PENDING -> UNMEASURED;
-    };
   }
 
   private boolean mayWait(Publisher publisher, long delay, long now) {
@@ -173,6 +161,5 @@ final class QuotaLimiter implements PublishLimiter {
       }
     }
     tenants.sweep(now);
-    jetStream.sweep(now);
   }
 }

@@ -57,7 +57,7 @@ public final class QuotasPlugin implements ServerPlugin {
   private Registration enforce(QuotaOptions now) {
     StreamLists streams = new StreamLists(context.sessions(), timer);
     Tenants tenants = new Tenants(now.quotas(), context.accounts().system(), streams);
-    QuotaLimiter limiter = new QuotaLimiter(now, tenants, streams, context.executors()::nanoTime);
+    QuotaLimiter limiter = new QuotaLimiter(now, tenants, context.executors()::nanoTime);
     usage.restore(limiter);
     inForce.add(() -> usage.save(limiter));
     Future<?> sweeps = timer.scheduleWithFixedDelay(limiter::sweep, 0, 1, TimeUnit.SECONDS);

@@ -118,7 +118,7 @@ final class Storage {
     long bytes = newBytes.get();
     long since = askedAt.orElse(now);
     askedAt = OptionalLong.of(since);
-    lists.measure(
+    lists.list(
         account,
         streams -> {
           List<Usage> own = own(streams.orElse(List.of()));
@@ -184,7 +184,6 @@ final class Storage {
     return new Usage(
         saved.text("name"),
         saved.texts("subjects"),
-        true,
         saved.number("messages"),
         saved.number("bytes"),
         true);

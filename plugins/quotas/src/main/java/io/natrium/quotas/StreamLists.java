@@ -39,31 +39,16 @@ final class StreamLists {
   private static final long GATHER_MILLIS = 20;
 
   /** What one stream takes and holds; if it is not known, the stream exists but did not answer. */
-  record Usage(
-      String name,
-      List<String> subjects,
-      boolean acknowledges,
-      long messages,
-      long bytes,
-      boolean isKnown) {}
+  record Usage(String name, List<String> subjects, long messages, long bytes, boolean isKnown) {}
 
   private final Sessions sessions;
   private final ScheduledExecutorService timer;
   private final Map<String, List<Consumer<Optional<List<Usage>>>>> waiting = new HashMap<>();
   private final Set<String> failing = new HashSet<>();
 
-  /** The accounts whose list a storage limit needs. Others may well have no JetStream. */
-  private final Set<String> measured = new HashSet<>();
-
   StreamLists(Sessions sessions, ScheduledExecutorService timer) {
     this.sessions = sessions;
     this.timer = timer;
-  }
-
-  /** As {@link #list}, and warns if JetStream does not answer. */
-  void measure(String account, Consumer<Optional<List<Usage>>> answer) {
-    timer.execute(() -> measured.add(account));
-    list(account, answer);
   }
 
   /** Calls {@code answer} on the timer, with nothing if JetStream does not answer. */
@@ -88,9 +73,8 @@ final class StreamLists {
         .whenComplete(
             (streams, failure) -> {
               if (failure == null) {
-                measured.remove(account);
                 failing.remove(account);
-              } else if (measured.remove(account) && failing.add(account)) {
+              } else if (failing.add(account)) {
                 LOG.warn(
                     "Quotas: the streams of account {} cannot be listed: {}",
                     account,
@@ -134,7 +118,7 @@ final class StreamLists {
               for (JsonObject stream : page.objects("streams")) {
                 found.add(usage(stream, !missing.remove(stream.object("config").text("name"))));
               }
-              missing.forEach(name -> found.add(new Usage(name, List.of(), false, 0, 0, false)));
+              missing.forEach(name -> found.add(new Usage(name, List.of(), 0, 0, false)));
               boolean more =
                   found.size() > before
                       && found.size() < Math.min(page.number("total"), MOST_STREAMS);
@@ -149,7 +133,6 @@ final class StreamLists {
     return new Usage(
         config.text("name"),
         config.texts("subjects"),
-        !config.flag("no_ack"),
         state.number("messages"),
         state.number("bytes"),
         hasAnswered && !Leadership.isLeaderless(stream));

@@ -1,6 +1,7 @@
 package io.natrium.quotas;
 
 import io.natrium.spi.intercept.PublishLimiter.Client;
+import io.natrium.spi.intercept.PublishLimiter.Verdict;
 import io.natrium.spi.json.JsonObject;
 import io.natrium.spi.json.JsonOut;
 import io.natrium.spi.monitor.Metric;
@@ -25,9 +26,9 @@ final class Tenant {
   private final TokenBucket messageRate;
   private final TokenBucket byteRate;
   private final Storage storage;
-  private final String tooManyMessages;
-  private final String tooManyBytes;
-  private final String full;
+  private final Verdict tooManyMessages;
+  private final Verdict tooManyBytes;
+  private final Verdict full;
   private final LongAdder messages = new LongAdder();
   private final LongAdder bytes = new LongAdder();
   private final LongAdder slowed = new LongAdder();
@@ -47,8 +48,8 @@ final class Tenant {
     this.seen = now;
   }
 
-  private String exceeded(String limit) {
-    return id.kind().key() + " quota exceeded (" + limit + ")";
+  private Verdict exceeded(String limit) {
+    return Verdict.refuse(id.kind().key() + " quota exceeded (" + limit + ")");
   }
 
   Storage storage() {
@@ -60,12 +61,12 @@ final class Tenant {
     return Math.max(messageRate.delay(1, now), byteRate.delay(size, now));
   }
 
-  String refuseForRate(int size, long now) {
+  Verdict refuseForRate(int size, long now) {
     refused.increment();
     return messageRate.delay(1, now) >= byteRate.delay(size, now) ? tooManyMessages : tooManyBytes;
   }
 
-  String refuseForStorage() {
+  Verdict refuseForStorage() {
     refused.increment();
     return full;
   }

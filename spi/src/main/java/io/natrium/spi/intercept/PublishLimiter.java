@@ -31,9 +31,8 @@ public interface PublishLimiter {
    * @param delay how long the message waits; the server reads nothing from the client meanwhile
    * @param refusal the reason that the client is told, empty if the message passes
    * @param undecided whether the limiter is asked again after the delay; since SPI 1.3
-   * @param forJetStream whether the refused message was meant for JetStream; since SPI 1.5
    */
-  record Verdict(Duration delay, String refusal, boolean undecided, boolean forJetStream) {
+  record Verdict(Duration delay, String refusal, boolean undecided) {
 
     /** The message passes at once. */
     public static final Verdict PASS = after(Duration.ZERO);
@@ -44,11 +43,6 @@ public interface PublishLimiter {
       if (undecided && !refusal.isEmpty()) {
         throw new IllegalArgumentException("a refusal is a decision");
       }
-    }
-
-    /** Makes a verdict that says nothing of JetStream. */
-    public Verdict(Duration delay, String refusal, boolean undecided) {
-      this(delay, refusal, undecided, false);
     }
 
     /** Makes a decision. */
@@ -72,14 +66,6 @@ public interface PublishLimiter {
     /** The message goes nowhere. */
     public static Verdict refuse(String reason) {
       return new Verdict(Duration.ZERO, reason);
-    }
-
-    /**
-     * Likewise for a message to a stream or to the JetStream API. A request gets the reason as a
-     * JetStream error, which any other requester would take for its response. Since SPI 1.5.
-     */
-    public static Verdict refuseForJetStream(String reason) {
-      return new Verdict(Duration.ZERO, reason, false, true);
     }
   }
 

@@ -50,7 +50,9 @@ class QuotasTest {
         """
         listen: "127.0.0.1:-1", system_account: SYS, authorization { timeout: 30 }
         accounts {
-          A { users: [{user: ann, password: x}, {user: al, password: x}], jetstream: enabled }
+          A { users: [{user: ann, password: x}, {user: al, password: x}], jetstream: enabled
+              imports: [{service: {account: C, subject: "c.>"}, to: "shared.>"}] }
+          C { jetstream: enabled, exports: [{service: "c.>"}] }
           B { users: [{user: bob, password: x}] }
           SYS { users: [{user: sys, password: x}] }
         }
@@ -364,6 +366,17 @@ class QuotasTest {
     }
     assertEquals(List.of(), ann.flush());
     assertEquals(6, tenants().get(0).number("refused"));
+  }
+
+  @Test
+  void givesAJetStreamErrorForTheStreamOfAnotherAccount() throws IOException {
+    more = "jetstream { store_dir: '" + folder + "' }";
+    start(REFUSE, "{user: ann, bytes_per_second: 1}");
+    ask("C", "$JS.API.STREAM.CREATE.S", "{'name':'S','subjects':['c.stored'],'storage':'memory'}");
+    RawClient ann = requester();
+    ann.publish("debt", "x".repeat(10_000));
+    assertTrue(request(ann, "shared.stored", "", "x").contains("19002"));
+    assertTrue(request(ann, "shared.service", "", "x").startsWith("-ERR"));
   }
 
   @Test
