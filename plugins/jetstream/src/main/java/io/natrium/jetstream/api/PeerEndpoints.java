@@ -65,6 +65,8 @@ final class PeerEndpoints {
         Endpoint.info(
             "BALANCE.PLAN", 0, "balance_plan", call -> members(cluster.replicaBalancer().plan())),
         Endpoint.request("BALANCE.MOVE", 0, "balance_move", this::moveReplica),
+        Endpoint.info("LOSS.LIST", 0, "loss_list", call -> members(cluster.consent().list())),
+        Endpoint.request("LOSS.ACCEPT", 0, "loss_accept", this::acceptLoss),
         Endpoint.request("META.RESCUE", 0, "meta_rescue", this::rescue),
         Endpoint.request("SERVER.REMOVE", 0, "meta_server_remove", this::removeServer),
         Endpoint.request(
@@ -114,6 +116,28 @@ final class PeerEndpoints {
         move.from().isEmpty() || move.to().isEmpty() || move.from().equals(move.to()));
     return members(
         cluster.replicaBalancer().move(move.id(), move.from(), move.to(), move.begins()));
+  }
+
+  /** The request has to say what it gives up: one stream, the meta group, or all. */
+  private CompletionStage<Consumer<JsonOut>> acceptLoss(ApiCall call) {
+    record Scope(String account, String stream, boolean isMeta, boolean isAll) {}
+    call.requireBody();
+    Scope scope =
+        call.read(
+            fields ->
+                new Scope(
+                    fields.text("account"),
+                    fields.text("stream"),
+                    fields.flag("meta"),
+                    fields.flag("all")));
+    boolean isStream = !scope.stream().isEmpty();
+    ErrorCode.BAD_REQUEST.when(
+        isStream == scope.account().isEmpty()
+            || (isStream ? scope.isMeta() || scope.isAll() : scope.isMeta() == scope.isAll()));
+    return members(
+        scope.isAll()
+            ? cluster.consent().acceptAll()
+            : cluster.consent().accept(new StreamId(scope.account(), scope.stream())));
   }
 
   private record Orphan(String server, StreamId id) {

@@ -45,6 +45,8 @@ enum ReadRule {
       "CONSUMER.PEER.EVACUATE",
       "META.LEADER.STEPDOWN",
       "META.RESCUE",
+      "LOSS.LIST",
+      "LOSS.ACCEPT",
       "BALANCE.PLAN",
       "BALANCE.MOVE",
       "SERVER.REMOVE",

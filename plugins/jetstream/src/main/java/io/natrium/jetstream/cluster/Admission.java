@@ -27,6 +27,7 @@ final class Admission {
 
   private final Node node;
   private final Reconciler reconciler;
+  private final SoleReplicas sole;
   private final DurableCatchUp durables;
   private final ReplicaHost host;
   private final RemovalNotices notices;
@@ -39,6 +40,7 @@ final class Admission {
   Admission(
       Node node,
       Reconciler reconciler,
+      SoleReplicas sole,
       DurableCatchUp durables,
       ReplicaHost host,
       RemovalNotices notices,
@@ -47,6 +49,7 @@ final class Admission {
     this.notices = notices;
     this.node = node;
     this.reconciler = reconciler;
+    this.sole = sole;
     this.durables = durables;
     this.host = host;
     host.pauseClients();
@@ -80,6 +83,7 @@ final class Admission {
   void tick() {
     durables.tick();
     if (isOpen) {
+      sole.holdOutdated();
       if (notices.hasMissedChanges()) {
         close();
       }
@@ -89,9 +93,12 @@ final class Admission {
       forLeader = node.environment().deadline(MAX_WITHOUT_LEADER);
     }
     if (node.meta().hasSynced() && durables.isDone() && !reconciler.hasStaleReplicas()) {
-      open();
+      if (sole.holdOutdated()) {
+        open();
+      }
     } else if (!notices.isTold()
-        && (atLatest.isOver() || (forLeader.isOver() && node.meta().leader().isEmpty()))) {
+        && (atLatest.isOver() || (forLeader.isOver() && node.meta().leader().isEmpty()))
+        && sole.holdOutdated()) {
       LOG.warn("JetStream serves its streams before the meta leader has confirmed them");
       open();
     }

@@ -16,14 +16,16 @@ import java.util.stream.Stream;
 
 /**
  * Tells whether this server is current in the meta group and in the groups of its streams (MON-10).
- * Thread: any.
+ * A wait for lost stores fails only requests that name an account or a stream, because a probe would
+ * keep the servers from starting, and the operator from reaching them. Thread: any.
  */
 record ClusterHealth(
     Node node,
     MetaMembership membership,
     Reconciler reconciler,
     Admission admission,
-    ReloadTurn reload)
+    ReloadTurn reload,
+    LossWaits waits)
     implements HealthCheck {
 
   /** Time for a new stream to open and elect a leader, as in nats-server. */
@@ -34,16 +36,29 @@ record ClusterHealth(
     if (request.flag("js-enabled-only") || request.flag("js-server-only")) {
       return Optional.empty();
     }
+    String account = request.text("account");
+    String stream = request.text("stream");
+    Optional<Problem> membershipProblem = membershipProblem();
+    if (membershipProblem.isPresent()) {
+      return membershipProblem;
+    }
+    if (waits.isAnnounced(LossWaits.META)) {
+      return isProbe(account, stream) ? Optional.empty() : Optional.of(waiting(LossWaits.META));
+    }
     return meta()
-        .or(
-            () ->
-                request.flag("js-meta-only")
-                    ? Optional.empty()
-                    : streams(request.text("account"), request.text("stream")));
+        .or(() -> request.flag("js-meta-only") ? Optional.empty() : streams(account, stream));
   }
 
-  private Optional<Problem> meta() {
-    MetaGroup meta = node.meta();
+  private static boolean isProbe(String account, String stream) {
+    return account.isEmpty() && stream.isEmpty();
+  }
+
+  private Problem waiting(StreamId id) {
+    return new Problem("JetStream " + LossWaits.title(id) + " " + waits.describe(id))
+        .remedy(LossWaits.REMEDY);
+  }
+
+  private Optional<Problem> membershipProblem() {
     if (!node.state().fault().isEmpty()) {
       return problem("meta layer apply error: " + node.state().fault(), "upgrade this server");
     }
@@ -57,6 +72,11 @@ record ClusterHealth(
           "of server " + membership.conflict() + " has another meta group",
           "give one side empty stores, or another domain if a gateway or leaf node joins them");
     }
+    return Optional.empty();
+  }
+
+  private Optional<Problem> meta() {
+    MetaGroup meta = node.meta();
     Optional<String> trouble = meta.group().flatMap(group -> group.status().trouble());
     if (trouble.isPresent()) {
       return problem("is not current with the meta leader: " + trouble.get(), "");
@@ -89,12 +109,26 @@ record ClusterHealth(
             id ->
                 (account.isEmpty() || account.equals(id.account()))
                     && (stream.isEmpty() || stream.equals(id.name())))
-        .flatMap(
-            id ->
-                trouble(id)
-                    .flatMap(why -> problem("stream " + id + " is not current: " + why, ""))
-                    .stream())
+        .flatMap(id -> problem(id, isProbe(account, stream)).stream())
         .findFirst();
+  }
+
+  private Optional<Problem> problem(StreamId id, boolean isProbe) {
+    if (isProbe && (waits.isAnnounced(id) || awaitsItsOrigin(id))) {
+      return Optional.empty();
+    }
+    return waits.awaited(id).isEmpty()
+        ? trouble(id).flatMap(why -> problem("stream " + id + " is not current: " + why, ""))
+        : Optional.of(waiting(id));
+  }
+
+  /** A new replica cannot tell why the others elect no leader. Their servers report that. */
+  private boolean awaitsItsOrigin(StreamId id) {
+    return node.state().stream(id)
+            .flatMap(Assignment::change)
+            .filter(change -> !change.origin().peers().contains(node.self()))
+            .isPresent()
+        && waits.hasStalled(id);
   }
 
   private Optional<String> trouble(StreamId id) {

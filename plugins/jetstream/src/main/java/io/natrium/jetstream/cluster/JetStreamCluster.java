@@ -28,6 +28,7 @@ import io.natrium.shared.raft.LocalPeer;
 import io.natrium.spi.Registration;
 import io.natrium.spi.json.JsonObject;
 import io.natrium.spi.link.GatewayDomains;
+import io.natrium.spi.monitor.MonitorRequest;
 import io.natrium.spi.monitor.Monitoring;
 import io.natrium.spi.plugin.PluginContext;
 import io.natrium.spi.plugin.ServerIdentity;
@@ -66,6 +67,9 @@ public final class JetStreamCluster {
   private final Node node;
   private final MetaMembership membership;
   private final Decisions decisions;
+  private final ReplicaHost host;
+  private final LossWaits waits;
+  private final LossConsent consent;
   private final Reconciler reconciler;
   private final OpenOffers offers;
   private final DurableRecorder durables;
@@ -113,6 +117,7 @@ public final class JetStreamCluster {
       BooleanSupplier isServerReady) {
     this.server = context.server();
     this.profile = profile;
+    this.host = host;
     environment = host.environment();
     run = environment.newId();
     String account = context.accounts().system();
@@ -149,17 +154,19 @@ public final class JetStreamCluster {
     decisions = new Decisions(node, membership);
     durables = new DurableRecorder(node, decisions);
     Foundings foundings = new Foundings(node);
-    reconciler = new Reconciler(node, decisions, durables, foundings);
+    SoleReplicas sole = new SoleReplicas(node, host::lossPolicy);
+    waits = new LossWaits(node, sole);
+    consent = new LossConsent(node, waits);
+    reconciler = new Reconciler(node, decisions, durables, foundings, sole);
     offers = new OpenOffers(node, reconciler, census, routed);
     admission =
         new Admission(
-            node, reconciler, durables.catchUp(), host, membership.notices(), isServerReady);
+            node, reconciler, sole, durables.catchUp(), host, membership.notices(), isServerReady);
     leaders = new StreamLeaders(node, admission::isOpen);
     survey = new BalanceSurvey(node);
     peerReload = new PeerReload(node);
     balancer = new LeaderBalancer(node, survey, peerReload);
     leadership = new Leadership(node, survey);
-
     reloadTurn = new ReloadTurn(node, leadership, admission, peerReload);
     usage = new ClusterUsage(node);
     events = new ClusterEvents(node, system, account, reconciler::stalled);
@@ -169,12 +176,16 @@ public final class JetStreamCluster {
     orphans = new OrphanRequests(node, reconciler);
     elections = new UncleanElections(context, options);
     scrub = new ReplicaScrub(node, host::report);
-    summary = new ReplicationJson(node, host, scrub, elections);
+    summary = new ReplicationJson(node, host, scrub, elections, waits);
     ClusterStreams.serve(node, leaders);
     calls.serve(DISCARD, this::discard);
+    watchState(foundings);
+  }
+
+  private void watchState(Foundings foundings) {
     node.state()
         .watch(
-            peers.self(),
+            node.self(),
             (id, created) ->
                 node.replica(id).filter(replica -> replica.created() == created).isPresent());
     node.state()
@@ -210,7 +221,7 @@ public final class JetStreamCluster {
         monitoring.describe("replication", summary::write),
         monitoring.health(
             "jetstream cluster",
-            new ClusterHealth(node, membership, reconciler, admission, reloadTurn)));
+            new ClusterHealth(node, membership, reconciler, admission, reloadTurn, waits)));
   }
 
   private Peer describe() {
@@ -224,7 +235,9 @@ public final class JetStreamCluster {
             membership.notices().outgoing(),
             membership.notices().needsCatchUp(),
             node.meta().isEmpty(),
-            offers.own());
+            offers.own(),
+            store(),
+            node.meta().group().map(group -> group.status().awaited()).orElse(List.of()));
     String cluster = profile.get().cluster();
     return new Peer(
         server.name(),
@@ -241,6 +254,12 @@ public final class JetStreamCluster {
         isLeaving || !absence.isOver() || membership.isRetired());
   }
 
+  /** See {@link Peer.Meta#store}. */
+  private String store() {
+    int id = node.meta().group().map(ConsensusGroup::store).orElse(0);
+    return id == 0 || host.loss(MonitorRequest.EMPTY).isPresent() ? "" : node.self() + '.' + id;
+  }
+
   private void reassigned(StreamId id) {
     quotas.reassigned(id.account());
     review(id);
@@ -249,6 +268,7 @@ public final class JetStreamCluster {
   private void review(StreamId id) {
     if (isStarted) {
       reconciler.review(id);
+      waits.review(id);
       events.review(id);
       durables.changed(id.account(), id.name());
 
@@ -264,7 +284,7 @@ public final class JetStreamCluster {
     control.after(isJoining ? EAGER_TICK_MILLIS : TICK_MILLIS, this::tick);
     node.peers().expire();
     node.calls().expire();
-    if (nextBeat.isOver()) {
+    if (nextBeat.isOver() || !store().equals(node.peers().own().meta().store())) {
       nextBeat = environment.deadline(isJoining ? EAGER_BEAT : BEAT);
       node.peers().beat();
 
@@ -278,6 +298,8 @@ public final class JetStreamCluster {
     }
     membership.tick();
     reconciler.tick();
+    waits.tick();
+    consent.tick();
     admission.tick();
     quotas.tick();
     usage.tick();
@@ -449,6 +471,10 @@ public final class JetStreamCluster {
 
   public UncleanElections elections() {
     return elections;
+  }
+
+  public LossConsent consent() {
+    return consent;
   }
 
   public OrphanRequests orphans() {

@@ -155,6 +155,19 @@ record Node(
                     + (peers.get(peer).isPresent() ? " runs an older release" : " is offline"));
   }
 
+  /**
+   * Whether a founder that lacks a stream has stopped before it could create it, because it has the
+   * same intact store as at that time.
+   */
+  boolean hasNeverOpened(String peer, Assignment stream) {
+    return stream.change().isEmpty()
+        && meta.group().filter(ConsensusGroup::wasOutdated).isEmpty()
+        && peers
+            .get(peer)
+            .filter(heard -> stream.founding().runs().contains(heard.meta().store()))
+            .isPresent();
+  }
+
   boolean isMember(String peer) {
     return state().server(peer).filter(KnownServer::isMember).isPresent();
   }

@@ -54,6 +54,7 @@ final class Reconciler {
   private final DivergedReplicas diverged;
   private final DurableRecorder durables;
   private final Foundings foundings;
+  private final SoleReplicas sole;
   private final Set<StreamId> waiting = new HashSet<>();
   private final Set<StreamId> busy = new HashSet<>();
   private final Map<StreamId, String> failures = new ConcurrentHashMap<>();
@@ -64,8 +65,9 @@ final class Reconciler {
 
   private long discarded;
 
-  Reconciler(Node node, Decisions decisions, DurableRecorder durables, Foundings foundings) {
+  Reconciler(Node node, Decisions decisions, DurableRecorder durables, Foundings foundings, SoleReplicas sole) {
     this.node = node;
+    this.sole = sole;
     this.foundings = foundings;
     this.ownership = new Ownership(node);
     this.diverged = new DivergedReplicas(node);
@@ -157,6 +159,7 @@ final class Reconciler {
       if (!isUnassigned(id)
           && !awaitsOffer(id)
           && !node.hasDiverged(id)
+          && !sole.waits(id)
           && assignment(id).flatMap(Assignment::change).isEmpty()) {
         waiting.remove(id);
       }
@@ -239,12 +242,13 @@ final class Reconciler {
   private Optional<Step> next(StreamId id) {
     Optional<Replicas.Local> replica = node.replica(id);
     replica.ifPresent(present -> foundings.opened(id, present.created()));
+    Optional<Assignment> assigned = assignment(id).filter(Assignment::isSupported);
+    sole.review(id, assigned.filter(stream -> replica.isEmpty() && founding(stream).isEmpty()));
     if (isBuried(id)) {
       return Optional.of(() -> bury(id));
     }
-    Optional<Assignment> assigned = assignment(id).filter(Assignment::isSupported);
     if (replica.isEmpty()) {
-      return assigned.map(stream -> () -> open(stream));
+      return assigned.filter(stream -> !sole.waits(id)).map(stream -> () -> open(stream));
     }
     Optional<String> stale = ownership.whyStale(id, replica.get());
     if (stale.isPresent()) {
@@ -318,20 +322,24 @@ final class Reconciler {
     return node.replicas().setAside(id.account(), id.name());
   }
 
+  private Optional<Assignment> founding(Assignment stream) {
+    return foundings.first(stream).filter(first -> !diverged.wasReplaced(stream));
+  }
+
   private CompletionStage<?> open(Assignment stream) {
-    Optional<Assignment> first = foundings.first(stream);
-    if (first.isPresent() && !diverged.wasReplaced(stream)) {
+    Optional<Assignment> first = founding(stream);
+    if (first.isPresent()) {
       List<String> founders = first.get().founding().peers();
       return founders.size() == 1 ? create(first.get()) : open(first.get(), founders, true);
     }
-    if (stream.peers().size() > 1) {
+    if (!sole.giveUp(stream) && stream.peers().size() > 1) {
       return open(stream, stream.peers(), false);
     }
     if (stream.config().isRestoring()) {
       return ask(Decision.DELETE, stream);
     }
+    LOG.warn("JetStream stream {} is not in the store and begins anew", stream.id());
     if (stream.config().storage() == Storage.FILE) {
-      LOG.warn("JetStream stream {} is not in the store and begins anew", stream.id());
       renewed.add(stream.id());
     }
     return ask(Decision.RENEW, stream);
@@ -445,13 +453,7 @@ final class Reconciler {
             stream.peers().stream().filter(node::isMember).toList(),
             givenUp(member.status()),
             stream.change().get().hasKept(node.self()))
-        .thenAccept(
-            awaited ->
-                ErrorCode.STREAM_FAILED.when(
-                    !awaited.isEmpty(),
-                    "it waits for the servers "
-                        + awaited.stream().map(node::nameOf).toList()
-                        + ", which may have further messages. Start them, or give those messages up with 'nats server cluster peer-remove'"));
+        .thenRun(() -> {}); // the next tick repeats it, and the group shows whom it awaits
   }
 
   /** The members of a group whose servers are not in the cluster. */

@@ -2,6 +2,7 @@ package io.natrium.jetstream.cluster;
 
 import io.natrium.jetstream.config.OrphanConfig;
 import io.natrium.jetstream.host.ReplicaHost;
+import io.natrium.jetstream.meta.StreamId;
 import io.natrium.shared.raft.MemberState;
 import io.natrium.spi.json.JsonOut;
 import java.util.Collections;
@@ -12,7 +13,9 @@ import org.jspecify.annotations.NullMarked;
 /** Writes {@code replication} in {@code /varz}, from which the alerts come. Thread: any. */
 @NullMarked
 record ReplicationJson(
-    Node node, ReplicaHost host, ReplicaScrub scrub, UncleanElections elections) {
+    Node node, ReplicaHost host, ReplicaScrub scrub, UncleanElections elections, LossWaits waits) {
+  private static final int MAX_LISTED = 100;
+
   void write(JsonOut out) {
     List<MemberState> states =
         Stream.concat(
@@ -27,7 +30,9 @@ record ReplicationJson(
             .count();
     out.beginObject().name("diverged").value(Collections.frequency(states, MemberState.DIVERGED));
     out.name("failed").value(Collections.frequency(states, MemberState.FAILED));
-    out.name("blocked").value(Collections.frequency(states, MemberState.BLOCKED));
+    List<StreamId> blocked = waits.announced();
+    out.name("blocked").value(blocked.size());
+    out.name("waiting").tree(blocked.stream().limit(MAX_LISTED).map(waits::fields).toList());
     out.name("diverged_orphans").value(orphans);
     out.name("disputed").value(scrub.disputes()).name("comparisons").value(scrub.passes());
     elections.writeTimes(out);

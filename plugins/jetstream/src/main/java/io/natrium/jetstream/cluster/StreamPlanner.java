@@ -23,6 +23,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * What the meta leader decides about the configurations of streams. Rejections are thrown. Owner:
@@ -117,7 +118,8 @@ final class StreamPlanner {
     List<String> runs =
         servers.peers().stream()
             .flatMap(peer -> node.peers().get(peer).stream())
-            .map(Peer::run)
+            .flatMap(peer -> Stream.of(peer.run(), peer.meta().store()))
+            .filter(each -> !each.isEmpty())
             .toList();
     Assignment.Founding founding =
         new Assignment.Founding(

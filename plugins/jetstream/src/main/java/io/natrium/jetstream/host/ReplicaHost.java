@@ -9,6 +9,9 @@ import io.natrium.jetstream.stream.AccountStreams;
 import io.natrium.shared.raft.Divergence;
 import io.natrium.shared.raft.LocalPeer;
 import io.natrium.shared.raft.UncleanElection;
+import io.natrium.spi.monitor.HealthCheck.Problem;
+import io.natrium.spi.monitor.MonitorRequest;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -64,6 +67,16 @@ public abstract class ReplicaHost {
 
   /** The streams of an account. */
   public abstract AccountStreams streams(String account);
+
+  /** What damage has taken from the store, until an operator accepts that. */
+  public Optional<Problem> loss(MonitorRequest request) {
+    return Optional.empty();
+  }
+
+  /** Who decides on unclean elections, and learns of them. */
+  public final UncleanElection.Policy lossPolicy() {
+    return uncleanElections();
+  }
 
   /** Reports a divergence as the groups report theirs. */
   public final void report(Divergence divergence) {

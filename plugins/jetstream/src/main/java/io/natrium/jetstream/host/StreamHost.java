@@ -479,6 +479,7 @@ public final class StreamHost extends ReplicaHost implements HealthCheck {
   }
 
   /** A restart does not end a loss, so the probes that restart a server leave it out. */
+  @Override
   public Optional<Problem> loss(MonitorRequest request) {
     if (request.flag("js-enabled-only") || request.flag("js-server-only")) {
       return Optional.empty();

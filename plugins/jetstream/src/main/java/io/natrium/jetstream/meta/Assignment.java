@@ -32,8 +32,8 @@ public record Assignment(
    * @param created ns since 1970
    * @param group name of its consensus group
    * @param peers the ids of its first servers
-   * @param runs their runs. A server that has restarted since and lacks the stream may have lost
-   *     it, so it must not begin as if the stream were new
+   * @param runs their runs and stores. A server that has restarted since and lacks the stream may
+   *     have lost it, so it must not begin as if the stream were new
    */
   public record Founding(long created, String group, List<String> peers, List<String> runs) {
     public Founding {

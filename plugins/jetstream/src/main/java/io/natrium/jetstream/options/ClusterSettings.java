@@ -31,8 +31,8 @@ import java.util.stream.Collectors;
  * @param metaCompact entries after which the meta group takes a snapshot, 0 for the default
  * @param metaCompactSize bytes of entries after which it does, 0 for the default
  * @param maxPending bytes that may wait for a route, 0 for the default
- * @param allowsUncleanElection whether a group with too few intact members goes on from a damaged
- *     one
+ * @param allowsUncleanElection whether a group with too few intact members goes on without
+ *     consent
  * @param balancesLeaders whether this server evens out the leaders of streams while it is the meta
  *     leader
  */
@@ -54,7 +54,7 @@ public record ClusterSettings(
   /** A server that stands alone and sets nothing. */
   public static final ClusterSettings NONE =
       new ClusterSettings(
-          0, Map.of(), false, false, "", 0, Optional.empty(), 0, 0, 0, 0, true, false);
+          0, Map.of(), false, false, "", 0, Optional.empty(), 0, 0, 0, 0, false, false);
 
   private static final String BALANCE = "balance";
   private static final String HEARTBEAT = "raft_heartbeat";
@@ -118,7 +118,7 @@ public record ClusterSettings(
         fields.integer("meta_compact").orElse(0),
         fields.size("meta_compact_size").orElse(0),
         peek(root).integer("max_pending").orElse(0),
-        fields.bool("unclean_leader_election").orElse(true),
+        fields.bool("unclean_leader_election").orElse(false),
         balancesLeaders(fields));
   }
 

@@ -62,6 +62,8 @@ public record Peer(
    * @param removed the removed servers that it hears
    * @param needsCatchUp whether it is removed itself, or may be, and needs the current state
    * @param isEmpty whether it has joined the group and got nothing of it yet
+   * @param store changes whenever the server may have lost stored data; empty while it is in doubt
+   * @param lost the peers for whose stores its member of the group waits
    */
   public record Meta(
       String group,
@@ -72,7 +74,9 @@ public record Peer(
       Removed removed,
       boolean needsCatchUp,
       boolean isEmpty,
-      Offers offers) {}
+      Offers offers,
+      String store,
+      List<String> lost) {}
 
   /**
    * What may still bring streams into the cluster.
@@ -145,6 +149,7 @@ public record Peer(
         .optional("removed_as_of", meta.removed().revision());
     out.optional("needs_catch_up", meta.needsCatchUp()).optional("empty", meta.isEmpty());
     out.optional("offering", meta.offers().isOpen()).optional("awaited", meta.offers().awaited());
+    out.optional("store", meta.store()).optional("lost", meta.lost());
     return out.optional("leaving", isLeaving).endObject().bytes();
   }
 
@@ -172,7 +177,9 @@ public record Peer(
             new Removed(beat.texts("removed"), beat.number("removed_as_of")),
             beat.flag("needs_catch_up"),
             beat.flag("empty"),
-            new Offers(beat.flag("offering"), beat.texts("awaited"))),
+            new Offers(beat.flag("offering"), beat.texts("awaited")),
+            beat.text("store"),
+            beat.texts("lost")),
         beat.flag("leaving"));
   }
 }

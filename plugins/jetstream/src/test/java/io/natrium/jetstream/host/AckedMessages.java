@@ -6,8 +6,10 @@ import io.natrium.jetstream.host.Coverage.Event;
 import io.natrium.spi.json.JsonObject;
 import io.natrium.spi.session.HeaderBlock;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.NullMarked;
 
@@ -83,6 +85,18 @@ final class AckedMessages {
         staleReads.add(line);
       }
     };
+  }
+
+  List<Ack> all() {
+    return acks;
+  }
+
+  /** A PubAck whose sequence an earlier one had, for another message. */
+  Optional<Ack> reused() {
+    Map<Long, String> first = new HashMap<>();
+    return acks.stream()
+        .filter(ack -> !first.computeIfAbsent(ack.sequence(), any -> ack.payload()).equals(ack.payload()))
+        .findFirst();
   }
 
   List<String> staleReads() {

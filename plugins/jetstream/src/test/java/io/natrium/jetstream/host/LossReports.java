@@ -19,6 +19,9 @@ final class LossReports {
 
   boolean allowsUncleanElection;
 
+  /** Whether the operator has accepted a loss, or removed a peer, since {@link #clear}. */
+  boolean hasConsent;
+
   private final SimulatedWorld world;
 
   /** The streams that reports have named; an empty name for the meta group. */
@@ -49,8 +52,8 @@ final class LossReports {
         add(Event.UNCLEAN_ELECTION, election.stream(), server + " reports " + election);
         if (election.stream().equals(SimulatedServer.STREAM) && isLastVoter.getAsBoolean()) {
           survivors.add(server);
-        } else if (!allowsUncleanElection) {
-          world.after(0, () -> fail("an unclean election although the option is off"));
+        } else if (!allowsUncleanElection && !hasConsent) {
+          world.after(0, () -> fail("an unclean election without consent"));
         }
       }
 
@@ -80,6 +83,7 @@ final class LossReports {
   }
 
   void clear() {
+    hasConsent = false;
     survivors.clear();
     reported.clear();
   }

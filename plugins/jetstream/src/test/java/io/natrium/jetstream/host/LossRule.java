@@ -25,7 +25,7 @@ import org.jspecify.annotations.NullMarked;
 /**
  * Judges one round, from a settled cluster to the next: replicas that report healthy agree, and
  * each acknowledged message is served, or its loss is reported if a running server has had the
- * evidence. Owner: the thread of the test.
+ * evidence. Without consent, no sequence is acknowledged twice. Owner: the thread of the test.
  */
 @NullMarked
 final class LossRule {
@@ -88,6 +88,11 @@ final class LossRule {
       if (server.host.cluster.meta().leads()) {
         observe(server.host.cluster.meta().state());
       }
+    }
+    // A stream for which there is no other server stays on a removed one.
+    reports.hasConsent |= !Collections.disjoint(removed, before.peers());
+    if (!reports.allowsUncleanElection && !reports.hasConsent && !mayBeUndetectable()) {
+      acked.reused().ifPresent(ack -> fail(ack + " has a used sequence, without consent"));
     }
   }
 
@@ -197,9 +202,8 @@ final class LossRule {
         .anyMatch(server -> !Collections.disjoint(applied.get(server), lost));
   }
 
-  /** An old store looks intact, and a restored sole replica has nothing to compare itself with. */
+  /** An old store may look intact. */
   private boolean mayBeUndetectable() {
-    return replaced.contains(Volumes.Kind.OLD)
-        || replaced.contains(Volumes.Kind.RESTORED) && fewestReplicas == 1;
+    return replaced.contains(Volumes.Kind.OLD);
   }
 }

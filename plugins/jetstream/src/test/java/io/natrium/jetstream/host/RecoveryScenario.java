@@ -43,6 +43,7 @@ final class RecoveryScenario {
         new GroupHost.Limits(world.any(List.of(0, 3000, 1 << 20)), world.any(List.of(500, 20_000)));
     cluster = new SimulatedCluster(world, limits, world.any(List.of(3, 3, 3, 4, 4, 5)), reports);
     operator = new SimulatedOperator(world, cluster);
+    operator.onRemoval(() -> reports.hasConsent = true);
     faults = new Faults(world, cluster);
     volumes = new Volumes(world);
     acked = new AckedMessages(world);
@@ -137,17 +138,22 @@ final class RecoveryScenario {
     rule.observe();
   }
 
-  /** Starts all servers. If a group then waits for an unclean election, the operator allows it. */
+  /** Starts all servers. If a group then waits for lost stores, the operator gives them up. */
   private void recover(LossRule rule) {
     cluster.servers().forEach(server -> cluster.start(server.name(), server.store));
     rule.observe();
     faults.awaitEnd();
     world.note("calm");
-    if (rule.hasDiskForgotten() && !settles(rule, 8 * SECOND)) {
-      world.note("unclean elections are allowed");
-      reports.allowsUncleanElection = true;
+    boolean isSettled = settles(rule, 8 * SECOND);
+    // A server that was catching up may show its loss only later.
+    for (int left = 3; left > 0 && !isSettled; left--) {
+      if (rule.hasDiskForgotten()) {
+        world.note("the loss is accepted");
+        reports.hasConsent = true;
+        world.any(cluster.running()).host.cluster.consent().acceptAll();
+      }
+      isSettled = settles(rule, 20 * SECOND);
     }
-    boolean isSettled = settles(rule, 60 * SECOND);
     acked.continueFrom(rule.check());
     assertTrue(
         isSettled || rule.hasDiskForgotten() && operator.seesTwoMetaGroups(),

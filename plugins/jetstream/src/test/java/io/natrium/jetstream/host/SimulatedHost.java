@@ -170,8 +170,13 @@ final class SimulatedHost extends ReplicaHost implements LocalAccounts {
     return shardClient;
   }
 
-  /** What {@code /healthz} reports. */
+  /** What {@code /healthz} reports of the account. */
   Optional<Problem> problem() {
+    return health.problem(MonitorRequest.EMPTY.with("account", STREAM.account()));
+  }
+
+  /** What {@code /healthz} reports without parameters. */
+  Optional<Problem> probe() {
     return health.problem(MonitorRequest.EMPTY);
   }
 

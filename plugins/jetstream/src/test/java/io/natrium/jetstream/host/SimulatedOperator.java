@@ -22,11 +22,17 @@ final class SimulatedOperator {
   private final SimulatedCluster cluster;
   private int removalsLeft;
   private int confirmedRemovals;
+  private Runnable onRemoval = () -> {};
 
   SimulatedOperator(SimulatedWorld world, SimulatedCluster cluster) {
     this.world = world;
     this.cluster = cluster;
     removalsLeft = cluster.servers().size() - 3;
+  }
+
+  /** Runs a task before each request that takes a peer from the stream or the cluster. */
+  void onRemoval(Runnable task) {
+    onRemoval = task;
   }
 
   /** Creates the stream. */
@@ -96,6 +102,9 @@ final class SimulatedOperator {
         SimulatedHost.named(
             decision + " " + more.getOrDefault("peer", more.getOrDefault("replicas", "")));
     world.note(what);
+    if (decision == Decision.REMOVE_SERVER || decision == Decision.REPLACE_PEER) {
+      onRemoval.run();
+    }
     return through
         .host
         .cluster

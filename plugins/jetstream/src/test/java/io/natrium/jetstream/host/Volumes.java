@@ -37,6 +37,11 @@ final class Volumes {
     of(server).add(server.store.copy());
   }
 
+  /** The store that a server had before the last exchange. */
+  SimulatedStore remount(SimulatedServer server) {
+    return of(server).remove(of(server).size() - 1);
+  }
+
   /** Exchanges the store of a server that is down and has a snapshot; most often for the latest. */
   SimulatedStore replace(SimulatedServer server, Kind kind) throws IOException {
     List<SimulatedStore> stores = of(server);

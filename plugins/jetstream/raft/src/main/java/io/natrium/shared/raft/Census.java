@@ -8,9 +8,11 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -144,9 +146,31 @@ final class Census {
         .toList();
   }
 
-  /** Whether the group may have gone on with other voters than those that report. */
-  boolean mayHaveMoved() {
-    return outsiders().stream().anyMatch(this::mayDoBetter);
+  /** Whether a peer has just shown that the group has gone on with other voters. */
+  boolean hasMoved() {
+    return outsiders().stream().anyMatch(peer -> testimony(peer).isPresent() && mayDoBetter(peer));
+  }
+
+  /** The peers that may have more than any other, and do not report. */
+  List<String> silent() {
+    return Stream.concat(
+            members().voters().stream()
+                .filter(peer -> !peer.equals(host.self()) && !others.containsKey(peer)),
+            outsiders().stream().filter(peer -> testimony(peer).isEmpty()))
+        .toList();
+  }
+
+  /** The peers whose missing or former stores could end the wait of a stuck group. Never empty. */
+  List<String> lost() {
+    List<String> lost =
+        Stream.concat(
+                silent().stream(),
+                all().entrySet().stream()
+                    .filter(each -> !each.getValue().probe().canLead())
+                    .map(Map.Entry::getKey))
+            .sorted()
+            .toList();
+    return lost.isEmpty() ? members().voters() : lost;
   }
 
   private Optional<Probe> testimony(String peer) {
@@ -206,11 +230,16 @@ final class Census {
         : group.members();
   }
 
-  /**
-   * Whether every voter has just said that it has no leader, and none leads from outside, as the
-   * leader of another history may. The methods below require that.
-   */
+  /** As {@link #isQuorate}, of every voter. */
   boolean isComplete() {
+    return isQuorate() && others.size() == members().voters().size() - 1;
+  }
+
+  /**
+   * Whether a majority of the voters has just said that it has no leader, and none leads from
+   * outside, as the leader of another history may. The methods below require that.
+   */
+  boolean isQuorate() {
     List<String> voters = members().voters();
     long oldest = host.now() - 2 * host.heartbeat();
     others
@@ -218,7 +247,7 @@ final class Census {
         .removeIf(
             each -> each.getValue().probe().echo() < oldest || !voters.contains(each.getKey()));
     return voters.contains(host.self())
-        && others.size() == voters.size() - 1
+        && others.size() >= voters.size() / 2
         && group.election().recentLeader().map(voters::contains).orElse(true);
   }
 
@@ -260,6 +289,27 @@ final class Census {
     return Collections.max(
             all.entrySet(), Map.Entry.comparingByValue(Comparator.comparing(Report::probe, order)))
         .getKey();
+  }
+
+  /**
+   * Whether the log of the {@link #best} voter has every committed entry, because each majority
+   * includes a voter that vouches for it.
+   *
+   * @param areVotersFinal whether the others cannot have changed the voters unseen. Only then is
+   *     less than a majority enough, such as one of two
+   */
+  boolean provesBestLog(boolean areVotersFinal) {
+    Map<String, Report> all = all();
+    Report best = Objects.requireNonNull(all.get(best()));
+    LogPosition last = best.probe().last();
+    Predicate<Report> vouches = each -> each.voter().accepts(last, best.voter().lineage());
+    int majority = members().majority();
+    return vouches.test(best)
+        && best.probe().hasWholeLog()
+        && best.probe().members().hasSameVoters(members())
+        && all.values().stream().allMatch(each -> last.reaches(each.probe().last()))
+        && all.values().stream().filter(vouches).count()
+            >= (areVotersFinal ? all.size() - majority + 1 : majority);
   }
 
   /** Whether the empty voters of a stuck group have lost nothing that they were meant to keep. */

@@ -104,7 +104,7 @@ public interface ConsensusGroup {
    *
    * @param removed the servers that an operator has given up; if those are all other voters, no
    *     option refuses the loss
-   * @return fails with an IllegalStateException if that is an unclean election and those are off
+   * @return fails with an IllegalStateException if that is an unclean election without consent
    */
   CompletionStage<Void> goOnAlone(Set<String> removed);
 
@@ -145,4 +145,26 @@ public interface ConsensusGroup {
    * @param removed those of the peers that an operator has given up
    */
   void expectOnly(List<String> peers, Set<String> removed);
+
+  /**
+   * Gives up what only the stores of some peers had. The group goes on once that covers all that
+   * are {@linkplain GroupStatus#awaited awaited}. The consent ends with the next leader, and a member
+   * that has a leader ignores it.
+   */
+  void acceptLoss(List<String> peers);
+
+  /**
+   * Tells a member without a leader that no leader can have been asked to change these voters. One
+   * of two then knows that it has every committed entry.
+   */
+  void confirmVoters(List<String> voters);
+
+  /**
+   * Identifies this copy of the member across restarts. It changes when the member goes on after its
+   * store was empty, damaged, restored or old, and is 0 until then.
+   */
+  int store();
+
+  /** Whether this member has been found restored or old since the start. */
+  boolean wasOutdated();
 }

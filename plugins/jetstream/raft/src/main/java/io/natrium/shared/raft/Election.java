@@ -96,8 +96,8 @@ final class Election {
     heardAt = host.now();
     loyalUntil = leader.equals(host.self()) ? 0 : heardAt + host.timeout();
     request = null;
-
     census.clear();
+    group.recovery().lossWait().end();
   }
 
   /** Whether a leader has been heard so recently that its lease may rest on this member. */

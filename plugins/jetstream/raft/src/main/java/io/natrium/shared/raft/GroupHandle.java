@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -24,7 +25,7 @@ final class GroupHandle implements ConsensusGroup {
   private final GroupHost host;
   private final AtomicInteger requests = new AtomicInteger();
   private volatile GroupStatus status =
-      new GroupStatus("", false, 0, 0, 0, 0, false, List.of(), MemberState.NEW, "");
+      new GroupStatus("", false, 0, 0, 0, 0, false, List.of(), MemberState.NEW, "", List.of());
 
   /** The members at the last status that the state was told of, null before the first one. */
   private Members toldMembers;
@@ -43,6 +44,8 @@ final class GroupHandle implements ConsensusGroup {
   private volatile long leaseEnd;
 
   private volatile boolean isInTransfer;
+  private volatile int store;
+  private volatile boolean wasOutdated;
 
   GroupHandle(Group group) {
     this.group = group;
@@ -199,6 +202,36 @@ final class GroupHandle implements ConsensusGroup {
     host.owner().execute(() -> group.recovery().expectOnly(peers, removed));
   }
 
+  @Override
+  public void acceptLoss(List<String> peers) {
+    withoutLeader(wait -> wait.accept(peers));
+  }
+
+  @Override
+  public void confirmVoters(List<String> voters) {
+    withoutLeader(wait -> wait.confirm(voters));
+  }
+
+  @Override
+  public int store() {
+    return store;
+  }
+
+  @Override
+  public boolean wasOutdated() {
+    return wasOutdated;
+  }
+
+  private void withoutLeader(Consumer<LossWait> call) {
+    host.owner()
+        .execute(
+            () -> {
+              if (group.leader().isEmpty()) {
+                call.accept(group.recovery().lossWait());
+              }
+            });
+  }
+
   private <T> CompletionStage<T> asLeader(Function<Leadership, CompletionStage<T>> call) {
     return onShard(
         () -> {
@@ -273,6 +306,7 @@ final class GroupHandle implements ConsensusGroup {
         || told.term() != status.term()
         || told.isLeader() != status.isLeader()
         || told.isCatchingUp() != status.isCatchingUp()
+        || !told.awaited().equals(status.awaited())
         || told.state() != status.state() && !told.trouble().equals(status.trouble())) {
       toldMembers = group.log().members();
       told = status;
@@ -290,6 +324,10 @@ final class GroupHandle implements ConsensusGroup {
         group.state().isRelaying()
             || group.succession().isPending()
             || group.is(MemberState.LEADER) && group.leadership().isLeaving();
+    if (log.doubt() == Doubt.RESTORED || log.doubt() == Doubt.OLD) {
+      wasOutdated = true;
+    }
+    store = log.doubt() == Doubt.NONE ? log.history().store() : History.NO_STORE;
     List<GroupStatus.Member> members = new ArrayList<>(log.members().all().size());
     for (String peer : log.members().all()) {
       members.add(member(peer, now));
@@ -305,7 +343,8 @@ final class GroupHandle implements ConsensusGroup {
             !log.canLead() || group.is(MemberState.CATCHING_UP) || group.is(MemberState.FAILED),
             Collections.unmodifiableList(members),
             group.memberState(),
-            group.reason());
+            group.reason(),
+            group.recovery().lossWait().awaited());
   }
 
   private GroupStatus.Member member(String peer, long now) {

@@ -18,6 +18,8 @@ import java.util.Optional;
  * @param members all members, this one included
  * @param state what this member is doing
  * @param reason why it has failed, has diverged, is blocked or may not vote; else empty
+ * @param awaited the peers whose stores may have entries that all others lack, if the group has no
+ *     leader for that reason; else empty
  */
 public record GroupStatus(
     String leader,
@@ -29,7 +31,8 @@ public record GroupStatus(
     boolean isCatchingUp,
     List<Member> members,
     MemberState state,
-    String reason) {
+    String reason,
+    List<String> awaited) {
 
   /** The status of a leader or follower that has nothing to report. */
   public GroupStatus(
@@ -51,7 +54,8 @@ public record GroupStatus(
         isCatchingUp,
         members,
         isLeader ? MemberState.LEADER : MemberState.FOLLOWER,
-        "");
+        "",
+        List.of());
   }
 
   /** What keeps this member out of its group, unless that is only an election or a catch-up. */

@@ -13,7 +13,7 @@ public enum MemberState {
   PAUSED,
   /** It knows no leader. */
   ELECTING,
-  /** It would win an unclean election, and the configuration forbids that. */
+  /** It would win an unclean election, and waits for an intact store or for consent. */
   BLOCKED,
   /** It is to lead, and first collects what it lacks from the others. */
   SALVAGING,

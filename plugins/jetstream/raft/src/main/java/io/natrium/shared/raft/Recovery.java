@@ -16,7 +16,8 @@ import org.slf4j.LoggerFactory;
  *   <li>A member whose store is empty, damaged, restored or old has a {@link Doubt}. It vouches for
  *       no candidate until a leader has told it where the log ends.
  *   <li>If nobody can win without such votes, the voters wait for a complete {@link Census}. The
- *       one that has the most holds an unclean election, if the configuration allows it.
+ *       one that has the most goes on if it provably has every commit. Otherwise the group is in a
+ *       {@link LossWait} until an operator consents to an unclean election.
  *   <li>A member compares its {@link Lineage} with that of each new leader. If it has applied an
  *       entry that the leader lacks, it has diverged and changes no more.
  * </ol>
@@ -25,7 +26,7 @@ import org.slf4j.LoggerFactory;
  */
 @NullMarked
 final class Recovery {
-  static final String REFUSAL = "too few replicas are intact, and unclean_leader_election is false";
+  static final String REFUSAL = "too few replicas are intact, and nobody has accepted the loss";
 
   private static final Logger LOG = LoggerFactory.getLogger(Recovery.class);
 
@@ -40,6 +41,7 @@ final class Recovery {
   private final GroupLog log;
   private final History history;
   private final Census census;
+  private final LossWait wait;
 
   /** The leadership whose lineage this member has taken in this run. */
   private int epoch = FROM_DISK;
@@ -48,6 +50,9 @@ final class Recovery {
   private @Nullable Salvage salvage;
 
   private long censusCompleteAt;
+
+  /** Whether a salvage without consent has left messages missing, since the last lapse of reports. */
+  private boolean hasSalvagedInVain;
 
   /** Whether {@link #isCoveredBy} has reported this member. */
   private boolean isLeftBehind;
@@ -58,6 +63,11 @@ final class Recovery {
     host = group.host();
     log = group.log();
     history = log.history();
+    wait = new LossWait(host);
+  }
+
+  LossWait lossWait() {
+    return wait;
   }
 
   /** The member is new, so it cannot be an old copy of itself. */
@@ -125,11 +135,13 @@ final class Recovery {
 
   /** This member has been elected, and is about to write its first entry. */
   void lead(LogPosition first) {
+    wait.end();
     enter(history.lineage().then(new Lineage.Epoch(first, newId())));
   }
 
   private void enter(Lineage lineage) {
     epoch = lineage.latest();
+    hasSalvagedInVain = false;
     history.lineage(lineage);
     if (history.store() == History.NO_STORE || log.doubt() != Doubt.NONE) {
       history.store(newId());
@@ -183,16 +195,17 @@ final class Recovery {
    *     configuration
    */
   boolean backs(String candidate, int term, @Nullable OfVoter annex) {
-    if (annex != null && !annex.isChosen() || !census.isComplete()) {
+    if (annex == null ? !census.isComplete() : !annex.isChosen() || !census.isQuorate()) {
       return false;
     }
     return census.best().equals(candidate)
         && census.isNewTerm(candidate, term)
-        && (annex != null || census.isStuck() && mayGoOn());
+        && (annex != null || census.isStuck() && needsNoConsent());
   }
 
-  private boolean mayGoOn() {
-    return host.uncleanElections().isAllowed() || census.isHarmless();
+  /** Requires a complete census. What a stream had in memory cannot come back with a volume. */
+  private boolean needsNoConsent() {
+    return host.uncleanElections().isAllowed() || group.state().isInMemory() || census.isHarmless();
   }
 
   /** Takes the next step of a member without a leader. */
@@ -201,34 +214,62 @@ final class Recovery {
       return; // a piece may be on its way to the disk
     }
     boolean isComplete = census.isComplete();
-    censusCompleteAt = isComplete ? host.now() : censusCompleteAt;
-    if (!isComplete) {
-      if (host.now() - censusCompleteAt > host.timeout()) {
+    if (isComplete) {
+      censusCompleteAt = host.now();
+    } else if (host.now() - censusCompleteAt <= host.timeout()) {
+      return;
+    } else {
+      hasSalvagedInVain = false;
+      if (!census.isQuorate() || host.now() - group.election().heardAt() <= host.timeout()) {
+        group.rest();
+        return;
+      }
+    }
+    boolean isBest = census.best().equals(host.self());
+    if (isBest && group.is(MemberState.CHOSEN)) {
+      if (!log.canLead() || !isComplete && !wait.isAccepted(census.silent())) {
         group.rest();
       }
-    } else if (!census.best().equals(host.self())) {
+    } else if (census.isStuck() && !census.hasMoved()) {
+      reviewStuck(isBest);
+    } else {
+      wait.await(List.of());
       group.rest();
-    } else if (group.is(MemberState.CHOSEN)) {
-      if (!log.canLead()) {
-        group.rest();
-      }
-    } else if (!census.isStuck() || census.mayHaveMoved()) {
-      group.rest();
-    } else if (mayGoOn()) {
-      goOn();
-    } else if (!group.is(MemberState.BLOCKED)) {
-      group.enter(MemberState.BLOCKED);
-      LOG.error(
-          "Too few members of {} are intact, so it has no leader. Bring back an intact store, or set unclean_leader_election to true on this server and reload",
-          group.title());
     }
   }
 
-  private void goOn() {
+  private void reviewStuck(boolean isBest) {
+    List<String> lost = census.lost();
+    wait.retain(lost);
+    boolean hasAllReports = census.silent().isEmpty();
+    boolean mayLose = wait.isAccepted(lost) || hasAllReports && needsNoConsent();
+    boolean hasProof = isBest && hasAllReports && mayHaveEveryCommit();
+    wait.await(mayLose || hasProof ? List.of() : lost);
+    if (isBest && (mayLose || hasProof)) {
+      goOn(mayLose, hasProof, hasAllReports && census.isHarmless());
+    } else if (isBest && hasAllReports) {
+      group.enter(MemberState.BLOCKED);
+    } else {
+      group.rest();
+    }
+  }
+
+  /** Whether its log is proven, and it lacks at most messages that it can name and ask for. */
+  private boolean mayHaveEveryCommit() {
+    boolean knowsItsLosses =
+        !group.state().streamName().isEmpty()
+            && group.state().unlocatedLosses() == 0
+            && !hasSalvagedInVain;
+    return (log.canLead() || knowsItsLosses)
+        && !group.state().isInMemory()
+        && census.provesBestLog(wait.isConfirmed(group.members()));
+  }
+
+  private void goOn(boolean mayLose, boolean hasProof, boolean isHarmless) {
     Members counted = census.members();
     boolean keepsVoters = counted.hasSameVoters(group.members());
     if (log.canLead() && keepsVoters) {
-      takeOver(!census.isHarmless());
+      takeOver(!isHarmless && !hasProof);
       group.enter(MemberState.CHOSEN);
       return;
     }
@@ -236,10 +277,18 @@ final class Recovery {
       group.enter(MemberState.SALVAGING);
       salvage = new Salvage(group, census.ofSameHistory());
     }
-    if (salvage.run()) {
-      takeOver(!census.isHarmless());
+    if (!salvage.run()) {
+      return;
+    }
+    boolean hasAll = isHarmless || hasProof && group.state().losses(false).length == 0;
+    if (hasAll || mayLose) {
+      takeOver(!hasAll);
       group.enter(MemberState.RESCUING);
       group.journal().writeRescue(keepsVoters ? null : counted);
+    } else {
+      hasSalvagedInVain = true;
+      wait.await(census.lost());
+      group.enter(MemberState.BLOCKED);
     }
   }
 
@@ -296,12 +345,14 @@ final class Recovery {
                         .filter(peer -> !voters.contains(peer) && census.mayDoBetter(peer)))
                 .filter(peer -> !peer.equals(host.self()))
                 .toList();
-    if (awaited.isEmpty()) {
-      LOG.warn("The {} goes on with the replica of this server alone", group.title());
-      group.election().outwaitLease();
-      force(List.of(host.self()), !hasAll || !log.canLead());
+    if (!wait.isAccepted(awaited)) {
+      wait.await(awaited);
+      return awaited;
     }
-    return awaited;
+    LOG.warn("The {} goes on with the replica of this server alone", group.title());
+    group.election().outwaitLease();
+    force(List.of(host.self()), !hasAll || !log.canLead());
+    return List.of();
   }
 
   /** See {@link ConsensusGroup#goOnAlone}. */
@@ -316,7 +367,13 @@ final class Recovery {
     boolean isAccepted =
         members.voters().stream()
             .allMatch(peer -> peer.equals(host.self()) || removed.contains(peer));
-    if (isUnclean && !isAccepted && !host.uncleanElections().isAllowed()) {
+    List<String> lost = List.of(host.self()); // the store that this server had last
+    if (isUnclean
+        && !isAccepted
+        && !wait.isAccepted(lost)
+        && !group.state().isInMemory()
+        && !host.uncleanElections().isAllowed()) {
+      wait.await(lost);
       throw new IllegalStateException(REFUSAL);
     }
     force(List.of(host.self()), isUnclean);
@@ -346,6 +403,7 @@ final class Recovery {
                   group.state().lostSequences(),
                   Math.max(group.state().lastSequence(), log.stored().lastSequence())));
     }
+    wait.await(List.of());
     epoch = NO_LEADER;
     history.marks(Marks.NONE);
     history.store(newId());

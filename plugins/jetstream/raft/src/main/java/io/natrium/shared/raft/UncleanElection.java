@@ -23,7 +23,7 @@ public record UncleanElection(
     /** Allows them, and tells nobody. */
     Policy SILENT = election -> {};
 
-    /** Whether this server may become a leader that way. If not, the group stays without one. */
+    /** Whether this server may become a leader that way without {@link ConsensusGroup#acceptLoss}. */
     default boolean isAllowed() {
       return true;
     }

@@ -84,6 +84,59 @@ class RecoveryTest {
     assertEquals(List.of(), members.divergences);
   }
 
+  @Test
+  void takesConsentOnlyForTheStoresThatAreLostThen() {
+    members.allowsUncleanElection = false;
+    members.found("a", "b", "c");
+    commit("1");
+    List<String> lost = List.of("a", "b");
+    for (String expected : List.of("12", "122")) {
+      members.elections.clear();
+      members.get("c").group.acceptLoss(lost);
+      world.pass(SECOND);
+      lost.forEach(name -> members.restartOn(name, Store.empty(world)));
+      assertStaysWithoutLeader();
+      THREE.forEach(name -> assertEquals(lost, members.get(name).group.status().awaited()));
+      members.get("c").group.acceptLoss(List.of("a"));
+      assertStaysWithoutLeader();
+      members.get("c").group.acceptLoss(List.of("b"));
+      commit("2");
+      assertEquals(expected, members.leader().text);
+      assertEquals(1, members.elections.size());
+      THREE.forEach(name -> assertEquals(List.of(), members.get(name).group.status().awaited()));
+    }
+  }
+
+  @Test
+  void electsOneOfTwoVotersCleanlyOnceTheyAreConfirmed() {
+    members.allowsUncleanElection = false;
+    members.found("a", "b");
+    commit("1");
+    members.restartOn("a", Store.empty(world));
+    members.get("b").group.confirmVoters(List.of("a"));
+    assertStaysWithoutLeader();
+    members.get("b").group.confirmVoters(List.of("a", "b"));
+    assertEquals("12", members.propose("2"));
+    assertEquals(List.of(), members.elections);
+  }
+
+  @Test
+  void goesOnAndReportsWhenAMajorityHasLostItsMemory() {
+    members.allowsUncleanElection = false;
+    List<Group> group =
+        new ArrayList<>(
+            THREE.stream()
+                .map(name -> members.start(name, Store.empty(world), false).openInMemory(THREE, true))
+                .toList());
+    awaitLeaderOf(group);
+    world.pass(3 * SECOND);
+    for (int at = 0; at < 2; at++) {
+      group.set(at, members.start(THREE.get(at), Store.empty(world), false).openInMemory(THREE, false));
+    }
+    world.await("the report", () -> members.elections.size() == 1);
+    awaitLeaderOf(group.subList(2, 3));
+  }
+
   @ParameterizedTest
   @EnumSource(names = {"EMPTY", "OLD", "RESTORED"})
   void waitsForTheIntactStoreAndLosesNothing(Doubt doubt) {
