@@ -2,14 +2,13 @@
 # case: gate=search seconds=308 cpu=92 needs=idle,prometheus
 
 import signal
-from pathlib import Path
 
 from alerts_lib import Prometheus, must
 from cluster_lib import Cluster
 from divergence_lib import five_messages, fork, orphans, put
 from peer import done
 
-cluster = Cluster(jetstream="unclean_leader_election: false")
+cluster = Cluster()
 # The alert on the election must outlast those on the recovery, however long that takes.
 prometheus = Prometheus([place["http"] for place in cluster.places.values()], minute=16, election=3600, strict=False)
 five_messages(cluster, "S")
@@ -24,11 +23,8 @@ for name in "ab":
     cluster.wipe(name)
     cluster.launch(name)
 prometheus.fires("two disks are empty", "NatriumElectionBlocked")
-for name, server in cluster.running.items():
-    config = Path(cluster.places[name]["dir"], "server.conf")
-    config.write_text(config.read_text().replace("election: false", "election: true"))
-    server.send_signal(signal.SIGHUP)
-prometheus.fires("the election is allowed", "NatriumUncleanElection")
+must(cluster.client("a", "sys").api("LOSS.ACCEPT", {"all": True}))
+prometheus.fires("the loss is accepted", "NatriumUncleanElection")
 prometheus.write_rules(minute=16, election=30)
 prometheus.send_signal(signal.SIGHUP)
 prometheus.clear("time has passed")

@@ -378,10 +378,10 @@ tests:
   - name: a blocked election that the operator then allows
     interval: 1m
     input_series:
-      - {series: 'gnatsd_varz_replication_blocked{job="nats", instance="a"}', values: 1+0x6 0}
+      - {series: 'natrium_waiting_for_stores{job="nats", instance="a", servers="b, c"}', values: 1+0x6 stale}
+      - {series: 'natrium_waiting_for_stores{job="nats", instance="a", servers="b, c", account="APP", stream_name="S"}', values: 1+0x6 stale}
       - {series: 'gnatsd_varz_replication_last_unclean_election{job="nats", instance="a"}', values: 0+0x6 400+0x61}
       - {series: 'natrium_meta_has_leader{job="nats", instance="a"}', values: 0+0x6 1}
-      - {series: 'natrium_health_problem{job="nats", instance="a", part="jetstream cluster"}', values: 1+0x6 stale}
     promql_expr_test:
       - {expr: *firing, eval_time: 0m, exp_samples: []}
       - {expr: *firing, eval_time: 6m, exp_samples: [{labels: '{alertname="NatriumElectionBlocked"}', value: 1}]}

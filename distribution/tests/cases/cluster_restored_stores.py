@@ -26,7 +26,7 @@ for name in "bc":
     cluster.kill(name)
 for name in "abc":
     cluster.launch(name)
-check("the intact server names the option", until(lambda: "unclean_leader_election" in cluster.health("a"), True, 60), cluster.health("a"))
+check("the intact server names the others", until(lambda: "waits for the servers [b, c]" in cluster.health("a", "?account=APP"), True, 60), cluster.health("a", "?account=APP"))
 groups = json.dumps(cluster.http("b", "/raftz"))
 check("a restored store says so", "restored from a backup" in groups, groups)
 
@@ -39,5 +39,5 @@ with open(server.conf) as file:
 server.send_signal(signal.SIGHUP)
 advisories = [json.loads(each["data"]) for each in client.take("advisory", 1, 30)]
 check("the advisory says where the stream goes on", [each["last_seq"] for each in advisories] == [9], advisories)
-check("all servers recover, and nothing is lost", all(cluster.healthy(name, 60) for name in "abc") and body(client, "S", 9) == "later")
+check("all servers recover, and nothing is lost", all(cluster.healthy(name, 60, "?account=APP") for name in "abc") and body(client, "S", 9) == "later")
 done()

@@ -10,13 +10,14 @@ groups:
           max by (job, instance, server_name) (label_replace(gnatsd_varz_server_name, "server_name", "$1", "value", "(.*)"))
           or on (job, instance) (instance:natrium_server:info and on (job, instance) up == 0)
 
+      # One alert for each set of lost servers. Its value is the number of groups, as far as the servers list them.
       - alert: NatriumElectionBlocked
         expr: |
-          sum by (job) (gnatsd_varz_replication_blocked) > 0
+          count by (job, servers) (max by (job, servers, account, stream_name) (natrium_waiting_for_stores))
         for: 30s
         labels: {severity: critical}
         annotations:
-          summary: 'A group of {{ $labels.job }} has no leader, because an election could lose messages'
+          summary: 'JetStream of {{ $labels.job }} waits for the stores of {{ $labels.servers }}, which may have acknowledged data'
           runbook_url: docs/operations/troubleshooting.md#natriumelectionblocked
 
       - alert: NatriumQuorumLost

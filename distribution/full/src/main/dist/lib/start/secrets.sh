@@ -6,7 +6,7 @@ for argument; do
   case $argument in
     -user | --user | -pass | --pass | -auth | --auth) secret=1 ;;
     -user=* | --user=* | -pass=* | --pass=* | -auth=* | --auth=* | *://*@*) secret=1 ;;
-    migrate | balance) secret=1 ;;
+    migrate | balance | accept-loss) secret=1 ;;
   esac
 done
 if [ -n "$secret" ]; then

@@ -30,6 +30,7 @@ final class OfflineCommands {
   private static final String ATTRIBUTE = "Natrium-Command";
   private static final String EXTENDS = "Natrium-Extends-Command";
   private static final Set<String> OF_JETSTREAM = Set.of("store", "import-store");
+  private static final Set<String> OF_FULL_BUILD = Set.of("migrate", "balance", "accept-loss");
   private static final int FAILED = 1;
 
   private final List<Path> directories;
@@ -85,7 +86,7 @@ final class OfflineCommands {
       err.println("natrium " + name + ": it needs the plugin jetstream, which this build lacks");
       return OptionalInt.of(FAILED);
     }
-    if (name.equals("migrate") || name.equals("balance")) {
+    if (OF_FULL_BUILD.contains(name)) {
       err.println("natrium " + name + ": only the full build has this command");
       return OptionalInt.of(FAILED);
     }

@@ -18,6 +18,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.NullMarked;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * The streams here, and the meta group, that wait for lost stores. It announces them, and ends a
@@ -201,7 +202,9 @@ final class LossWaits {
                     node.environment().deadline(GRACE),
                     node.state().stream(id).map(LossWaits::kept).orElse(List.of())));
     if (wait.graceEnd().isOver() && !peers.equals(announced.put(id, peers))) {
-      LOG.error("JetStream {} {}: {}", title(id), describe(id), REMEDY);
+      // A server that is offline may only be slow to start.
+      LOG.atLevel(peers.stream().allMatch(node.peers()::isOnline) ? Level.ERROR : Level.WARN)
+          .log("JetStream {} {}: {}", title(id), describe(id), REMEDY);
     }
   }
 

@@ -114,7 +114,7 @@ class UnsettledChangeTest {
     SimulatedServer follower = followers.get(0);
     run.stop(follower);
     ask(Decision.REMOVE_SERVER, leader);
-    ask(Decision.REMOVE_SERVER, follower);
+    run.operator.ask(metaLeader(), Decision.REMOVE_SERVER, Map.of("peer", follower.name()));
     run.interrupt(run.awaitOtherVoters().orElseThrow());
     world.await("the other to go on", () -> status(follower).state() == MemberState.LEADER);
     run.stop(run.cluster.server(follower.name()));

@@ -63,6 +63,19 @@ record AlertMetrics(Gauges gauges, Labels server) {
     }
   }
 
+  /** The meta group has neither an account nor a name. */
+  void waits(JsonObject varz) {
+    for (JsonObject group : varz.object("replication").objects("waiting")) {
+      gauges.add(
+          "waiting_for_stores",
+          server
+              .add("account", group.text("account"))
+              .add("stream_name", group.text("stream"))
+              .add("servers", String.join(", ", group.texts("servers"))),
+          1);
+    }
+  }
+
   void streams(JsonObject jsz) {
     for (JsonObject account : jsz.objects("account_details")) {
       for (JsonObject stream : account.objects("stream_detail")) {

@@ -191,6 +191,7 @@ public final class MetricsPage {
     alerts.gateways(varz, gatewayz);
     alerts.certificates(varz);
     alerts.drops(varz);
+    alerts.waits(varz);
     alerts.problems(read("HEALTHZ", AlertMetrics.HEALTH_OPTIONS));
     HealthMetrics.add(gauges, "healthz", read("HEALTHZ", Map.of()), server);
     for (String scope : List.of("js-enabled-only", "js-server-only")) {

@@ -59,9 +59,15 @@ const dropNotes = () => (live.varz.stream_drops?.streams ?? []).filter(one => ne
   text: [one.account && `account ${one.account}`, one.reason, ago(one.last)].filter(Boolean).join(' · '),
 }));
 
+const lossNotes = () => (live.varz.replication?.waiting ?? []).map(one => ({
+  tone: 'bad', href: '#/cluster', title: `${one.stream ? 'Stream ' + one.stream : 'The meta group'} waits for ${one.servers.map(name => serverName(name)).join(', ')}`,
+  text: [one.account && `account ${one.account}`, 'their stores may have acknowledged data', 'start them with those stores, or run “natrium accept-loss”'].filter(Boolean).join(' · '),
+}));
+
 function serverNotes(plugins, outage) {
   const causes = outageNotes(outage);
   return [
+    ...lossNotes(),
     ...causes,
     ...(live.health?.errors ?? []).filter(problem => !(causes.length && ABOUT_REPLICATION.test(problem.error))).map(problem => ({
       tone: 'bad', title: problem.error, href: '#/server',

@@ -30,6 +30,7 @@ export const warnings = new Warnings();
 function state() {
   const gone = lostServers();
   const problems = live.health?.errors?.length ?? 0;
+  if (live.varz.replication?.blocked) return ['bad', 'waits for lost stores', 'overview'];
   if (gone.length) return ['bad', `${gone.length === 1 ? serverName(gone[0].name) : plural(gone.length, 'server')} missing`, 'cluster'];
   if (lacksMetaLeader()) return ['bad', 'no meta leader', 'cluster'];
   if (problems) return ['bad', plural(problems, 'problem'), 'server'];

@@ -178,6 +178,7 @@ class CommandLineTest {
             "import-store",
             "migrate",
             "balance",
+            "accept-loss",
             "bundle",
             "cache",
             "version")) {

@@ -281,6 +281,9 @@ final class Recovery {
       return;
     }
     boolean hasAll = isHarmless || hasProof && group.state().losses(false).length == 0;
+    if (isHarmless && group.state().isInMemory() && !log.canLead()) {
+      LOG.warn("The {} begins empty, because no server has it in memory", group.title());
+    }
     if (hasAll || mayLose) {
       takeOver(!hasAll);
       group.enter(MemberState.RESCUING);

@@ -4,6 +4,7 @@ import io.natrium.spi.config.GoDuration;
 import io.natrium.spi.json.JsonException;
 import io.natrium.spi.plugin.OfflineCommand;
 import io.natrium.tools.migrate.client.Client;
+import io.natrium.tools.migrate.client.ClusterFlags;
 import io.natrium.tools.migrate.client.MigrationException;
 import io.natrium.tools.migrate.client.Setting;
 import io.natrium.tools.migrate.client.Settings;
@@ -30,12 +31,9 @@ public final class BalanceCommand implements OfflineCommand {
         --apply         moves the replicas, one at a time
         --timeout TIME  how long to wait without progress, as for a server that is down (5m)
 
-      It takes these flags of the nats CLI, or variables such as NATS_URL and NATS_PASSWORD:
-      --context, --user, --password, --token, --creds, --nkey, --jwt, --seed, --tlscert, --tlskey,
-      --tlsca, --tlsfirst, --js-domain, --js-api-prefix, --inbox-prefix.
-      """;
+      """
+          + ClusterFlags.USAGE;
 
-  private static final Set<String> SWITCHES = Set.of("--apply", "--tlsfirst");
   private static final int FAILED = 1;
   private static final int MISUSED = 2;
 
@@ -51,8 +49,7 @@ public final class BalanceCommand implements OfflineCommand {
 
   @Override
   public int run(List<String> arguments, PrintStream out, PrintStream err) {
-    if (arguments.stream().anyMatch(Set.of("-h", "-help", "--help")::contains)
-        || arguments.equals(List.of("help"))) {
+    if (ClusterFlags.asksForHelp(arguments)) {
       out.print(USAGE);
       return 0;
     }
@@ -60,9 +57,8 @@ public final class BalanceCommand implements OfflineCommand {
     Settings settings;
     Duration timeout;
     try {
-      flags = flags(new ArrayDeque<>(arguments));
-      settings = new Settings("", flags, environment);
-      require(settings.has(Setting.URL), "--server or --context is missing");
+      flags = ClusterFlags.read(arguments, Set.of("--apply"), Set.of("--timeout"));
+      settings = ClusterFlags.settings(flags, environment);
       timeout = timeout(flags.getOrDefault("--timeout", "5m"));
     } catch (MigrationException e) {
       new Report(err).say("natrium balance: " + e.reason());
@@ -83,43 +79,15 @@ public final class BalanceCommand implements OfflineCommand {
     }
   }
 
-  /** An error never repeats a value, which may be a secret. */
-  private static Map<String, String> flags(Deque<String> words) {
-    Map<String, String> flags = new HashMap<>();
-    while (!words.isEmpty()) {
-      String[] parts = words.remove().split("=", 2);
-      String flag = parts[0].equals("-s") ? "--server" : parts[0].replaceFirst("^--?", "--");
-      require(flag.matches("--[a-z-]+"), "an argument is not a flag");
-      require(!flags.containsKey(flag), flag + " is given twice");
-      if (SWITCHES.contains(flag)) {
-        require(parts.length == 1, flag + " takes no value");
-        flags.put(flag, "true");
-      } else {
-        require(
-            flag.equals("--timeout")
-                || Arrays.stream(Setting.values()).anyMatch(each -> each.flag("").equals(flag)),
-            "there is no flag " + flag);
-        require(parts.length == 2 || !words.isEmpty(), flag + " needs a value");
-        flags.put(flag, parts.length == 2 ? parts[1] : words.remove());
-      }
-    }
-    return flags;
-  }
-
   private static Duration timeout(String text) {
     String reason = "--timeout must be a time such as 5m";
     try {
       Duration time = GoDuration.parse(text);
-      require(time.compareTo(Duration.ZERO) > 0, reason);
+      ClusterFlags.require(time.compareTo(Duration.ZERO) > 0, reason);
       return time;
     } catch (IllegalArgumentException e) {
       throw new MigrationException(reason, e);
     }
   }
 
-  private static void require(boolean isRight, String reason) {
-    if (!isRight) {
-      throw new MigrationException(reason);
-    }
-  }
 }

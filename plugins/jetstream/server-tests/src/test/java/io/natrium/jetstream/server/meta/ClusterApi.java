@@ -75,6 +75,13 @@ record ClusterApi(ClusterUnderTest cluster) implements AutoCloseable {
     return request(server, "$SYS", "$JS.API." + subject, "", body);
   }
 
+  /** Waits until a stream of the default account waits for a lost store, and gives that up. */
+  void acceptLoss(String stream) {
+    String scope = "{'account':'$G','stream':'" + stream + "'}";
+    Await.until(
+        stream + " waits", () -> !ok(system(0, "LOSS.ACCEPT", scope)).objects("waiting").isEmpty());
+  }
+
   static long code(JsonObject answer) {
     return answer.object("error").number("err_code");
   }

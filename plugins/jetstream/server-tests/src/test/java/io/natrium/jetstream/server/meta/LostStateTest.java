@@ -53,6 +53,7 @@ class LostStateTest {
       define(api, "DISK", "'max_deliver':5");
       api.cluster().server(1).close(); // deletes its directory
       api.cluster().server(1).start();
+      api.acceptLoss("DISK");
       assertKept(api, "DISK");
     }
   }

@@ -170,6 +170,7 @@ class LostStreamTest {
       api.cluster().server(2).stop();
       damage(folder.resolve("s2"));
       api.cluster().server(2).start();
+      api.acceptLoss("ORDERS");
       assertEquals(LAST + 1, api.publish(0, "ORDERS"));
       Await.until(
           "the consumer has it",

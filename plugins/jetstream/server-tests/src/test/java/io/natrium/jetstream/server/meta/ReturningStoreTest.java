@@ -112,6 +112,7 @@ class ReturningStoreTest {
       Await.until(
           "it has the new stream alone", () -> api.document(1, "JSZ").number("messages") == 1);
       assertOrphansCanBeAdoptedAndDeleted(api);
+      api.acceptLoss("STAYS");
       assertConsumersAreCurrent(api);
     }
   }
