@@ -71,6 +71,7 @@ final class Admission {
             .map(replica -> new StreamId(replica.account(), replica.stream()))
             .toList();
     durables.start(alone);
+    sole.start();
     if (node.replicas().all().isEmpty()) {
       open();
     }

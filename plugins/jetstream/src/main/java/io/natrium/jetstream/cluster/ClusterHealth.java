@@ -16,8 +16,8 @@ import java.util.stream.Stream;
 
 /**
  * Tells whether this server is current in the meta group and in the groups of its streams (MON-10).
- * A wait for lost stores fails only requests that name an account or a stream, because a probe would
- * keep the servers from starting, and the operator from reaching them. Thread: any.
+ * A wait for lost stores fails only requests that name an account or a stream, because a probe
+ * would keep the servers from starting, and the operator from reaching them. Thread: any.
  */
 record ClusterHealth(
     Node node,

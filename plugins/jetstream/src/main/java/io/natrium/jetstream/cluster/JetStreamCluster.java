@@ -257,7 +257,9 @@ public final class JetStreamCluster {
   /** See {@link Peer.Meta#store}. */
   private String store() {
     int id = node.meta().group().map(ConsensusGroup::store).orElse(0);
-    return id == 0 || host.loss(MonitorRequest.EMPTY).isPresent() ? "" : node.self() + '.' + id;
+    return id == 0 || host.loss(MonitorRequest.EMPTY).isPresent()
+        ? ""
+        : node.self() + Peer.STORE_SEPARATOR + id;
   }
 
   private void reassigned(StreamId id) {

@@ -2,8 +2,8 @@ package io.natrium.jetstream.cluster;
 
 import io.natrium.jetstream.meta.Assignment;
 import io.natrium.jetstream.meta.StreamId;
-import io.natrium.jetstream.peer.Peer;
 import io.natrium.jetstream.peer.Deadline;
+import io.natrium.jetstream.peer.Peer;
 import io.natrium.shared.raft.ConsensusGroup;
 import io.natrium.shared.raft.GroupStatus;
 import java.time.Duration;
@@ -61,13 +61,13 @@ final class LossWaits {
   /** Whether the change under way takes a server from a stream, and is no move or scale. */
   static boolean hasReplaced(Assignment stream, String peer) {
     return stream
-            .change()
-            .filter(change -> !change.target().peers().contains(peer) || change.dropped().contains(peer))
-            .filter(change -> !change.isMove())
-            .filter(
-                change ->
-                    change.originConfig().known().numReplicas() == stream.config().numReplicas())
-            .isPresent();
+        .change()
+        .filter(
+            change -> !change.target().peers().contains(peer) || change.dropped().contains(peer))
+        .filter(change -> !change.isMove())
+        .filter(
+            change -> change.originConfig().known().numReplicas() == stream.config().numReplicas())
+        .isPresent();
   }
 
   /** Looks at a stream whose assignment or group has changed. */
@@ -246,12 +246,8 @@ final class LossWaits {
                 peer ->
                     node.state().isRemoved(peer)
                         || wait.kept().contains(peer) && hasReplaced(stream, peer));
-    boolean hasNeverRun =
-        peers.containsAll(stream.peers())
-            && group.status().term() == 0
-            && peers.stream()
-                .allMatch(peer -> node.peers().isOnline(peer) && node.hasNeverOpened(peer, stream));
-    if (areRemoved || hasNeverRun) {
+    group.confirmUnused(peers.stream().filter(peer -> node.hasKeptStore(peer, stream)).toList());
+    if (areRemoved) {
       group.acceptLoss(peers);
     }
   }

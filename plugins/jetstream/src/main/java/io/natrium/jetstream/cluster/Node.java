@@ -156,12 +156,12 @@ record Node(
   }
 
   /**
-   * Whether a founder that lacks a stream has stopped before it could create it, because it has the
-   * same intact store as at that time.
+   * Whether a founder of a stream has the same intact store as at that time. If it lacks the
+   * stream, it has stopped before it could create it.
    */
-  boolean hasNeverOpened(String peer, Assignment stream) {
-    return stream.change().isEmpty()
-        && meta.group().filter(ConsensusGroup::wasOutdated).isEmpty()
+  boolean hasKeptStore(String peer, Assignment stream) {
+    return meta.group().filter(ConsensusGroup::wasOutdated).isEmpty()
+        && peers.isOnline(peer)
         && peers
             .get(peer)
             .filter(heard -> stream.founding().runs().contains(heard.meta().store()))

@@ -65,7 +65,12 @@ final class Reconciler {
 
   private long discarded;
 
-  Reconciler(Node node, Decisions decisions, DurableRecorder durables, Foundings foundings, SoleReplicas sole) {
+  Reconciler(
+      Node node,
+      Decisions decisions,
+      DurableRecorder durables,
+      Foundings foundings,
+      SoleReplicas sole) {
     this.node = node;
     this.sole = sole;
     this.foundings = foundings;

@@ -8,14 +8,15 @@ import io.natrium.shared.raft.ConsensusGroup;
 import io.natrium.shared.raft.GroupSpec;
 import io.natrium.shared.raft.UncleanElection;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The file streams whose only replica this server has lost, or has in an outdated store. They have
@@ -35,7 +36,11 @@ final class SoleReplicas {
   private final Node node;
   private final Supplier<UncleanElection.Policy> policy;
   private final Map<StreamId, Loss> lost = new ConcurrentHashMap<>();
-  private @Nullable CompletableFuture<?> holding;
+
+  /** The replicas without a group that the store had at the start, until they are checked. */
+  private final Set<StreamId> unchecked = new LinkedHashSet<>();
+
+  private final List<CompletableFuture<?>> holding = new ArrayList<>();
 
   SoleReplicas(Node node, Supplier<UncleanElection.Policy> policy) {
     this.node = node;
@@ -85,7 +90,7 @@ final class SoleReplicas {
     return stream.peers().size() == 1
         && stream.config().storage() == Storage.FILE
         && !stream.config().isRestoring()
-        && !node.hasNeverOpened(node.self(), stream);
+        && (stream.change().isPresent() || !node.hasKeptStore(node.self(), stream));
   }
 
   /** Whether a lost stream may begin anew now. Reports its loss, once. */
@@ -94,27 +99,44 @@ final class SoleReplicas {
     Loss loss = lost.get(id);
     if (loss != null && loss.stage() == Stage.ACCEPTED) {
       enter(id, Stage.REPORTED);
-      policy.get().held(
-          new UncleanElection(stream.founding().group(), id.account(), id.name(), List.of(), 0));
+      policy
+          .get()
+          .held(
+              new UncleanElection(
+                  stream.founding().group(), id.account(), id.name(), List.of(), 0));
     }
     return loss != null && loss.stage() != Stage.WAITING;
   }
 
+  /** The store is open. */
+  void start() {
+    node.replicas().all().stream()
+        .filter(replica -> replica.group().isEmpty())
+        .forEach(replica -> unchecked.add(new StreamId(replica.account(), replica.stream())));
+  }
+
   /**
    * If the store is restored or old, gives each such stream a group of one voter in doubt, which
-   * waits as any other does, also after a restart. Returns false while that is under way.
+   * waits as any other does, also after a restart. Returns false while that is under way, or needs
+   * an assignment that the store lacks.
    */
   boolean holdOutdated() {
-    if (holding == null && node.meta().group().filter(ConsensusGroup::wasOutdated).isPresent()) {
-      List<CompletableFuture<?>> opening = new ArrayList<>();
-      for (Assignment stream : node.state().streams()) {
-        if (!policy.get().isAllowed() && hasNoGroup(stream)) {
-          opening.add(hold(stream));
-        }
+    if (node.meta().group().filter(ConsensusGroup::wasOutdated).isEmpty()
+        || policy.get().isAllowed()) {
+      if (node.meta().hasSynced()) {
+        unchecked.clear();
       }
-      holding = CompletableFuture.allOf(opening.toArray(CompletableFuture[]::new));
+      return true;
     }
-    return holding == null || holding.isDone();
+    for (StreamId id : List.copyOf(unchecked)) {
+      Optional<Assignment> assigned = node.state().stream(id).filter(this::hasNoGroup);
+      assigned.ifPresent(stream -> holding.add(hold(stream)));
+      if (assigned.isPresent() || node.meta().hasSynced()) {
+        unchecked.remove(id);
+      }
+    }
+    holding.removeIf(CompletableFuture::isDone);
+    return unchecked.isEmpty() && holding.isEmpty();
   }
 
   private boolean hasNoGroup(Assignment stream) {
@@ -122,7 +144,6 @@ final class SoleReplicas {
         && stream.peers().contains(node.self())
         && stream.config().storage() == Storage.FILE
         && !stream.config().isRestoring()
-        && !stream.founding().runs().contains(node.peers().own().run())
         && node.replica(stream.id())
             .filter(replica -> replica.created() == stream.created() && replica.group().isEmpty())
             .filter(replica -> new Ownership(node).whyStale(stream.id(), replica).isEmpty())

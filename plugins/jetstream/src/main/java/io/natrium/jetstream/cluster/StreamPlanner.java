@@ -16,7 +16,6 @@ import io.natrium.jetstream.meta.Assignment;
 import io.natrium.jetstream.meta.MetaState;
 import io.natrium.jetstream.meta.PeerSet;
 import io.natrium.jetstream.meta.StreamId;
-import io.natrium.jetstream.peer.Peer;
 import io.natrium.spi.json.JsonObject;
 import io.natrium.spi.subject.AccountHash;
 import java.util.Comparator;

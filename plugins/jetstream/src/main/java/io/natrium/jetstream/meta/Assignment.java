@@ -2,6 +2,7 @@ package io.natrium.jetstream.meta;
 
 import io.natrium.jetstream.config.ErrorCode;
 import io.natrium.jetstream.config.StreamConfig;
+import io.natrium.jetstream.peer.Peer;
 import io.natrium.spi.json.JsonObject;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -45,6 +46,13 @@ public record Assignment(
     private Founding closed() {
       return new Founding(created, group, List.of(), List.of());
     }
+
+    /** As {@link #closed}, but it still tells whether a founder has lost its store. */
+    private Founding withStoresOnly() {
+      List<String> stores =
+          runs.stream().filter(each -> each.contains(Peer.STORE_SEPARATOR)).toList();
+      return new Founding(created, group, List.of(), stores);
+    }
   }
 
   /** When the stream was created, in ns since 1970. */
@@ -83,7 +91,7 @@ public record Assignment(
 
   public Assignment with(StreamConfig config) {
     return new Assignment(
-        id, founding.closed(), revision, AssignedConfig.of(config), holders, change);
+        id, founding.withStoresOnly(), revision, AssignedConfig.of(config), holders, change);
   }
 
   /**

@@ -31,8 +31,7 @@ import java.util.stream.Collectors;
  * @param metaCompact entries after which the meta group takes a snapshot, 0 for the default
  * @param metaCompactSize bytes of entries after which it does, 0 for the default
  * @param maxPending bytes that may wait for a route, 0 for the default
- * @param allowsUncleanElection whether a group with too few intact members goes on without
- *     consent
+ * @param allowsUncleanElection whether a group with too few intact members goes on without consent
  * @param balancesLeaders whether this server evens out the leaders of streams while it is the meta
  *     leader
  */

@@ -42,6 +42,9 @@ public record Peer(
    */
   public static final int PROTOCOL = 1;
 
+  /** Is in each {@link Meta#store}, and in no {@link #run}. */
+  public static final String STORE_SEPARATOR = ".";
+
   /**
    * The room of a server for streams of one kind.
    *

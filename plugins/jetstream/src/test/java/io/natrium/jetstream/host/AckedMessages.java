@@ -95,7 +95,9 @@ final class AckedMessages {
   Optional<Ack> reused() {
     Map<Long, String> first = new HashMap<>();
     return acks.stream()
-        .filter(ack -> !first.computeIfAbsent(ack.sequence(), any -> ack.payload()).equals(ack.payload()))
+        .filter(
+            ack ->
+                !first.computeIfAbsent(ack.sequence(), any -> ack.payload()).equals(ack.payload()))
         .findFirst();
   }
 

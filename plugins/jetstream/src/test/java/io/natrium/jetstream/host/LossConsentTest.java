@@ -16,8 +16,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -79,7 +79,9 @@ class LossConsentTest {
   }
 
   private Object ask(Function<LossConsent, CompletionStage<Map<String, Object>>> request) {
-    return world.await(request.apply(cluster.running().get(0).host.cluster.consent())).get("waiting");
+    return world
+        .await(request.apply(cluster.running().get(0).host.cluster.consent()))
+        .get("waiting");
   }
 
   private Object acceptStream() {
@@ -208,23 +210,58 @@ class LossConsentTest {
     assertTrue(reports.concernStream());
   }
 
-  @Test
-  void createsAStreamWhoseServerStoppedBeforeItCould() {
+  /** Returns the servers of a new stream that have yet to hear of it. */
+  private List<SimulatedServer> createUnheard(int replicas) {
     found(3);
     world.pass(3 * SECOND);
-    world.latency = SECOND / 50;
-    SimulatedServer leader = operator.metaLeader().orElseThrow();
-    operator.create(1);
-    SimulatedServer holder =
+    world.latency = SECOND / 10;
+    operator.create(replicas);
+    List<String> assigned = operator.assignment().orElseThrow().peers();
+    List<SimulatedServer> late =
         cluster.servers().stream()
-            .filter(each -> operator.assignment().orElseThrow().peers().contains(Peer.idOf(each.name())))
-            .findAny()
-            .orElseThrow();
-    assertTrue(holder.stream().isEmpty(), holder.name() + " is as fast as " + leader.name());
-    restart(holder.name());
+            .filter(each -> assigned.contains(Peer.idOf(each.name())) && each.stream().isEmpty())
+            .toList();
+    assertTrue(late.size() > replicas / 2, "most have the stream already");
+    return late;
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 3})
+  void createsAStreamWhoseServersStoppedBeforeTheyCould(int replicas) {
+    createUnheard(replicas).forEach(server -> restart(server.name()));
     settle();
     assertEquals(1, publish());
     assertFalse(reports.concernStream());
+  }
+
+  @Test
+  void takesNoFounderThatMissedAllMessagesForANewStream() throws IOException {
+    found(5);
+    world.pass(3 * SECOND);
+    SimulatedServer absent = null;
+    operator.ask(operator.metaLeader().orElseThrow(), Decision.CREATE, SimulatedOperator.config(3));
+    while (absent == null) {
+      world.pass(SECOND / 10_000);
+      absent =
+          cluster.servers().stream()
+              .filter(each -> each.group().isPresent())
+              .findFirst()
+              .orElse(null);
+    }
+    String name = absent.name();
+    SimulatedCluster.NAMES.forEach(other -> world.cuts.addAll(List.of(name + other, other + name)));
+    world.cuts.remove(name + name);
+    world.pass(20 * SECOND);
+    assertEquals(1, publish());
+    assertEquals(0, absent.group().orElseThrow().status().term());
+    List<String> lost =
+        cluster.servers().stream()
+            .filter(each -> each.stream().isPresent() && !each.name().equals(name))
+            .map(SimulatedServer::name)
+            .toList();
+    replace(Volumes.Kind.EMPTY, lost);
+    world.cuts.clear();
+    assertWaitsFor(lost);
   }
 
   @ParameterizedTest

@@ -87,7 +87,7 @@ final class SimulatedOperator {
         .ifPresent(group -> server.ask(group.transferLeadership("")));
   }
 
-  private static Map<String, Object> config(int replicas) {
+  static Map<String, Object> config(int replicas) {
     return Map.of(
         "config",
         AssignedConfig.of(SimulatedCluster.stream().numReplicas(replicas).build()).json(),

@@ -318,7 +318,8 @@ final class Census {
     long intact = all.stream().filter(Probe::canLead).count();
     if (!group.state().isInMemory()) {
       // A new group, of which some founders were not there at its creation.
-      return intact > 0 && all.stream().allMatch(each -> each.term() == 0);
+      return all.stream().allMatch(each -> each.term() == 0)
+          && group.recovery().lossWait().areUnused(lost());
     }
     // All servers have restarted, or so few that each majority has kept a member.
     return all.stream().allMatch(each -> isEmpty(each.last()))

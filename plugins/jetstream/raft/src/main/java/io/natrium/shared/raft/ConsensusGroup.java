@@ -148,8 +148,8 @@ public interface ConsensusGroup {
 
   /**
    * Gives up what only the stores of some peers had. The group goes on once that covers all that
-   * are {@linkplain GroupStatus#awaited awaited}. The consent ends with the next leader, and a member
-   * that has a leader ignores it.
+   * are {@linkplain GroupStatus#awaited awaited}. The consent ends with the next leader, and a
+   * member that has a leader ignores it.
    */
   void acceptLoss(List<String> peers);
 
@@ -160,8 +160,14 @@ public interface ConsensusGroup {
   void confirmVoters(List<String> voters);
 
   /**
-   * Identifies this copy of the member across restarts. It changes when the member goes on after its
-   * store was empty, damaged, restored or old, and is 0 until then.
+   * Tells a member without a leader which founders are empty only because they came late, and have
+   * lost no store since the group was founded.
+   */
+  void confirmUnused(List<String> peers);
+
+  /**
+   * Identifies this copy of the member across restarts. It changes when the member goes on after
+   * its store was empty, damaged, restored or old, and is 0 until then.
    */
   int store();
 

@@ -213,6 +213,11 @@ final class GroupHandle implements ConsensusGroup {
   }
 
   @Override
+  public void confirmUnused(List<String> peers) {
+    withoutLeader(wait -> wait.confirmUnused(peers));
+  }
+
+  @Override
   public int store() {
     return store;
   }

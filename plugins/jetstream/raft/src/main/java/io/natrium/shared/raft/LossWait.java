@@ -18,6 +18,7 @@ final class LossWait {
   private long awaitedUntil;
   private Set<String> accepted = Set.of();
   private List<String> confirmedVoters = List.of();
+  private List<String> unused = List.of();
 
   LossWait(GroupHost host) {
     this.host = host;
@@ -60,10 +61,20 @@ final class LossWait {
         && members.hasSameVoters(Members.of(confirmedVoters));
   }
 
+  void confirmUnused(List<String> peers) {
+    unused = peers;
+  }
+
+  /** See {@link ConsensusGroup#confirmUnused}. */
+  boolean areUnused(List<String> peers) {
+    return unused.containsAll(peers);
+  }
+
   /** The group has a leader. */
   void end() {
     awaited = List.of();
     accepted = Set.of();
     confirmedVoters = List.of();
+    unused = List.of();
   }
 }

@@ -51,7 +51,9 @@ final class Recovery {
 
   private long censusCompleteAt;
 
-  /** Whether a salvage without consent has left messages missing, since the last lapse of reports. */
+  /**
+   * Whether a salvage without consent has left messages missing, since the last lapse of reports.
+   */
   private boolean hasSalvagedInVain;
 
   /** Whether {@link #isCoveredBy} has reported this member. */

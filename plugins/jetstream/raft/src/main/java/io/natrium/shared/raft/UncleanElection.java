@@ -23,7 +23,9 @@ public record UncleanElection(
     /** Allows them, and tells nobody. */
     Policy SILENT = election -> {};
 
-    /** Whether this server may become a leader that way without {@link ConsensusGroup#acceptLoss}. */
+    /**
+     * Whether this server may become a leader that way without {@link ConsensusGroup#acceptLoss}.
+     */
     default boolean isAllowed() {
       return true;
     }

@@ -126,12 +126,15 @@ class RecoveryTest {
     List<Group> group =
         new ArrayList<>(
             THREE.stream()
-                .map(name -> members.start(name, Store.empty(world), false).openInMemory(THREE, true))
+                .map(
+                    name ->
+                        members.start(name, Store.empty(world), false).openInMemory(THREE, true))
                 .toList());
     awaitLeaderOf(group);
     world.pass(3 * SECOND);
     for (int at = 0; at < 2; at++) {
-      group.set(at, members.start(THREE.get(at), Store.empty(world), false).openInMemory(THREE, false));
+      group.set(
+          at, members.start(THREE.get(at), Store.empty(world), false).openInMemory(THREE, false));
     }
     world.await("the report", () -> members.elections.size() == 1);
     awaitLeaderOf(group.subList(2, 3));
@@ -271,6 +274,9 @@ class RecoveryTest {
     members.allowsUncleanElection = false;
     THREE.forEach(
         name -> members.start(name, Store.empty(world), false).open(THREE, name.equals("a")));
+    members.get("a").group.confirmUnused(List.of("b"));
+    assertStaysWithoutLeader(); // b and c may have committed without a, before c lost its store
+    members.get("a").group.confirmUnused(List.of("b", "c"));
     commit("1");
     assertEquals(List.of(), members.elections);
   }

@@ -6,15 +6,10 @@ import io.natrium.spi.plugin.OfflineCommand;
 import io.natrium.tools.migrate.client.Client;
 import io.natrium.tools.migrate.client.ClusterFlags;
 import io.natrium.tools.migrate.client.MigrationException;
-import io.natrium.tools.migrate.client.Setting;
 import io.natrium.tools.migrate.client.Settings;
 import io.natrium.tools.migrate.copy.Report;
 import java.io.PrintStream;
 import java.time.Duration;
-import java.util.ArrayDeque;
-import java.util.Arrays;
-import java.util.Deque;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -89,5 +84,4 @@ public final class BalanceCommand implements OfflineCommand {
       throw new MigrationException(reason, e);
     }
   }
-
 }
