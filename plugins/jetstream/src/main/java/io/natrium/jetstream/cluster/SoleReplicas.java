@@ -121,8 +121,7 @@ final class SoleReplicas {
    * an assignment that the store lacks.
    */
   boolean holdOutdated() {
-    if (node.meta().group().filter(ConsensusGroup::wasOutdated).isEmpty()
-        || policy.get().isAllowed()) {
+    if (node.meta().group().filter(ConsensusGroup::wasOutdated).isEmpty()) {
       if (node.meta().hasSynced()) {
         unchecked.clear();
       }

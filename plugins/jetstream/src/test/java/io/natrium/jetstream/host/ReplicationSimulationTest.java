@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.natrium.jetstream.host.Coverage.Event;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
@@ -22,7 +21,7 @@ import org.slf4j.LoggerFactory;
  */
 class ReplicationSimulationTest {
 
-  /** Enough to reach every {@link Event}. */
+  /** Enough to reach nearly every {@link Event}. */
   private static final Seeds FIXED = new Seeds(1, 100);
 
   /** The maintenance runs one seed for so many of the range. */
@@ -34,7 +33,8 @@ class ReplicationSimulationTest {
           Event.PEER_REPLACED,
           Event.SERVER_REMOVED,
           Event.CONFLICT_DETECTED,
-          Event.LOSS_REPORTED);
+          Event.LOSS_REPORTED,
+          Event.LOSS_WITHOUT_EVIDENCE);
 
   @Test
   void losesNothingAndAnswersEachRequestTruly() {
@@ -142,8 +142,10 @@ class ReplicationSimulationTest {
   }
 
   private static void assertCovered(Seeds seeds, Coverage coverage) {
-    // Nearly every old store is recognized, so a range need not have a loss that nobody could see.
-    for (Event event : EnumSet.complementOf(EnumSet.of(Event.LOSS_WITHOUT_EVIDENCE))) {
+    for (Event event : Event.values()) {
+      if (event == Event.LOSS_WITHOUT_EVIDENCE && seeds.equals(FIXED)) {
+        continue; // most old stores are recognized, so only the long range is sure to have one
+      }
       int least = seeds.count() / (RARE.contains(event) ? 100 : 20);
       assertTrue(coverage.count(event) >= least, "too little of " + event + ": " + coverage);
     }
