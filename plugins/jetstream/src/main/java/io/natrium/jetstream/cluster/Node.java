@@ -155,6 +155,19 @@ record Node(
                     + (peers.get(peer).isPresent() ? " runs an older release" : " is offline"));
   }
 
+  /**
+   * Whether a founder of a stream has the same intact store as at that time. If it lacks the
+   * stream, it has stopped before it could create it.
+   */
+  boolean hasKeptStore(String peer, Assignment stream) {
+    return meta.group().filter(ConsensusGroup::wasOutdated).isEmpty()
+        && peers.isOnline(peer)
+        && peers
+            .get(peer)
+            .filter(heard -> stream.founding().runs().contains(heard.meta().store()))
+            .isPresent();
+  }
+
   boolean isMember(String peer) {
     return state().server(peer).filter(KnownServer::isMember).isPresent();
   }

@@ -2,6 +2,7 @@ package io.natrium.jetstream.meta;
 
 import io.natrium.jetstream.config.ErrorCode;
 import io.natrium.jetstream.config.StreamConfig;
+import io.natrium.jetstream.peer.Peer;
 import io.natrium.spi.json.JsonObject;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -32,8 +33,8 @@ public record Assignment(
    * @param created ns since 1970
    * @param group name of its consensus group
    * @param peers the ids of its first servers
-   * @param runs their runs. A server that has restarted since and lacks the stream may have lost
-   *     it, so it must not begin as if the stream were new
+   * @param runs their runs and stores. A server that has restarted since and lacks the stream may
+   *     have lost it, so it must not begin as if the stream were new
    */
   public record Founding(long created, String group, List<String> peers, List<String> runs) {
     public Founding {
@@ -44,6 +45,13 @@ public record Assignment(
     /** From the first change on, a server that has lost the stream gets it from the others. */
     private Founding closed() {
       return new Founding(created, group, List.of(), List.of());
+    }
+
+    /** As {@link #closed}, but it still tells whether a founder has lost its store. */
+    private Founding withStoresOnly() {
+      List<String> stores =
+          runs.stream().filter(each -> each.contains(Peer.STORE_SEPARATOR)).toList();
+      return new Founding(created, group, List.of(), stores);
     }
   }
 
@@ -83,7 +91,7 @@ public record Assignment(
 
   public Assignment with(StreamConfig config) {
     return new Assignment(
-        id, founding.closed(), revision, AssignedConfig.of(config), holders, change);
+        id, founding.withStoresOnly(), revision, AssignedConfig.of(config), holders, change);
   }
 
   /**

@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
  */
 class ReplicationSimulationTest {
 
-  /** Enough to reach every {@link Event}. */
+  /** Enough to reach nearly every {@link Event}. */
   private static final Seeds FIXED = new Seeds(1, 100);
 
   /** The maintenance runs one seed for so many of the range. */
@@ -143,6 +143,9 @@ class ReplicationSimulationTest {
 
   private static void assertCovered(Seeds seeds, Coverage coverage) {
     for (Event event : Event.values()) {
+      if (event == Event.LOSS_WITHOUT_EVIDENCE && seeds.equals(FIXED)) {
+        continue; // most old stores are recognized, so only the long range is sure to have one
+      }
       int least = seeds.count() / (RARE.contains(event) ? 100 : 20);
       assertTrue(coverage.count(event) >= least, "too little of " + event + ": " + coverage);
     }
