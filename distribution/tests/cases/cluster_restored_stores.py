@@ -26,7 +26,8 @@ for name in "bc":
     cluster.kill(name)
 for name in "abc":
     cluster.launch(name)
-check("the intact server names the others", until(lambda: "waits for the servers [b, c]" in cluster.health("a", "?account=APP"), True, 60), cluster.health("a", "?account=APP"))
+is_named = until(lambda: "waits for the servers [b, c]" in cluster.health("a", "?account=APP"), True, 60)
+check("the intact server names the others", is_named, cluster.health("a", "?account=APP"))
 groups = json.dumps(cluster.http("b", "/raftz"))
 check("a restored store says so", "restored from a backup" in groups, groups)
 

@@ -8,6 +8,7 @@ import io.natrium.jetstream.stream.StreamLifecycle.Access;
 import io.natrium.spi.account.AccountSpec;
 import io.natrium.spi.account.Accounts;
 import io.natrium.spi.account.ReadLimit;
+import io.natrium.spi.auth.Grant;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
@@ -72,6 +73,13 @@ final class ApiAccounts implements ToLongFunction<Storage> {
   /** A request as it is, or without the right to read if it needs a limit and may lack it. */
   ApiRequest limited(ApiAccount account, ApiRequest request, boolean isChecked) {
     return isChecked || !limitsReads(account) ? request : request.readingNothing();
+  }
+
+  /** Whether it is the default account, and the server has no other than its own. */
+  boolean isOnlyOne(ApiAccount account) {
+    return account.name().equals(Grant.GLOBAL_ACCOUNT)
+        && accounts.keySet().stream()
+            .allMatch(name -> name.equals(account.name()) || name.equals(system));
   }
 
   /** The account of the server itself, empty if it has none. */

@@ -115,8 +115,12 @@ final class ClusterResponder implements Responder {
     return ofSystem(account, subject).or(() -> local.find(account, subject));
   }
 
+  /** A cluster without accounts has no system user, and all that it can lose is that account's. */
   private Optional<Endpoints.Match> ofSystem(ApiAccount account, String subject) {
-    return accounts.system().filter(account::equals).flatMap(own -> system.find(own, subject));
+    boolean isEntitled =
+        accounts.system().filter(account::equals).isPresent()
+            || (subject.startsWith("LOSS.") && accounts.isOnlyOne(account));
+    return isEntitled ? system.find(account, subject) : Optional.empty();
   }
 
   @Override

@@ -343,7 +343,7 @@ final class Reconciler {
     if (stream.config().isRestoring()) {
       return ask(Decision.DELETE, stream);
     }
-    LOG.warn("JetStream stream {} is not in the store and begins anew", stream.id());
+    LOG.warn("JetStream stream {} is not in the store, and starts empty", stream.id());
     if (stream.config().storage() == Storage.FILE) {
       renewed.add(stream.id());
     }

@@ -93,7 +93,7 @@ final class SoleReplicas {
         && (stream.change().isPresent() || !node.hasKeptStore(node.self(), stream));
   }
 
-  /** Whether a lost stream may begin anew now. Reports its loss, once. */
+  /** Whether a lost stream may start empty now. Reports its loss, once. */
   boolean giveUp(Assignment stream) {
     StreamId id = stream.id();
     Loss loss = lost.get(id);

@@ -21,8 +21,11 @@ import org.slf4j.LoggerFactory;
  */
 class ReplicationSimulationTest {
 
-  /** Enough to reach nearly every {@link Event}. */
+  /** With the next seed, enough to reach every {@link Event}. */
   private static final Seeds FIXED = new Seeds(1, 100);
+
+  /** Has an old store that nobody recognizes, which is too rare for a short range. */
+  private static final Seeds UNRECOGNIZED_STORE = Seeds.only(248);
 
   /** The maintenance runs one seed for so many of the range. */
   private static final int SEEDS_PER_MAINTENANCE = 25;
@@ -41,6 +44,7 @@ class ReplicationSimulationTest {
     Seeds seeds = FIXED.orChosen();
     Coverage coverage = runAll(seeds);
     if (seeds.equals(FIXED)) { // another range may miss a rare event by chance
+      coverage.addAll(runAll(UNRECOGNIZED_STORE));
       assertCovered(seeds, coverage);
     }
   }
@@ -143,9 +147,6 @@ class ReplicationSimulationTest {
 
   private static void assertCovered(Seeds seeds, Coverage coverage) {
     for (Event event : Event.values()) {
-      if (event == Event.LOSS_WITHOUT_EVIDENCE && seeds.equals(FIXED)) {
-        continue; // most old stores are recognized, so only the long range is sure to have one
-      }
       int least = seeds.count() / (RARE.contains(event) ? 100 : 20);
       assertTrue(coverage.count(event) >= least, "too little of " + event + ": " + coverage);
     }

@@ -26,7 +26,8 @@ public final class AcceptLossCommand implements OfflineCommand {
       """
       usage: natrium accept-loss --server URL [--account NAME --stream NAME | --meta | --all] [OPTION...]
 
-      Lists the streams of a cluster that wait for lost stores. Needs a user of the system account.
+      Lists the streams of a cluster that wait for lost stores. Needs a user of the system account,
+      unless the cluster has no accounts.
       With these flags they go on, without the acknowledged messages that only those stores had:
 
         --account NAME --stream NAME  one stream

@@ -4,13 +4,17 @@ import static io.natrium.jetstream.server.meta.ClusterApi.code;
 import static io.natrium.jetstream.server.meta.ClusterApi.ok;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.natrium.spi.json.JsonObject;
 import io.natrium.spi.session.InternalClient;
+import io.natrium.spi.session.Message;
 import io.natrium.testkit.Await;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.Test;
 
 /** Two of three servers start with empty stores. */
@@ -33,13 +37,39 @@ class LostVolumesTest {
     assertTrue(error.contains("waits for the servers " + LOST), error);
   }
 
-  private static void askAsTenant(ClusterApi api) {
-    try (InternalClient client = api.cluster().server(0).server().client("$G")) {
-      client
-          .request("$JS.API.LOSS.ACCEPT", "{\"all\":true}".getBytes(UTF_8), Duration.ofSeconds(1))
-          .handle((reply, failure) -> null)
-          .toCompletableFuture()
-          .join();
+  @Test
+  void shouldTakeNoConsentFromOneOfSeveralAccounts() {
+    String config = "accounts { APP { jetstream: on } }\njetstream { %s }";
+    try (ClusterApi api = ClusterApi.start(3, any -> config.formatted(ClusterApi.SHORT_TIMERS))) {
+      ok(api.system(0, "LOSS.ACCEPT", "{'all':true}"));
+      for (String account : List.of("APP", "$G")) {
+        try (InternalClient client = api.cluster().server(0).server().client(account)) {
+          CompletableFuture<Message> answer =
+              client
+                  .request(
+                      "$JS.API.LOSS.ACCEPT",
+                      "{\"all\":true}".getBytes(UTF_8),
+                      Duration.ofSeconds(1))
+                  .toCompletableFuture();
+          assertThrows(CompletionException.class, answer::join, account);
+        }
+      }
+    }
+  }
+
+  @Test
+  void shouldTakeTheConsentOfTheOnlyAccount() {
+    try (ClusterApi api = ClusterApi.start(3)) {
+      ok(api.create(0, "S", "'num_replicas':3"));
+      assertEquals(1, api.publish(0, "S"));
+      Await.until("it has the message", () -> api.document(0, "JSZ").number("messages") == 1);
+      List.of(1, 2).forEach(server -> api.cluster().server(server).close());
+      List.of(1, 2).forEach(server -> api.cluster().server(server).start());
+      List.of(0, 1, 2).forEach(server -> assertWaits(api, server));
+
+      assertEquals(List.of("", "S"), waiting(ok(api.ask(1, "LOSS.LIST", ""))));
+      ok(api.ask(1, "LOSS.ACCEPT", "{'all':true}"));
+      assertEquals(2, api.publish(0, "S"));
     }
   }
 
@@ -59,7 +89,6 @@ class LostVolumesTest {
       api.cluster().server(2).start();
       List.of(0, 1, 2).forEach(server -> assertWaits(api, server));
 
-      askAsTenant(api);
       for (String unclear : List.of("{}", "{'stream':'FIRST'}", "{'all':true,'account':'$G'}")) {
         assertEquals(BAD_REQUEST, code(api.system(1, "LOSS.ACCEPT", unclear)), unclear);
       }
