@@ -27,8 +27,8 @@ cluster.stop("a")
 cluster.launch("a", clustered=False)
 cluster.healthy("a", 90)
 js = cluster.client()
-pending = [message["reply"].split(".")[-1] for message in js.fetch("S", "late", 1, 30)]
-check("the first delivery after a restart has the count", pending == ["124999"], pending)
+pending = [int(message["reply"].split(".")[-1]) for message in js.fetch("S", "late", 1, 30)]
+check("the first delivery after a restart has the count", pending == [124_999], pending)
 listed = [each["num_pending"] for each in js.api("CONSUMER.LIST.S")["consumers"]]
 check("the list has both counts", sorted(listed) == [124_999, 175_000], listed)
 done()

@@ -160,7 +160,10 @@ public final class MatchCache {
     LinkReceiver link = entry.link();
     boolean takes =
         link == null
-            || (link.wayBack() == null && link.takes(from) && link.allows(bytes, offset, length));
+            || (link.wayBack() == null
+                && link.takes(from)
+                && link.allows(bytes, offset, length)
+                && !MarkedAcks.isMisdirected(entry, bytes, offset, length));
     return takes ? entry.alone() : null;
   }
 

@@ -1,8 +1,6 @@
 package io.natrium.kernel.interest;
 
-import static io.natrium.kernel.subject.WellKnownSubjects.JS_ACK;
 import static io.natrium.kernel.subject.WellKnownSubjects.JS_PRIVATE_SOURCE;
-import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.natrium.spi.link.LinkRole;
 import java.util.Arrays;
@@ -12,8 +10,6 @@ import java.util.function.Predicate;
 final class MatchCollector {
 
   private static final int FEW = 4;
-  private static final int ACK_NUMBERS = 5;
-  private static final byte[] EACH_NUMBER = ".*.*.*.*.".getBytes(US_ASCII);
 
   /** There is a collector for each loop and account, so a long list is not kept. */
   private static final int KEPT = 1 << 7;
@@ -63,7 +59,6 @@ final class MatchCollector {
     boolean isServed = returned || from == LinkRole.ROUTE || from == LinkRole.GATEWAY;
     SubscriptionEntry wayBack = isServed || from == LinkRole.HUB ? null : wayBack();
     boolean literalOnly = Arrays.mismatch(subject, JS_PRIVATE_SOURCE) == JS_PRIVATE_SOURCE.length;
-    boolean isForNatrium = count > 1 && isMarkedAck(subject) && hasAckInterest(false);
     int kept = 0;
     for (int i = 0; i < count; i++) {
       LinkReceiver link = entries[i].link();
@@ -71,7 +66,7 @@ final class MatchCollector {
           && (filter == null || filter.test(entries[i]))
           && (!literalOnly || link != null || Arrays.equals(entries[i].subjectBytes(), subject))
           && goesWith(entries[i], wayBack)
-          && !(isForNatrium && isAckInterest(entries[i], true))
+          && !MarkedAcks.isMisdirected(entries[i], subject, 0, subject.length)
           && !(isServed && entries[i].isOnEachServer())
           && (denied ? entries[i].mapped(subject) != null : entries[i].takes(subject))) {
         entries[kept++] = entries[i];
@@ -79,43 +74,6 @@ final class MatchCollector {
     }
     Arrays.fill(entries, kept, count, null);
     count = kept;
-  }
-
-  /**
-   * Whether a consumer of Natrium has made an acknowledgement's subject: only those have a leading
-   * zero in the first of their five numbers. nats-server would take it for that of its own consumer
-   * with the same names.
-   */
-  private static boolean isMarkedAck(byte[] subject) {
-    if (Arrays.mismatch(subject, JS_ACK) != JS_ACK.length) {
-      return false;
-    }
-    int at = subject.length;
-    for (int dots = 0; dots < ACK_NUMBERS && at > 0; ) {
-      dots += subject[--at] == '.' ? 1 : 0;
-    }
-    return subject[at + 1] == '0' && subject[at + 2] != '.';
-  }
-
-  private boolean hasAckInterest(boolean ofNatsServer) {
-    for (int i = 0; i < count; i++) {
-      if (isAckInterest(entries[i], ofNatsServer)) {
-        return true;
-      }
-    }
-    return false;
-  }
-
-  /** nats-server subscribes with a wildcard for each number, and Natrium with one for all. */
-  private static boolean isAckInterest(SubscriptionEntry entry, boolean ofNatsServer) {
-    byte[] pattern = entry.subjectBytes();
-    int end = pattern.length - 1;
-    int start = end - EACH_NUMBER.length;
-    return Arrays.mismatch(pattern, JS_ACK) == JS_ACK.length
-        && ofNatsServer
-            == (entry.link() != null
-                && start > 0
-                && Arrays.equals(pattern, start, end, EACH_NUMBER, 0, EACH_NUMBER.length));
   }
 
   private SubscriptionEntry wayBack() {

@@ -48,7 +48,8 @@ public final class PubAckMarkers {
 
   /**
    * The marker of a stream among the receivers of a subject, if there is also a receiver in another
-   * direction. A subscriber behind the same link as the stream is left to the next server.
+   * direction. A subscriber behind the same link as the stream is left to the next server, except
+   * behind a gateway, from where each server sends its replies by itself.
    *
    * @param markers an empty collector, which is empty again afterwards
    */
@@ -58,7 +59,8 @@ public final class PubAckMarkers {
       Target[] plain,
       QueueGroup[] groups,
       MatchCollector markers) {
-    if (plain.length + groups.length < 2 || !mayHaveStream(plain)) {
+    boolean isAlone = plain.length + groups.length == 1;
+    if (!mayHaveStream(plain) || (isAlone && !plain[0].entry().isGateway())) {
       return null;
     }
     match(index, subject, markers);
@@ -80,7 +82,7 @@ public final class PubAckMarkers {
       }
     }
     markers.clear();
-    return hasSubscriber ? source : null;
+    return hasSubscriber || (source != null && source.isGateway()) ? source : null;
   }
 
   private static boolean mayHaveStream(Target[] plain) {

@@ -2,24 +2,31 @@ package io.natrium.kernel.route;
 
 import io.natrium.spi.memory.HeapMeter;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A hash table of the reply subjects that await a PubAck, with linear probing. One long has the
- * subject's key, the source of the PubAck, and the second of the publish. Guarded by its {@link
+ * subject's key, the kind of the publish, and the second of the publish. Guarded by its {@link
  * PubAckBarrier}.
  */
 @NullMarked
 final class AwaitedPubAcks {
 
-  static final int ABSENT = -1;
-  static final int SOURCES = 1 << 16;
+  /** What a stream answers. */
+  enum Kind {
+    /** A PubAck or an error. */
+    SINGLE,
+    /** Within a batch, also an empty message or flow control. */
+    OF_BATCH
+  }
 
   /** A PubAck that takes longer is not waited for. Some publishes of a batch get none. */
   private static final int MAX_AGE_SECONDS = 3;
 
   private static final int SECOND_BITS = 4;
   private static final int SECONDS = (1 << SECOND_BITS) - 1;
-  private static final int KEY_SHIFT = 20;
+  private static final int OF_BATCH = 1 << SECOND_BITS;
+  private static final int KEY_SHIFT = SECOND_BITS + 1;
   private static final int SMALLEST = 16;
   private static final long[] NONE = {};
 
@@ -31,7 +38,7 @@ final class AwaitedPubAcks {
     this.heap = heap;
   }
 
-  /** The key of a subject: 44 bits of its FNV-1a hash, and never 0. */
+  /** The key of a subject: 59 bits of its FNV-1a hash, and never 0. */
   static long key(byte[] buffer, int offset, int length) {
     long hash = 0xCBF29CE484222325L;
     for (int at = offset; at < offset + length; at++) {
@@ -45,23 +52,26 @@ final class AwaitedPubAcks {
   }
 
   /** Adds or replaces a subject, unless the memory budget has no room. */
-  void put(long key, int source, int second) {
+  void put(long key, Kind kind, int second) {
     if (2 * size >= slots.length && !grow()) {
       return;
     }
     int at = find(key);
     size += slots[at] == 0 ? 1 : 0;
-    slots[at] = key << KEY_SHIFT | (long) source << SECOND_BITS | second & SECONDS;
+    slots[at] = key << KEY_SHIFT | (kind == Kind.OF_BATCH ? OF_BATCH : 0) | second & SECONDS;
   }
 
-  /** From where the PubAck is expected, or {@link #ABSENT}. */
-  int source(long key) {
+  /** Null if the subject is not awaited. */
+  @Nullable Kind kind(long key) {
     long slot = size == 0 ? 0 : slots[find(key)];
-    return slot == 0 ? ABSENT : (int) (slot >>> SECOND_BITS) & SOURCES - 1;
+    if (slot == 0) {
+      return null;
+    }
+    return (slot & OF_BATCH) == 0 ? Kind.SINGLE : Kind.OF_BATCH;
   }
 
   void remove(long key) {
-    if (source(key) != ABSENT) {
+    if (kind(key) != null) {
       removeAt(find(key));
     }
   }
@@ -81,9 +91,14 @@ final class AwaitedPubAcks {
     slots = NONE;
   }
 
+  /** The low bits of a product are the least mixed. */
+  private static int home(long key) {
+    return (int) (key >>> Integer.SIZE);
+  }
+
   private int find(long key) {
     int mask = slots.length - 1;
-    int at = (int) key & mask;
+    int at = home(key) & mask;
     while (slots[at] != 0 && slots[at] >>> KEY_SHIFT != key) {
       at = at + 1 & mask;
     }
@@ -95,7 +110,7 @@ final class AwaitedPubAcks {
     int mask = slots.length - 1;
     int gap = index;
     for (int at = gap + 1 & mask; slots[at] != 0; at = at + 1 & mask) {
-      int home = (int) (slots[at] >>> KEY_SHIFT) & mask;
+      int home = home(slots[at] >>> KEY_SHIFT) & mask;
       if ((at - home & mask) >= (at - gap & mask)) {
         slots[gap] = slots[at];
         gap = at;

@@ -5,9 +5,8 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import io.natrium.kernel.interest.LinkReceiver;
 import io.natrium.kernel.interest.MatchResult.Target;
 import io.natrium.kernel.interest.ReplyGate;
-import io.natrium.kernel.outbound.OutboundBuffer;
+import io.natrium.kernel.route.AwaitedPubAcks.Kind;
 import io.natrium.kernel.subject.Origin;
-import io.natrium.spi.link.LinkRole;
 import io.natrium.spi.session.Message;
 import java.util.ArrayDeque;
 import java.util.Arrays;
@@ -23,9 +22,10 @@ import org.jspecify.annotations.Nullable;
  * Holds the replies to one subscription back until the PubAck of their request has passed, because
  * a client takes the first reply for the PubAck.
  *
- * <p>The PubAck is the first message from the direction of the stream. That server has a barrier of
- * its own if a subscriber is there too. A reply that the memory budget has no room for passes at
- * once. Thread: any; its lock is never held during a delivery.
+ * <p>A PubAck of this server is known by its sender, and one of another server by its form: a
+ * gateway's replies may come by any route, and so may the PubAck after a change of leader. A reply
+ * that the memory budget has no room for passes at once. Thread: any; its lock is never held during
+ * a delivery.
  */
 @NullMarked
 final class PubAckBarrier implements ReplyGate {
@@ -36,10 +36,9 @@ final class PubAckBarrier implements ReplyGate {
   /** Bytes of heap of a held reply beside its message, roughly. */
   private static final int HELD_BYTES = 512;
 
-  private static final int THIS_SERVER = 0;
-  private static final int ANY_GATEWAY = 1;
-  private static final int FIRST_LINK = 2;
-  private static final byte[] PUB_ACK = "{\"stream\":\"".getBytes(US_ASCII);
+  private static final byte[] STORED = "{\"stream\":\"".getBytes(US_ASCII);
+  private static final byte[] REJECTED = "{\"error\":{\"code\":".getBytes(US_ASCII);
+  private static final byte[] NO_RESPONDERS = "NATS/1.0 503".getBytes(US_ASCII);
 
   private final PubAckBarriers all;
   private final AwaitedPubAcks awaited;
@@ -80,19 +79,9 @@ final class PubAckBarrier implements ReplyGate {
     awaited = new AwaitedPubAcks(all.heap());
   }
 
-  /** Names the direction of a link. A gateway sends on another connection than it receives on. */
-  static int source(@Nullable LinkReceiver link, OutboundBuffer connection) {
-    if (link == null) {
-      return THIS_SERVER;
-    }
-    return link.role() == LinkRole.GATEWAY
-        ? ANY_GATEWAY
-        : FIRST_LINK + System.identityHashCode(connection) % (AwaitedPubAcks.SOURCES - FIRST_LINK);
-  }
-
   /** Notes a publish, before any receiver has it. */
-  synchronized void expect(long key, int source) {
-    awaited.put(key, source, PubAckBarriers.second());
+  synchronized void expect(long key, Kind kind) {
+    awaited.put(key, kind, PubAckBarriers.second());
     if (!isSwept) {
       isSwept = true;
       all.add(this);
@@ -104,11 +93,11 @@ final class PubAckBarrier implements ReplyGate {
     Message message = publication.message();
     long key =
         AwaitedPubAcks.key(message.buffer(), message.subjectOffset(), message.subjectLength());
-    int source = publication.isReaddressed() ? AwaitedPubAcks.ABSENT : sourceOf(key);
-    if (source == AwaitedPubAcks.ABSENT) {
+    Kind kind = publication.isReaddressed() ? null : kindOf(key);
+    if (kind == null) {
       return fanOut.pass(sender, target, publication);
     }
-    if (isPubAck(source, sender, publication)) {
+    if (isPubAck(kind, sender, publication)) {
       boolean delivered = fanOut.pass(sender, target, publication);
       release(fanOut, key);
       return delivered;
@@ -121,26 +110,27 @@ final class PubAckBarrier implements ReplyGate {
   }
 
   /** A subject may have expired while replies to it are still held. */
-  private synchronized int sourceOf(long key) {
-    int source = awaited.source(key);
-    boolean isHeld =
-        source == AwaitedPubAcks.ABSENT && !byAge.isEmpty() && bySubject.containsKey(key);
-    return isHeld ? THIS_SERVER : source;
+  private synchronized @Nullable Kind kindOf(long key) {
+    Kind kind = awaited.kind(key);
+    return kind == null && !byAge.isEmpty() && bySubject.containsKey(key) ? Kind.SINGLE : kind;
   }
 
-  private static boolean isPubAck(int source, Publisher sender, Publication publication) {
+  private static boolean isPubAck(Kind kind, Publisher sender, Publication publication) {
     if (sender.link() == null && sender != Publisher.RETURNED) {
       boolean isInside = sender.outbound() == null || !sender.outbound().hasChannel();
       return isInside && publication.origin() != Origin.SENDER;
     }
-    int from =
-        sender == Publisher.RETURNED ? ANY_GATEWAY : source(sender.link(), sender.outbound());
-    // After a change of leader, the PubAck comes from another server.
     Message message = publication.message();
-    int start = message.payloadOffset();
-    int end = start + Math.min(message.payloadLength(), PUB_ACK.length);
-    return from == source
-        || Arrays.equals(message.buffer(), start, end, PUB_ACK, 0, PUB_ACK.length);
+    byte[] buffer = message.buffer();
+    return kind == Kind.OF_BATCH
+        || begins(STORED, buffer, message.payloadOffset(), message.payloadLength())
+        || begins(REJECTED, buffer, message.payloadOffset(), message.payloadLength())
+        || begins(NO_RESPONDERS, buffer, message.headerOffset(), message.headerLength());
+  }
+
+  static boolean begins(byte[] prefix, byte[] buffer, int offset, int length) {
+    int end = offset + Math.min(length, prefix.length);
+    return Arrays.equals(buffer, offset, end, prefix, 0, prefix.length);
   }
 
   /** False if the PubAck has passed meanwhile, or there is no room. */
@@ -148,7 +138,7 @@ final class PubAckBarrier implements ReplyGate {
     Message message = reply.message();
     long bytes =
         (long) HELD_BYTES + message.subjectLength() + message.replyLength() + reply.bodyLength();
-    if (sourceOf(key) == AwaitedPubAcks.ABSENT || !all.heap().tryAdd(bytes)) {
+    if (kindOf(key) == null || !all.heap().tryAdd(bytes)) {
       return false;
     }
     HeldReply held = new HeldReply(key, sender, target, reply, bytes);

@@ -1,16 +1,17 @@
 package io.natrium.kernel.route;
 
 import static io.natrium.kernel.subject.WellKnownSubjects.JS;
+import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
 import io.natrium.kernel.interest.ReplyReceivers;
 import io.natrium.kernel.interest.SubscriptionEntry;
+import io.natrium.kernel.route.AwaitedPubAcks.Kind;
 import io.natrium.spi.memory.HeapMeter;
 import io.natrium.spi.memory.MemoryBudget;
 import io.natrium.spi.session.Message;
 import io.natrium.spi.subject.Subjects;
-import java.util.Arrays;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -28,6 +29,8 @@ import org.jspecify.annotations.Nullable;
 final class PubAckBarriers {
 
   private static final long SWEEP_MILLIS = 50;
+  private static final byte[] FAST_BATCH = ".$FI".getBytes(US_ASCII);
+  private static final byte[] BATCH_ID = "\nNats-Batch-Id:".getBytes(US_ASCII);
 
   private final HeapMeter heap;
   private final Executor later;
@@ -64,20 +67,34 @@ final class PubAckBarriers {
       SubscriptionEntry marker, Publisher publisher, Message publish, ReplyReceivers receivers) {
     byte[] buffer = publish.buffer();
     int reply = publish.replyOffset();
-    int prefixEnd = reply + Math.min(publish.replyLength(), JS.length);
-    if (Arrays.equals(buffer, reply, prefixEnd, JS, 0, JS.length) // a consumer's delivery
+    if (PubAckBarrier.begins(JS, buffer, reply, publish.replyLength()) // a consumer's delivery
         || marker.outbound() == publisher.outbound()) { // the stream has had it before this server
       return;
     }
     long key = AwaitedPubAcks.key(buffer, reply, publish.replyLength());
-    int source = PubAckBarrier.source(marker.link(), marker.outbound());
+    Kind kind = isOfBatch(publish) ? Kind.OF_BATCH : Kind.SINGLE;
     for (int i = receivers.find(marker, publish) - 1; i >= 0; i--) {
       SubscriptionEntry receiver = receivers.get(i);
       if (mayBeRequester(receiver, publisher)) {
-        barrierOf(receiver).expect(key, source);
+        barrierOf(receiver).expect(key, kind);
       }
     }
     receivers.clear();
+  }
+
+  private static boolean isOfBatch(Message publish) {
+    byte[] buffer = publish.buffer();
+    int suffix = publish.replyOffset() + Math.max(0, publish.replyLength() - FAST_BATCH.length);
+    if (PubAckBarrier.begins(FAST_BATCH, buffer, suffix, publish.replyLength())) {
+      return true;
+    }
+    int end = publish.headerOffset() + publish.headerLength();
+    for (int at = publish.headerOffset(); at < end; at++) {
+      if (buffer[at] == '\n' && PubAckBarrier.begins(BATCH_ID, buffer, at, end - at)) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** A barrier would slow down a bystander who watches all subjects. */

@@ -1,8 +1,10 @@
 package io.natrium.kernel.route;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.natrium.kernel.route.AwaitedPubAcks.Kind;
 import io.natrium.spi.memory.HeapMeter;
 import io.natrium.spi.memory.MemoryBudget;
 import java.util.HashMap;
@@ -12,7 +14,7 @@ import org.junit.jupiter.api.Test;
 
 class AwaitedPubAcksTest {
 
-  private record Publish(int source, int second) {}
+  private record Publish(Kind kind, int second) {}
 
   private final HeapMeter heap =
       MemoryBudget.of(1 << 30).meter("test", HeapMeter.Kind.TRANSIENT, 1 << 12);
@@ -33,29 +35,27 @@ class AwaitedPubAcksTest {
         table.remove(key);
         model.remove(key);
       } else {
-        model.put(key, new Publish(random.nextInt(AwaitedPubAcks.SOURCES), second));
-        table.put(key, model.get(key).source(), second);
+        model.put(key, new Publish(Kind.values()[random.nextInt(2)], second));
+        table.put(key, model.get(key).kind(), second);
       }
       long asked = key(random);
-      assertEquals(
-          model.containsKey(asked) ? model.get(asked).source() : AwaitedPubAcks.ABSENT,
-          table.source(asked));
+      assertEquals(model.containsKey(asked) ? model.get(asked).kind() : null, table.kind(asked));
     }
   }
 
   /** These keys crowd around the end of the table. */
   private static long key(Random random) {
-    return (random.nextInt(10) + 1L << 20) + random.nextInt(20) - 10;
+    return ((1L << 20) + random.nextInt(20) - 10 << 32) + random.nextInt(10);
   }
 
   @Test
   void shouldStayWithinTheBudgetAndGiveItBack() {
     for (int key = 1; key <= 1000; key++) {
-      table.put(key, 7, 0);
+      table.put(key, Kind.SINGLE, 0);
     }
     assertEquals(heap.max(), heap.used());
-    assertEquals(7, table.source(1));
-    assertEquals(AwaitedPubAcks.ABSENT, table.source(1000));
+    assertEquals(Kind.SINGLE, table.kind(1));
+    assertNull(table.kind(1000));
     table.expire(4);
     assertTrue(table.isEmpty());
     table.free();

@@ -16,12 +16,15 @@ import io.natrium.shared.log.format.BatchHeader;
 import io.natrium.shared.log.loss.LossReport;
 import io.natrium.shared.log.tool.StoreBackup;
 import io.natrium.spi.json.JsonObject;
+import io.natrium.spi.session.Message;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -155,12 +158,30 @@ class FixtureStoresTest {
     assertEquals(7, server.ask("f", "Nats-Msg-Id: 7", new byte[0]).number("seq"));
   }
 
+  private long pendingAfter(String ack) {
+    server.client().publish(ack, new byte[0]);
+    return server.api("CONSUMER.INFO.S.C", "").number("num_ack_pending");
+  }
+
   @Test
-  void takesTheAcknowledgementsThatWereInFlightDuringTheUpgrade() throws IOException {
+  void takesUnmarkedAcknowledgementsOnlyOfWhatWasInFlightDuringTheUpgrade() throws Exception {
     unpack("release-0.7.0-encrypted");
     server.start("key: fixture");
-    server.client().publish("$JS.ACK.S.C.1.1.1.1700000000000000000.52", new byte[0]);
-    assertEquals(1, server.api("CONSUMER.INFO.S.C", "").number("num_ack_pending"));
+    CompletableFuture<String> fifth = new CompletableFuture<>();
+    server.client().subscribe("worker", null, delivery -> fifth.complete(delivery.reply()));
+    server
+        .client()
+        .publish(Message.of("$JS.API.CONSUMER.MSG.NEXT.S.C", "worker", null, new byte[0]));
+    String later = fifth.get(30, TimeUnit.SECONDS);
+
+    server.start("key: fixture");
+    Instant stored =
+        Instant.parse(server.api("STREAM.MSG.GET.S", "{'seq':1}").object("message").text("time"));
+    long time = Instant.EPOCH.until(stored, ChronoUnit.NANOS);
+    assertEquals(3, pendingAfter(later.replaceAll("\\.0+(?=\\d)", ".")));
+    assertEquals(3, pendingAfter("$JS.ACK.S.C.1.1.1." + (time + 2_000_000) + ".52"));
+    assertEquals(2, pendingAfter("$JS.ACK.S.C.1.1.1." + time + ".52"));
+    assertEquals(1, pendingAfter(later));
   }
 
   @ParameterizedTest

@@ -62,7 +62,12 @@ public final class HealthDocument {
         out.name("status").value("ok");
         out.name("status_code").value(OK);
       } else {
-        Map.Entry<String, Problem> first = problems.entrySet().iterator().next();
+        // A stream may only seem absent, because its server is behind or waits for a store.
+        Map.Entry<String, Problem> first =
+            problems.entrySet().stream()
+                .filter(each -> each.getValue().absent().isEmpty())
+                .findFirst()
+                .orElse(problems.entrySet().iterator().next());
         Problem problem = first.getValue();
         boolean absent = !problem.absent().isEmpty();
         boolean namesItsPart = absent || first.getKey().equals(OperatorHealth.PART);

@@ -1,5 +1,6 @@
 package io.natrium.gateway.server;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -164,6 +165,28 @@ class DomainsTest {
     ask(again, first.reply(), "+ACK");
     assertEquals(1, count(again, "$JS.west.API.", "JOBS"));
     Await.until("east has its jobs", () -> count(again, "$JS.API.", "JOBS") == 2);
+  }
+
+  @Test
+  void shouldHoldEveryOtherReplyFromAGatewayBehindThePubAck() throws Exception {
+    EmbeddedServer west = start("west", "", domain("west"));
+    EmbeddedServer east = start("east", to(west), domain("east"));
+    awaitLinks(east, west);
+    try (InternalClient service = west.server().client();
+        RawClient client = east.connect()) {
+      // Another server of that cluster would answer past the leader, as this one does.
+      service.subscribe("$JSC.PUBACK.other", null, none -> {});
+      service.subscribe(
+          "other",
+          null,
+          request ->
+              List.of("", "{\"stream\":\"S\",\"seq\":1}")
+                  .forEach(reply -> service.publish(request.reply(), reply.getBytes(UTF_8))));
+      Await.until("the interest has arrived", () -> reaches(east, "other"));
+      client.sendLines("SUB _INBOX.1 1", "PUB other _INBOX.1 0", "");
+      assertTrue(client.message().text().contains("seq"));
+      assertEquals("", client.message().text());
+    }
   }
 
   @Test

@@ -70,7 +70,8 @@ record ClusterHealth(
     if (!membership.conflict().isEmpty()) {
       return problem(
           "of server " + membership.conflict() + " has another meta group",
-          "give one side empty stores, or another domain if a gateway or leaf node joins them");
+          "if servers have lost their volumes, stop them, empty their stores and start them beside the"
+              + " intact ones; if a gateway or leaf node joins two clusters, give one another domain");
     }
     return Optional.empty();
   }

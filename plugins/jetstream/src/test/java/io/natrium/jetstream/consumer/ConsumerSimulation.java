@@ -41,6 +41,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -63,6 +64,10 @@ final class ConsumerSimulation implements Outlet, ConsumerEvents {
   private final SimulatedLog log = new SimulatedLog();
   private final Map<String, ModelConsumer> models = new TreeMap<>();
   private final List<String> replies = new ArrayList<>();
+
+  /** By reply subject, when its consumer was created. It means nothing to a later one. */
+  private final Map<String, Long> senders = new HashMap<>();
+
   private final Set<String> inboxes = new HashSet<>();
   private final Map<String, String> stored = new TreeMap<>();
   private final StringBuilder history;
@@ -291,13 +296,20 @@ final class ConsumerSimulation implements Outlet, ConsumerEvents {
             });
   }
 
+  private long createdOf(String consumer) {
+    return consumers.existing(consumer).consumer().created();
+  }
+
   private void answer() {
     if (replies.isEmpty()) {
       return;
     }
     String reply = replies.get(random.nextInt(replies.size()));
     String[] tokens = reply.split("\\.");
-    ModelConsumer model = models.get(tokens[3]);
+    ModelConsumer model =
+        models.containsKey(tokens[3]) && createdOf(tokens[3]) == senders.get(reply)
+            ? models.get(tokens[3])
+            : null;
     long sequence = Long.parseLong(tokens[5]);
     int kind = random.nextInt(10);
     String body = "+ACK";
@@ -472,6 +484,7 @@ final class ConsumerSimulation implements Outlet, ConsumerEvents {
       deliveries++;
       replies.add(subject);
       String[] tokens = subject.split("\\.");
+      senders.put(subject, createdOf(tokens[3]));
       long[] numbers = new long[5];
       for (int i = 0; i < numbers.length; i++) {
         numbers[i] = Long.parseLong(tokens[i + 4]);

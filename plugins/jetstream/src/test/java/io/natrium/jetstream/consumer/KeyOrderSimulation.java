@@ -63,6 +63,10 @@ final class KeyOrderSimulation implements Outlet, ConsumerEvents {
   private final Retention retention;
   private final SimpleStream stream = new SimpleStream();
   private final List<String> replies = new ArrayList<>();
+
+  /** By reply subject, when its consumer was created. */
+  private final Map<String, Long> senders = new HashMap<>();
+
   private final StringBuilder history = new StringBuilder();
   private final Record record = new Record();
 
@@ -306,7 +310,10 @@ final class KeyOrderSimulation implements Outlet, ConsumerEvents {
     String reply = replies.get(replies.size() - 1 - random.nextInt(Math.min(8, replies.size())));
     long sequence = Long.parseLong(reply.split("\\.")[5]);
     String body = any(new String[] {"+ACK", "+ACK", "+ACK", "+TERM", "-NAK", "-NAK 200ms", "+WPI"});
-    switch (body) {
+    // A restored consumer is another one, and inherits only what was in flight.
+    boolean isOwn = senders.get(reply) == consumer().created();
+    switch (isOwn || sequence <= consumer().state().lastInherited() ? body : "") {
+      case "" -> note("of a former consumer");
       case "-NAK" -> model.refused(sequence);
       case "-NAK 200ms" -> model.postponed(sequence, now + 20 * STEP);
       case "+WPI" -> model.postponed(sequence, now + 50 * STEP);
@@ -397,6 +404,7 @@ final class KeyOrderSimulation implements Outlet, ConsumerEvents {
       String subject = new String(reply, 0, replyLength, UTF_8);
       note("->", subject);
       replies.add(subject);
+      senders.put(subject, consumer().created());
       long[] numbers = new Inboxes.Got("", subject, "", "").numbers();
       PendingMessages pending = consumer().state().pending();
       model.follow(pending, now);

@@ -71,7 +71,7 @@ final class AckedDeliveries implements SimulatedWorld.Node {
     }
     String[] tokens = message.reply().split("\\.", -1);
     Ack got = new Ack(Long.parseLong(tokens[5]), new String(message.payload(), UTF_8));
-    boolean isFirst = tokens[4].equals("1");
+    boolean isFirst = Long.parseLong(tokens[4]) == 1;
     if (confirmed.contains(got)) {
       contradictions.add(got + " comes again after its acknowledgement was confirmed");
     } else if (keepsCounts && isFirst && deliveries.contains(got)) {

@@ -83,7 +83,7 @@ class ConsumerFailoverTest {
       return HeaderBlock.of(message).lines().findFirst().orElseThrow().substring(9);
     }
     String[] tokens = message.reply().split("\\.", -1);
-    return tokens[5] + "x" + tokens[4];
+    return Long.parseLong(tokens[5]) + "x" + Long.parseLong(tokens[4]);
   }
 
   private List<ConsumerInfo> list(SimulatedServer server) {

@@ -188,7 +188,7 @@ final class SimulatedClients implements SimulatedWorld.Node {
       assertFalse(
           confirmed.contains(sequence),
           "a message comes again after its acknowledgement was confirmed");
-      boolean isFirst = message.reply().split("\\.", -1)[4].equals("1");
+      boolean isFirst = Long.parseLong(message.reply().split("\\.", -1)[4]) == 1;
       assertTrue(delivered.add(sequence) || !isFirst, "a second delivery counts as the first");
       request(message.reply(), "", "+ACK", answer -> confirmed.add(sequence));
     }

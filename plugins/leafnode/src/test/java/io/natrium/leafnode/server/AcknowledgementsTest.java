@@ -114,6 +114,9 @@ class AcknowledgementsTest {
     assertEquals(1, jobs(worker));
     ask(worker, own, "+ACK");
     assertEquals(0, jobs(worker));
+    ask(worker, "$JS.API.STREAM.DELETE.JOBS", "");
+    worker.publish(own.replace(".work.0", ".work.00"), "");
+    worker.flush();
     assertEquals(
         List.of(foreign),
         leaf.flush().stream()

@@ -49,7 +49,7 @@ class ConsumerStateTest extends TwoSides {
     assertEquals("m4", target.work("S", "c"));
     answer(target, twice, "-NAK");
     Message last = target.pull("S", "c");
-    assertTrue(last.reply().contains(".S.c.3.1.6."), last.reply());
+    assertTrue(last.reply().matches(".*\\.S\\.c\\.0*3\\.0*1\\.0*6\\..*"), last.reply());
     answer(target, last, "-NAK");
     target.consumer("S", "c", ",'max_deliver':3,'backoff':[1000000]");
     assertEquals("m5", target.work("S", "c"));

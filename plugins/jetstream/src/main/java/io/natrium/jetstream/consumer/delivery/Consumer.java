@@ -35,6 +35,7 @@ import org.jspecify.annotations.Nullable;
 public final class Consumer {
 
   private static final long NEVER = Long.MAX_VALUE;
+  private static final long MILLISECOND = 1_000_000;
 
   private final ConsumerContext context;
   private final StoredMessages messages;
@@ -83,7 +84,7 @@ public final class Consumer {
 
     long identity = ConsumerMark.identity(context.domain(), created);
     mark = expectsAcks() ? ConsumerMark.ofAcks(identity) : ConsumerMark.NONE;
-    state.beginMarking();
+    state.beginMarking(now);
     ConsumerParts parts = new ConsumerParts(context, name, mark, state, group);
     redeliveries = parts.redeliveries();
     upcoming = parts.upcoming();
@@ -284,8 +285,17 @@ public final class Consumer {
       return marked == mark || marked == ConsumerMark.NONE;
     }
     long sequence = ack.sequence();
-    return (marked == mark || (marked == ConsumerMark.NONE && sequence <= state.lastUnmarked()))
-        && pending.mayHaveDate(sequence, time);
+    return (marked == mark || isInherited(sequence, time)) && pending.mayHaveDate(sequence, time);
+  }
+
+  /** Whether a predecessor may have delivered the message. The index has its time to a ms. */
+  private boolean isInherited(long sequence, long time) {
+    return sequence > 0
+        && sequence <= state.lastInherited()
+        && messages.mayContain(sequence)
+        && !messages.isPagedOut(sequence)
+        && Math.abs(messages.earliestTime(sequence) - messages.storedAt(sequence, time))
+            < MILLISECOND;
   }
 
   /**

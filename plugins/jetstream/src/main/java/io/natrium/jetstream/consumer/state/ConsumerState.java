@@ -36,10 +36,11 @@ public final class ConsumerState implements Progress.Player {
   private long dropped;
 
   /**
-   * Up to this sequence, deliveries without a {@code ConsumerMark} may be in flight. A record of
-   * 0.7.0 does not have it, so it is unknown until the steps behind that record are played.
+   * Up to this sequence, deliveries with another {@code ConsumerMark} or none may be in flight:
+   * those of the consumer that a restore or migration continues, or those of 0.7.0. The records of
+   * that release do not have it, so it is unknown until the steps behind them are played.
    */
-  private long lastUnmarked;
+  private long lastInherited;
 
   /**
    * Records have dates, which are its times plus this. It has those dates until it {@link #start}s.
@@ -89,6 +90,7 @@ public final class ConsumerState implements Progress.Player {
       }
     }
     isReordered = pending.isReordered();
+    lastInherited = lastInFlight();
   }
 
   /** Reads a state that {@link #write} wrote. */
@@ -128,7 +130,7 @@ public final class ConsumerState implements Progress.Player {
       pulls.read(from);
     }
     dropped = from.hasMore() ? from.get() : 0;
-    lastUnmarked = from.hasMore() ? from.get() : UNKNOWN;
+    lastInherited = from.hasMore() ? from.get() : UNKNOWN;
     isReordered = pending.isReordered();
   }
 
@@ -175,18 +177,22 @@ public final class ConsumerState implements Progress.Player {
     into.put(deliveredFrom);
     pulls.write(into);
     into.put(dropped);
-    into.put(lastUnmarked);
+    into.put(lastInherited);
   }
 
-  /** All deliveries from now on have a mark. */
-  public void beginMarking() {
-    if (lastUnmarked == UNKNOWN) {
-      lastUnmarked = pending.size() + givenUp.size() == 0 ? 0 : deliveredSequence;
+  /** Records that all deliveries from now on have a mark, unless it has. */
+  public void beginMarking(long now) {
+    if (lastInherited == UNKNOWN) {
+      take(Progress.Step.SKIPPED, -1 - lastInFlight(), now);
     }
   }
 
-  public long lastUnmarked() {
-    return lastUnmarked;
+  private long lastInFlight() {
+    return pending.size() + givenUp.size() == 0 ? 0 : deliveredSequence;
+  }
+
+  public long lastInherited() {
+    return lastInherited;
   }
 
   /** Sets who is told before a step ends the wait for a message; null for nobody. */
@@ -348,7 +354,7 @@ public final class ConsumerState implements Progress.Player {
     pending.clear();
     givenUp.clear();
     dead = Map.of();
-    lastUnmarked = 0;
+    lastInherited = 0;
     isReordered = false;
     next = first;
     deliveredFrom = Math.max(first, resume + 1);
@@ -368,6 +374,10 @@ public final class ConsumerState implements Progress.Player {
   }
 
   private void skipped(long first) {
+    if (first < 0) {
+      lastInherited = -1 - first;
+      return;
+    }
     next = Math.max(next, first);
     if (deliveredSequence < first - 1) {
       deliveredSequence = first - 1;

@@ -30,7 +30,10 @@ public final class Progress {
      * negative sequence, which earlier releases ignore, is the total of dropped messages.
      */
     EXTENDED,
-    /** Nothing before it is there any more. */
+    /**
+     * Nothing before it is there any more. A negative sequence, which 0.7.0 ignores, is -1 minus
+     * the last one that was delivered without a mark.
+     */
     SKIPPED,
     /** It is not delivered any more, and the stream of dead letters is to have it. */
     DEAD;

@@ -46,7 +46,7 @@ class RecoveredConsumersTest {
   void countsDeliveriesAndKeepsNothingOfThemOnceTheyAreAcknowledged() {
     assertEquals(IDLE, follower.memory());
     takeForEachMessage(Step.DELIVERED);
-    assertEquals(IDLE + 28 * MESSAGES, follower.memory());
+    assertEquals(IDLE + 32 * MESSAGES, follower.memory());
     takeForEachMessage(Step.ACKNOWLEDGED);
     assertEquals(IDLE, follower.memory());
   }
@@ -55,7 +55,7 @@ class RecoveredConsumersTest {
   void countsOnlyTheLastDefinitionAndNothingOfADeletedConsumer() {
     takeForEachMessage(Step.DELIVERED);
     define();
-    assertEquals(IDLE + 28 * MESSAGES, follower.memory());
+    assertEquals(IDLE + 32 * MESSAGES, follower.memory());
     take(RecordType.CONSUMER_DELETED, new Packed());
     assertEquals(0, follower.memory());
   }

@@ -33,8 +33,10 @@ class LostVolumesTest {
     JsonObject replication = api.document(server, "VARZ").object("replication");
     assertEquals(LOST, replication.objects("waiting").get(0).texts("servers"));
     assertEquals("ok", api.document(server, "HEALTHZ").text("status"));
-    String error = api.document(server, "HEALTHZ", "{'account':'$G'}").text("error");
-    assertTrue(error.contains("waits for the servers " + LOST), error);
+    for (String asked : List.of("{'account':'$G'}", "{'account':'$G','stream':'SOLE'}")) {
+      String error = api.document(server, "HEALTHZ", asked).text("error");
+      assertTrue(error.contains("waits for the servers " + LOST), error);
+    }
   }
 
   @Test
