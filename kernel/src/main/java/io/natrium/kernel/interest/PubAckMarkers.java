@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.natrium.kernel.interest.MatchResult.Target;
 import java.util.Arrays;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -25,7 +24,12 @@ public final class PubAckMarkers {
   public static boolean hasStream(SubscriptionIndex index, String subject) {
     MatchCollector found = new MatchCollector();
     match(index, subject.getBytes(UTF_8), found);
-    return IntStream.range(0, found.count()).anyMatch(i -> isMarker(found.get(i)));
+    for (int i = 0; i < found.count(); i++) {
+      if (isMarker(found.get(i))) {
+        return true;
+      }
+    }
+    return false;
   }
 
   private static void match(SubscriptionIndex index, byte[] subject, MatchCollector into) {

@@ -2,6 +2,7 @@ package io.natrium.kernel.route;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import io.natrium.kernel.interest.ByteKey;
 import io.natrium.kernel.interest.LinkReceiver;
 import io.natrium.kernel.interest.MatchResult.Target;
 import io.natrium.kernel.interest.ReplyGate;
@@ -42,7 +43,8 @@ final class PubAckBarrier implements ReplyGate {
 
   private final PubAckBarriers all;
   private final AwaitedPubAcks awaited;
-  private final Map<Long, ArrayDeque<HeldReply>> bySubject = new HashMap<>();
+  private final Map<ByteKey, ArrayDeque<HeldReply>> bySubject = new HashMap<>();
+  private final ByteKey probe = ByteKey.probe();
   private final Set<HeldReply> byAge = new LinkedHashSet<>();
   private boolean isSwept;
   private int expiredAt;
@@ -93,26 +95,36 @@ final class PubAckBarrier implements ReplyGate {
     Message message = publication.message();
     long key =
         AwaitedPubAcks.key(message.buffer(), message.subjectOffset(), message.subjectLength());
-    Kind kind = publication.isReaddressed() ? null : kindOf(key);
+    Kind kind = publication.isReaddressed() ? null : kindOf(key, message);
     if (kind == null) {
       return fanOut.pass(sender, target, publication);
     }
     if (isPubAck(kind, sender, publication)) {
       boolean delivered = fanOut.pass(sender, target, publication);
-      release(fanOut, key);
+      release(fanOut, key, message);
       return delivered;
     }
     if (hold(key, sender, target, publication)) {
       return true;
     }
-    release(fanOut, key);
+    release(fanOut, key, message);
     return fanOut.pass(sender, target, publication);
   }
 
   /** A subject may have expired while replies to it are still held. */
-  private synchronized @Nullable Kind kindOf(long key) {
+  private synchronized @Nullable Kind kindOf(long key, Message reply) {
     Kind kind = awaited.kind(key);
-    return kind == null && !byAge.isEmpty() && bySubject.containsKey(key) ? Kind.SINGLE : kind;
+    return kind == null && heldLike(reply) != null ? Kind.SINGLE : kind;
+  }
+
+  private @Nullable ArrayDeque<HeldReply> heldLike(Message reply) {
+    return bySubject.isEmpty()
+        ? null
+        : probe.lookUp(bySubject, reply.buffer(), reply.subjectOffset(), reply.subjectLength());
+  }
+
+  private static ByteKey subjectOf(Message reply) {
+    return ByteKey.of(reply.buffer(), reply.subjectOffset(), reply.subjectLength());
   }
 
   private static boolean isPubAck(Kind kind, Publisher sender, Publication publication) {
@@ -138,28 +150,28 @@ final class PubAckBarrier implements ReplyGate {
     Message message = reply.message();
     long bytes =
         (long) HELD_BYTES + message.subjectLength() + message.replyLength() + reply.bodyLength();
-    if (kindOf(key) == null || !all.heap().tryAdd(bytes)) {
+    if (kindOf(key, message) == null || !all.heap().tryAdd(bytes)) {
       return false;
     }
     HeldReply held = new HeldReply(key, sender, target, reply, bytes);
-    bySubject.computeIfAbsent(key, first -> new ArrayDeque<>(1)).add(held);
+    bySubject.computeIfAbsent(subjectOf(message), first -> new ArrayDeque<>(1)).add(held);
     byAge.add(held);
     return true;
   }
 
-  private void release(FanOut fanOut, long key) {
-    for (HeldReply held = next(key); held != null; held = next(key)) {
+  private void release(FanOut fanOut, long key, Message answer) {
+    for (HeldReply held = next(key, answer); held != null; held = next(key, answer)) {
       fanOut.pass(held, held.target, held.publication);
     }
   }
 
   /** The subject is awaited until its last reply is delivered, so that no later one overtakes. */
-  private synchronized @Nullable HeldReply next(long key) {
-    ArrayDeque<HeldReply> replies = bySubject.isEmpty() ? null : bySubject.get(key);
+  private synchronized @Nullable HeldReply next(long key, Message answer) {
+    ArrayDeque<HeldReply> replies = heldLike(answer);
     HeldReply held = replies == null ? null : replies.poll();
     if (held == null) {
       if (replies != null) {
-        bySubject.remove(key);
+        bySubject.remove(subjectOf(answer));
       }
       awaited.remove(key);
     } else {
@@ -172,7 +184,7 @@ final class PubAckBarrier implements ReplyGate {
   /** Delivers the replies that are overdue; false if it needs no further sweep. */
   boolean sweep(FanOut fanOut) {
     for (HeldReply overdue = overdue(); overdue != null; overdue = overdue()) {
-      release(fanOut, overdue.key);
+      release(fanOut, overdue.key, overdue.publication.message());
     }
     return tidy();
   }

@@ -20,7 +20,6 @@ import io.natrium.kernel.trace.MessageTrace;
 import io.natrium.kernel.trace.PeerKind;
 import io.natrium.kernel.trace.TracePeer;
 import io.natrium.kernel.trace.TraceRequest;
-import io.natrium.spi.session.InternalClient;
 import io.natrium.spi.session.Message;
 import io.natrium.spi.session.MessagePublisher;
 import io.natrium.spi.session.PublishResult;
@@ -144,8 +143,8 @@ final class InternalPublisher implements MessagePublisher, Publisher {
     return delivered ? PublishResult.DELIVERED : PublishResult.NO_INTEREST;
   }
 
-  /** See {@link InternalClient#answerNoResponders}. */
-  void answerNoResponders(Message request) {
+  @Override
+  public void answerNoResponders(Message request) {
     MatchResult others =
         cache.match(request.buffer(), request.subjectOffset(), request.subjectLength());
     for (MatchResult.Target other : others.plain()) {
@@ -157,13 +156,14 @@ final class InternalPublisher implements MessagePublisher, Publisher {
       return;
     }
     Publication status = new Publication();
-    status.encode(InternalClient.noResponders(request));
+    status.encode(Message.noResponders(request));
     Message copy = status.message();
     status.origin(origins.apply(copy));
     MatchResult requesters =
         cache.matchAmong(
             entry -> !entry.isBehindLeafLink(), copy.buffer(), 0, copy.subjectLength());
     context.fanOut().route(this, requesters, status);
+    context.fanOut().endRun();
   }
 
   private void traceConsumed(Message message, byte[] reply, int replyOffset, int replyLength) {

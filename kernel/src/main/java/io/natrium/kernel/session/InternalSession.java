@@ -96,12 +96,6 @@ final class InternalSession implements LocalClient, SubscriptionOwner {
   }
 
   @Override
-  public synchronized void answerNoResponders(Message request) {
-    own().answerNoResponders(request);
-    own.flush();
-  }
-
-  @Override
   public synchronized boolean hasInterest(String subject) {
     return own().hasInterest(subject.getBytes(UTF_8));
   }

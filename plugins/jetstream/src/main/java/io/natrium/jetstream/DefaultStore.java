@@ -1,5 +1,6 @@
 package io.natrium.jetstream;
 
+import io.natrium.jetstream.time.Monotonic;
 import io.natrium.shared.log.FailureText;
 import io.natrium.shared.log.files.StoreShards;
 import io.natrium.shared.log.tool.StoreBackup;
@@ -70,9 +71,9 @@ record DefaultStore(Path root, StoreClaim claim, boolean isTemporary) {
     Optional<StoreClaim> claim;
     try {
       createPrivate(root);
-      long end = System.nanoTime() + patience.toNanos();
+      long end = Monotonic.nanos() + patience.toNanos();
       for (claim = StoreClaim.take(root);
-          claim.isEmpty() && System.nanoTime() - end < 0;
+          claim.isEmpty() && Monotonic.nanos() - end < 0;
           claim = StoreClaim.take(root)) {
         LockSupport.parkNanos(POLL_NANOS);
       }

@@ -16,7 +16,7 @@ import java.util.Set;
  */
 @Stable
 @DoNotImplement
-public interface ServerProfile {
+public interface ServerProfile extends ListenAddress {
 
   /** The host that clients are told. */
   String host();
@@ -26,17 +26,6 @@ public interface ServerProfile {
    * server has no port yet, and from lame duck mode on.
    */
   List<String> connectUrls();
-
-  /** The host on which it listens for clients. */
-  String listenHost();
-
-  /**
-   * The port for clients as it is configured: -1 for a random one, and otherwise 0 if the server
-   * has no listener.
-   *
-   * @since 1.5
-   */
-  int listenPort();
 
   /** How it encrypts connections of clients ({@code tls}); empty for not at all. */
   Optional<TlsOptions> tls();

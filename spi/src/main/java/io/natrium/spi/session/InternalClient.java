@@ -1,7 +1,5 @@
 package io.natrium.spi.session;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.natrium.spi.DoNotImplement;
 import io.natrium.spi.Stable;
 import java.time.Duration;
@@ -22,21 +20,6 @@ public interface InternalClient extends AutoCloseable {
   /** Publishes a body without headers or reply, and flushes. */
   default PublishResult publish(String subject, byte[] body) {
     return publish(Message.of(subject, null, null, body));
-  }
-
-  /**
-   * Answers a request that it has received with "no responders", unless somebody else may answer
-   * it: if the request also crosses a leaf node connection or a gateway from here, or if the
-   * requester is behind a leaf node connection. Since SPI 1.5.
-   */
-  default void answerNoResponders(Message request) {
-    publish(noResponders(request));
-  }
-
-  /** The status "no responders" to a request's reply subject. Since SPI 1.5. */
-  static Message noResponders(Message request) {
-    String status = "NATS/1.0 503\r\nNats-Subject: " + request.subject() + "\r\n\r\n";
-    return Message.of(request.reply(), null, status.getBytes(UTF_8), new byte[0]);
   }
 
   /** Whether anybody is subscribed to a subject, so that a message there is worth making. */

@@ -58,6 +58,12 @@ public final class Message {
         .payload(at, payload.length);
   }
 
+  /** The status "no responders" to a request's reply subject. Since SPI 1.5. */
+  public static Message noResponders(Message request) {
+    String status = "NATS/1.0 503\r\nNats-Subject: " + request.subject() + "\r\n\r\n";
+    return of(request.reply(), null, status.getBytes(UTF_8), new byte[0]);
+  }
+
   /** Points the flyweight at an array and clears reply and headers. */
   public Message wrap(byte[] bytes) {
     if (buffer != bytes) { // under G1, storing a reference in an old object costs a memory fence

@@ -38,6 +38,15 @@ public interface MessagePublisher extends AutoCloseable {
   PublishResult publish(byte[] to, Message message, byte[] reply, int replyOffset, int replyLength);
 
   /**
+   * Answers a request that it has received with "no responders", unless somebody else may answer
+   * it: if the request also crosses a leaf node connection or a gateway from here, or if the
+   * requester is behind a leaf node connection. Since SPI 1.5.
+   */
+  default void answerNoResponders(Message request) {
+    publish(Message.noResponders(request));
+  }
+
+  /**
    * Whether anybody is subscribed to a subject. For the reply subject that a service import of this
    * server has made, that is whether the requester still is.
    */

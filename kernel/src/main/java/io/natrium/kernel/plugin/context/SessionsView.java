@@ -168,11 +168,6 @@ record SessionsView(Sessions sessions, StartScope scope) implements Sessions {
     }
 
     @Override
-    public void answerNoResponders(Message request) {
-      target.answerNoResponders(request);
-    }
-
-    @Override
     public boolean hasLiteralInterest(String subject) {
       return target.hasLiteralInterest(subject);
     }

@@ -30,7 +30,7 @@ final class Refusals implements AutoCloseable {
     if (request.replyLength() > 0
         && client(slot.account()) instanceof LocalClient client
         && (slot.isQueue() || client.receivers(request.subject()) <= own)) {
-      client.publish(InternalClient.noResponders(request));
+      client.publish(Message.noResponders(request));
     }
   }
 

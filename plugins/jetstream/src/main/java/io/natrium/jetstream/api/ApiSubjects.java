@@ -6,6 +6,7 @@ import io.natrium.spi.account.AccountSpec;
 import io.natrium.spi.account.Accounts;
 import io.natrium.spi.session.InternalClient;
 import io.natrium.spi.session.Message;
+import io.natrium.spi.session.MessagePublisher;
 import io.natrium.spi.session.MessageSink;
 import io.natrium.spi.session.PublishResult;
 import io.natrium.spi.subject.Subjects;
@@ -124,7 +125,10 @@ final class ApiSubjects {
     Message forwarded = Message.of(subject, message.reply(), message.headers(), message.payload());
     if (publish(account, forwarded, isOfBucket) == PublishResult.NO_INTEREST
         && message.replyLength() > 0) {
-      account.client().answerNoResponders(forwarded);
+      try (MessagePublisher publisher = account.client().publisher()) {
+        publisher.answerNoResponders(forwarded);
+        publisher.flush();
+      }
     }
   }
 

@@ -65,8 +65,7 @@ final class AccountOutlet implements Outlet {
 
   @Override
   public void answerNoResponders(Message request) {
-    outbox().flush(); // so that it does not overtake an earlier answer
-    outbox().client().answerNoResponders(request);
+    outbox().answerNoResponders(request);
   }
 
   @Override

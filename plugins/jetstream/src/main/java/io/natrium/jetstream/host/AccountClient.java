@@ -68,14 +68,6 @@ public final class AccountClient implements InternalClient {
   }
 
   @Override
-  public void answerNoResponders(Message request) {
-    InternalClient now = client;
-    if (now != null) {
-      now.answerNoResponders(request);
-    }
-  }
-
-  @Override
   public boolean hasInterest(String subject) {
     InternalClient now = client;
     return now != null && now.hasInterest(subject);
@@ -199,6 +191,13 @@ public final class AccountClient implements InternalClient {
     @Override
     public PublishResult publish(byte[] to, Message message, byte[] reply, int offset, int length) {
       return isOpen() ? present.publish(to, message, reply, offset, length) : PublishResult.DENIED;
+    }
+
+    @Override
+    public void answerNoResponders(Message request) {
+      if (isOpen()) {
+        present.answerNoResponders(request);
+      }
     }
 
     @Override

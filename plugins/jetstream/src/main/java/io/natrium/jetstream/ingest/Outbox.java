@@ -56,6 +56,12 @@ public final class Outbox {
     return publisher.publish(to, message, reply, 0, replyLength) == PublishResult.DELIVERED;
   }
 
+  /** See {@link MessagePublisher#answerNoResponders}. */
+  public void answerNoResponders(Message request) {
+    isTouched = true;
+    publisher.answerNoResponders(request);
+  }
+
   /** Whether anybody is subscribed to a subject. */
   public boolean hasInterest(byte[] subject) {
     return publisher.hasInterest(subject);

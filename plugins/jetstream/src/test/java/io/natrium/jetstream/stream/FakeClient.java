@@ -57,8 +57,6 @@ public final class FakeClient {
                   case "publisher" -> publisher;
                   case "hasInterest" -> true;
                   case "publish" -> tell((String) arguments[0]);
-                  case "answerNoResponders" ->
-                      publisher.publish(InternalClient.noResponders((Message) arguments[0]));
                   default -> null;
                 });
   }
@@ -81,6 +79,8 @@ public final class FakeClient {
             (proxy, method, arguments) ->
                 switch (method.getName()) {
                   case "publish" -> publish.accept((Message) arguments[arguments.length - 1]);
+                  case "answerNoResponders" ->
+                      publish.accept(Message.noResponders((Message) arguments[0]));
                   case "flush", "hasInterest" -> true;
                   default -> null;
                 }));

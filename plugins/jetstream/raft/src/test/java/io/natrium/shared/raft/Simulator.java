@@ -340,7 +340,7 @@ public class Simulator implements Closeable {
               case "hasInterest" -> given[0] instanceof byte[] || hasInterest((String) given[0]);
               case "publish" -> publish(node, given);
               case "answerNoResponders" ->
-                  ((InternalClient) proxy).publish(InternalClient.noResponders((Message) given[0]));
+                  ((InternalClient) proxy).publish(Message.noResponders((Message) given[0]));
               default -> true;
             };
     Class<?>[] types = {InternalClient.class, MessagePublisher.class};
