@@ -18,11 +18,12 @@ public final class ConsumerAddress {
   private static final int REQUEST = 7;
 
   private final int[] ends = new int[MOST_TOKENS];
+  private final long[] numbers = new long[ConsumerMark.NUMBERS];
   private final ByteKey consumer = new ByteKey();
   private byte[] bytes = {};
   private int start;
   private int count;
-  private int numbers;
+  private long mark;
 
   public ByteKey consumer() {
     return consumer;
@@ -30,30 +31,26 @@ public final class ConsumerAddress {
 
   /** How often the message was delivered. */
   public int deliveries() {
-    return (int) Math.min(Integer.MAX_VALUE, number(numbers));
+    return (int) Math.min(Integer.MAX_VALUE, numbers[0]);
   }
 
   /** Sequence of the message, 0 if the subject has no such number. */
   public long sequence() {
-    return number(numbers + 1);
+    return numbers[1];
   }
 
   /** Number of the delivery. */
   public long number() {
-    return number(numbers + 2);
+    return numbers[2];
   }
 
   /** When the message was stored, in ns since 1970; 0 if the subject does not say. */
   public long time() {
-    return number(numbers + 3);
+    return numbers[3];
   }
 
   /** The {@link ConsumerMark} of an acknowledgement. */
   public long mark() {
-    long mark = ConsumerMark.NONE;
-    for (int index = 0; index < ConsumerMark.NUMBERS; index++) {
-      mark += ConsumerMark.withZeros(leadingZeros(numbers + index), index);
-    }
     return mark;
   }
 
@@ -68,8 +65,12 @@ public final class ConsumerAddress {
     if (count != SHORT_ACK && count < LONG_ACK) {
       return false;
     }
-    numbers = count == SHORT_ACK ? 4 : 6;
-    return name(numbers - 1);
+    int first = count == SHORT_ACK ? 4 : 6;
+    mark = ConsumerMark.NONE;
+    for (int index = 0; index < numbers.length; index++) {
+      read(index, first + index);
+    }
+    return name(first - 1);
   }
 
   /** Reads {@code $JS.FC.STREAM.CONSUMER.question}, likewise. */
@@ -106,28 +107,22 @@ public final class ConsumerAddress {
     return token == 0 ? start : ends[token - 1] + 1;
   }
 
-  /** The zeros at the start of a token, without its last digit. */
-  private int leadingZeros(int token) {
-    int at = from(token);
-    while (at + 1 < ends[token] && bytes[at] == '0') {
+  /** Reads a number, 0 if it is none, and adds its leading zeros to the mark. */
+  private void read(int index, int token) {
+    int first = from(token);
+    int end = ends[token];
+    int at = first;
+    while (at + 1 < end && bytes[at] == '0') {
       at++;
     }
-    return at - from(token);
-  }
-
-  private long number(int token) {
+    mark += ConsumerMark.withZeros(at - first, index);
+    boolean isNumber = end - at <= 19;
     long value = 0;
-    int from = from(token) + leadingZeros(token);
-    if (ends[token] - from > 19) {
-      return 0;
-    }
-    for (int at = from; at < ends[token]; at++) {
+    for (; at < end; at++) {
       int digit = bytes[at] - '0';
-      if (digit < 0 || digit > 9) {
-        return 0;
-      }
+      isNumber &= digit >= 0 && digit <= 9;
       value = value * 10 + digit;
     }
-    return Math.max(0, value); // 19 digits may overflow
+    numbers[index] = isNumber ? Math.max(0, value) : 0; // 19 digits may overflow
   }
 }
