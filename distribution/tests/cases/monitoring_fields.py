@@ -160,6 +160,7 @@ $SYS.REQ.USER.INFO
 
 # Fields that one of the servers has for a reason that differences.md tells: regular expressions over path and field.
 EXPECTED = [
+    r'^/jsz.*\.delivered\.waits_for is new',
     r'^/varz.* \$\.(natrium|resources|memory_budget|stream_drops|logins|journal|jetstream_heap|replication|jetstream\.disk|http_req_stats)',
     r'sync_always is new',
     r'delivered\.delay\S* is new',

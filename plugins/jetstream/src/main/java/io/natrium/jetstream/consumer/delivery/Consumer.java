@@ -36,6 +36,7 @@ public final class Consumer {
 
   private static final long NEVER = Long.MAX_VALUE;
   private static final long MILLISECOND = 1_000_000;
+  private static final long SECOND = 1000 * MILLISECOND;
 
   private final ConsumerContext context;
   private final StoredMessages messages;
@@ -275,13 +276,13 @@ public final class Consumer {
   /**
    * Whether an acknowledgement is for a delivery of this consumer, and not of another one with the
    * same names. Two consumers can have the same mark, so the time of the message must agree too. A
-   * subject with neither is no delivery's reply subject: its sender has chosen the consumer by
-   * name.
+   * subject with no mark and a placeholder for the time is no delivery's reply subject: its sender
+   * has chosen the consumer by name.
    */
   public boolean hasDelivered(ConsumerAddress ack) {
     long marked = ack.mark();
     long time = ack.time();
-    if (time == 0) {
+    if (time < SECOND) {
       return marked == mark || marked == ConsumerMark.NONE;
     }
     long sequence = ack.sequence();

@@ -14,6 +14,8 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** An acknowledgement counts only at the consumer that has delivered the message. */
 @Timeout(60)
@@ -88,12 +90,13 @@ class ConsumerIdentityTest {
     }
   }
 
-  @Test
-  void shouldTakeAHandWrittenSubjectWithoutATime() throws IOException {
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1})
+  void shouldTakeAHandWrittenSubjectWithoutATime(int time) throws IOException {
     try (EmbeddedServer server = start();
         RawClient client = server.connect()) {
       deliver(client);
-      assertTrue(settles(client, "$JS.ACK.S.C.1.1.1.0.0"));
+      assertTrue(settles(client, "$JS.ACK.S.C.1.1.1." + time + ".0"));
     }
   }
 }
