@@ -276,16 +276,16 @@ public final class Consumer {
   /**
    * Whether an acknowledgement is for a delivery of this consumer, and not of another one with the
    * same names. Two consumers can have the same mark, so the time of the message must agree too. A
-   * subject with no mark and a placeholder for the time is no delivery's reply subject: its sender
-   * has chosen the consumer by name.
+   * subject with neither is no delivery's reply subject: its sender has chosen the consumer by
+   * name. Another placeholder for the time counts only where the subject can settle nothing.
    */
   public boolean hasDelivered(ConsumerAddress ack) {
     long marked = ack.mark();
     long time = ack.time();
-    if (time < SECOND) {
+    long sequence = ack.sequence();
+    if (time == 0 || (time < SECOND && sequence > state.deliveredSequence())) {
       return marked == mark || marked == ConsumerMark.NONE;
     }
-    long sequence = ack.sequence();
     return (marked == mark || isInherited(sequence, time)) && pending.mayHaveDate(sequence, time);
   }
 

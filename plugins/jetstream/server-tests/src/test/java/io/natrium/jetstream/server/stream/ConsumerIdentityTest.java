@@ -14,8 +14,6 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** An acknowledgement counts only at the consumer that has delivered the message. */
 @Timeout(60)
@@ -90,13 +88,15 @@ class ConsumerIdentityTest {
     }
   }
 
-  @ParameterizedTest
-  @ValueSource(ints = {0, 1})
-  void shouldTakeAHandWrittenSubjectWithoutATime(int time) throws IOException {
+  @Test
+  void shouldTakeAHandWrittenSubjectWithoutATime() throws IOException {
     try (EmbeddedServer server = start();
         RawClient client = server.connect()) {
       deliver(client);
-      assertTrue(settles(client, "$JS.ACK.S.C.1.1.1." + time + ".0"));
+      assertFalse(settles(client, "$JS.ACK.S.C.1.1.1.1.0"));
+      assertTrue(settles(client, "$JS.ACK.S.C.1.1.1.0.0"));
+      ask(client, "S", "next");
+      assertEquals("next", ask(client, "$JS.ACK.S.C.1.99.99.1.0", "+NXT").text());
     }
   }
 }
