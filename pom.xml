@@ -31,10 +31,14 @@
 
   <modules>
     <module>spi</module>
+    <module>kernel/routing</module>
+    <module>kernel/clients</module>
+    <module>kernel/links</module>
     <module>kernel</module>
     <module>kernel/server-tests</module>
     <module>kernel/config</module>
     <module>kernel/s2</module>
+    <module>kernel/system-api</module>
     <module>kernel/system</module>
     <module>plugins</module>
     <module>plugins/tcp</module>
@@ -64,7 +68,7 @@
     <module>plugins/quotas</module>
     <module>plugins/store-s3</module>
     <module>distribution/server/launcher</module>
-    <module>distribution/server/migrate</module>
+    <module>distribution/tools/migrate</module>
     <module>distribution/authoring/maven-plugin</module>
     <module>distribution/authoring/archetype</module>
     <module>distribution/authoring/transport</module>
@@ -84,14 +88,12 @@
   </modules>
 
   <properties>
-    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <!-- The profiles "full" and "rest" run the static checks and the slow tests. -->
     <checks.phase>none</checks.phase>
     <dependency-rules.phase>none</dependency-rules.phase>
-    <tests.slow>${maven.multiModuleProjectDirectory}/distribution/build/slow-tests.txt</tests.slow>
-    <tests.excludesFile>${tests.slow}</tests.excludesFile>
-    <tests.excluded>long</tests.excluded>
+    <tests.excluded>slow,long</tests.excluded>
     <!-- Most tests end before the optimizing compiler would pay for its CPU time. -->
     <tests.jit>-XX:TieredStopAtLevel=1</tests.jit>
     <argLine>${tests.jit}</argLine>
@@ -104,30 +106,31 @@
     <pf4j.version>3.16.1</pf4j.version>
     <chronicle-queue.version>2026.4</chronicle-queue.version>
     <caffeine.version>3.3.1</caffeine.version>
-    <aircompressor.version>2.0.3</aircompressor.version>
+    <aircompressor.version>3.18</aircompressor.version>
     <microraft.version>0.9</microraft.version>
     <aws-lightweight-client.version>0.1.24</aws-lightweight-client.version>
     <s3proxy.version>2.6.0</s3proxy.version>
     <bouncycastle.version>1.87</bouncycastle.version>
+    <commons-cli.version>1.11.0</commons-cli.version>
+    <snakeyaml-engine.version>3.2</snakeyaml-engine.version>
     <nimbus.version>10.11.1</nimbus.version>
     <slf4j.version>2.0.20</slf4j.version>
     <jackson.version>3.3.1</jackson.version>
     <prometheus.version>1.10.0</prometheus.version>
-    <maven-api.version>3.9.11</maven-api.version>
+    <maven-api.version>3.10.3</maven-api.version>
     <maven-plugin-tools.version>3.16.0</maven-plugin-tools.version>
-    <asm.version>9.11.1</asm.version>
-    <japicmp.version>0.25.4</japicmp.version>
+    <japicmp.version>1.1.0</japicmp.version>
     <junit.version>6.1.3</junit.version>
     <archunit.version>1.5.1</archunit.version>
-    <jnats.version>2.26.4</jnats.version>
+    <jnats.version>2.27.0</jnats.version>
     <spring-boot.version>4.2.1</spring-boot.version>
     <testcontainers.version>2.0.5</testcontainers.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <jmh.version>1.37</jmh.version>
 
-    <!-- Quality gates; the profiles below choose newer versions for newer JDKs. -->
-    <google-java-format.version>1.28.0</google-java-format.version>
-    <error-prone.version>2.42.0</error-prone.version>
+    <!-- Quality gates. -->
+    <google-java-format.version>1.30.0</google-java-format.version>
+    <error-prone.version>2.54.0</error-prone.version>
     <!-- Named lints, not "all": what "all" means changes with the JDK. -->
     <javac.lints>-Xlint:cast,deprecation,divzero,empty,fallthrough,finally,overrides,rawtypes,removal,static,unchecked,varargs,-options,-processing,-classfile</javac.lints>
     <!-- Error Prone checks beyond its own errors, one line each: Error Prone takes its options in one line. -->
@@ -140,7 +143,7 @@
     <error-prone.nullness>-Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true</error-prone.nullness>
     <nullaway.version>0.14.4</nullaway.version>
     <jspecify.version>1.0.1</jspecify.version>
-    <checkstyle.version>12.3.1</checkstyle.version>
+    <checkstyle.version>14.6.0</checkstyle.version>
     <checkstyle.config>${maven.multiModuleProjectDirectory}/distribution/build/lint/checkstyle.xml</checkstyle.config>
     <checkstyle.exempt>${maven.multiModuleProjectDirectory}/distribution/build/lint/exempt-java.properties</checkstyle.exempt>
   </properties>
@@ -244,7 +247,27 @@
       </dependency>
       <dependency>
         <groupId>io.natrium</groupId>
+        <artifactId>natrium-routing</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.natrium</groupId>
+        <artifactId>natrium-clients</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.natrium</groupId>
+        <artifactId>natrium-server-links</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.natrium</groupId>
         <artifactId>natrium-config</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.natrium</groupId>
+        <artifactId>natrium-system-api</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -342,8 +365,18 @@
         <version>${bouncycastle.version}</version>
       </dependency>
       <dependency>
+        <groupId>commons-cli</groupId>
+        <artifactId>commons-cli</artifactId>
+        <version>${commons-cli.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.snakeyaml</groupId>
+        <artifactId>snakeyaml-engine</artifactId>
+        <version>${snakeyaml-engine.version}</version>
+      </dependency>
+      <dependency>
         <groupId>io.airlift</groupId>
-        <artifactId>aircompressor</artifactId>
+        <artifactId>aircompressor-v3</artifactId>
         <version>${aircompressor.version}</version>
       </dependency>
       <dependency>
@@ -460,11 +493,11 @@
         </plugin>
         <plugin>
           <artifactId>maven-resources-plugin</artifactId>
-          <version>3.3.1</version>
+          <version>3.5.0</version>
         </plugin>
         <plugin>
           <artifactId>maven-compiler-plugin</artifactId>
-          <version>3.14.1</version>
+          <version>3.16.0</version>
           <configuration>
             <compilerArgs>
               <arg>-parameters</arg>
@@ -473,25 +506,20 @@
         </plugin>
         <plugin>
           <artifactId>maven-surefire-plugin</artifactId>
-          <version>3.5.4</version>
+          <version>3.7.0</version>
           <configuration>
             <excludedGroups>${tests.excluded}</excludedGroups>
-            <excludesFile>${tests.excludesFile}</excludesFile>
-            <!-- Surefire drops this default when it has an excludesFile. -->
-            <excludes>
-              <exclude>**/*$*</exclude>
-            </excludes>
             <trimStackTrace>false</trimStackTrace>
             <redirectTestOutputToFile>true</redirectTestOutputToFile>
           </configuration>
         </plugin>
         <plugin>
           <artifactId>maven-failsafe-plugin</artifactId>
-          <version>3.5.4</version>
+          <version>3.7.0</version>
         </plugin>
         <plugin>
           <artifactId>maven-jar-plugin</artifactId>
-          <version>3.4.2</version>
+          <version>3.5.1</version>
           <configuration>
             <archive>
               <manifestEntries>
@@ -502,32 +530,32 @@
         </plugin>
         <plugin>
           <artifactId>maven-assembly-plugin</artifactId>
-          <version>3.7.1</version>
+          <version>3.8.0</version>
         </plugin>
         <plugin>
           <artifactId>maven-shade-plugin</artifactId>
-          <version>3.6.1</version>
+          <version>3.6.2</version>
         </plugin>
         <plugin>
           <artifactId>maven-dependency-plugin</artifactId>
-          <version>3.9.0</version>
+          <version>3.11.0</version>
         </plugin>
         <plugin>
           <artifactId>maven-install-plugin</artifactId>
-          <version>3.1.4</version>
+          <version>3.2.0</version>
         </plugin>
         <plugin>
           <artifactId>maven-deploy-plugin</artifactId>
-          <version>3.1.4</version>
+          <version>3.2.0</version>
         </plugin>
         <plugin>
           <artifactId>maven-enforcer-plugin</artifactId>
-          <version>3.6.3</version>
+          <version>3.8.0</version>
           <dependencies>
             <dependency>
               <groupId>org.codehaus.mojo</groupId>
               <artifactId>extra-enforcer-rules</artifactId>
-              <version>1.12.1</version>
+              <version>1.14.0</version>
             </dependency>
           </dependencies>
         </plugin>
@@ -545,13 +573,12 @@
         <plugin>
           <groupId>com.diffplug.spotless</groupId>
           <artifactId>spotless-maven-plugin</artifactId>
-          <version>3.11.0</version>
+          <version>3.12.0</version>
         </plugin>
         <plugin>
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>versions-maven-plugin</artifactId>
-          <!-- The last that runs on Maven 3.8. -->
-          <version>2.23.0</version>
+          <version>2.26.1</version>
           <configuration>
             <processDependencyManagementTransitive>false</processDependencyManagementTransitive>
             <dependencyExcludes>io.natrium*:*</dependencyExcludes>
@@ -568,7 +595,10 @@
           <configuration>
             <parameter>
               <onlyModified>true</onlyModified>
-              <includeSynthetic>true</includeSynthetic>
+              <excludes>
+                <exclude>@java.lang.Deprecated</exclude>
+                <exclude>@io.natrium.spi.Preview</exclude>
+              </excludes>
               <breakBuildOnBinaryIncompatibleModifications>true</breakBuildOnBinaryIncompatibleModifications>
               <ignoreMissingOldVersion>false</ignoreMissingOldVersion>
               <skipHtmlReport>true</skipHtmlReport>
@@ -586,84 +616,6 @@
             </parameter>
           </configuration>
           <executions>
-            <execution>
-              <id>against-0.1.0</id>
-              <goals>
-                <goal>cmp</goal>
-              </goals>
-              <configuration>
-                <oldVersion>
-                  <file>
-                    <path>${project.basedir}/src/baseline/${project.artifactId}-0.1.0.jar</path>
-                  </file>
-                </oldVersion>
-              </configuration>
-            </execution>
-            <execution>
-              <id>against-0.2.0</id>
-              <goals>
-                <goal>cmp</goal>
-              </goals>
-              <configuration>
-                <oldVersion>
-                  <file>
-                    <path>${project.basedir}/src/baseline/${project.artifactId}-0.2.0.jar</path>
-                  </file>
-                </oldVersion>
-              </configuration>
-            </execution>
-            <execution>
-              <id>against-0.3.0</id>
-              <goals>
-                <goal>cmp</goal>
-              </goals>
-              <configuration>
-                <oldVersion>
-                  <file>
-                    <path>${project.basedir}/src/baseline/${project.artifactId}-0.3.0.jar</path>
-                  </file>
-                </oldVersion>
-              </configuration>
-            </execution>
-            <execution>
-              <id>against-0.4.0</id>
-              <goals>
-                <goal>cmp</goal>
-              </goals>
-              <configuration>
-                <oldVersion>
-                  <file>
-                    <path>${project.basedir}/src/baseline/${project.artifactId}-0.4.0.jar</path>
-                  </file>
-                </oldVersion>
-              </configuration>
-            </execution>
-            <execution>
-              <id>against-0.5.0</id>
-              <goals>
-                <goal>cmp</goal>
-              </goals>
-              <configuration>
-                <oldVersion>
-                  <file>
-                    <path>${project.basedir}/src/baseline/${project.artifactId}-0.5.0.jar</path>
-                  </file>
-                </oldVersion>
-              </configuration>
-            </execution>
-            <execution>
-              <id>against-0.6.0</id>
-              <goals>
-                <goal>cmp</goal>
-              </goals>
-              <configuration>
-                <oldVersion>
-                  <file>
-                    <path>${project.basedir}/src/baseline/${project.artifactId}-0.6.0.jar</path>
-                  </file>
-                </oldVersion>
-              </configuration>
-            </execution>
             <execution>
               <id>against-0.7.0</id>
               <goals>
@@ -686,7 +638,7 @@
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>build-helper-maven-plugin</artifactId>
-        <version>3.6.1</version>
+        <version>3.9.1</version>
         <executions>
           <execution>
             <id>module-name</id>
@@ -715,10 +667,10 @@
             <configuration>
               <rules>
                 <requireJavaVersion>
-                  <version>[17,)</version>
+                  <version>[25,)</version>
                 </requireJavaVersion>
                 <requireMavenVersion>
-                  <version>[3.8,)</version>
+                  <version>[3.10,)</version>
                 </requireMavenVersion>
               </rules>
             </configuration>
@@ -873,7 +825,7 @@
         <plugins>
           <plugin>
             <artifactId>maven-source-plugin</artifactId>
-            <version>3.4.0</version>
+            <version>3.5.0</version>
             <executions>
               <execution>
                 <phase>package</phase>
@@ -950,7 +902,7 @@
             <!-- Maven alone would publish the names of the properties in place of their values. -->
             <groupId>org.codehaus.mojo</groupId>
             <artifactId>flatten-maven-plugin</artifactId>
-            <version>1.6.0</version>
+            <version>1.10.2</version>
             <inherited>false</inherited>
             <executions>
               <execution>
@@ -1019,7 +971,7 @@
       <properties>
         <checks.phase>verify</checks.phase>
         <dependency-rules.phase>validate</dependency-rules.phase>
-        <tests.excludesFile/>
+        <tests.excluded>long</tests.excluded>
       </properties>
     </profile>
     <profile>
@@ -1031,21 +983,10 @@
       <properties>
         <checks.phase>verify</checks.phase>
         <dependency-rules.phase>validate</dependency-rules.phase>
-        <tests.excludesFile/>
-        <surefire.includesFile>${tests.slow}</surefire.includesFile>
+        <tests.excluded>long</tests.excluded>
+        <groups>slow</groups>
         <skipITs>true</skipITs>
         <japicmp.skip>true</japicmp.skip>
-      </properties>
-    </profile>
-    <profile>
-      <id>long</id>
-      <modules>
-        <module>distribution/authoring/examples</module>
-      </modules>
-      <properties>
-        <tests.excludesFile/>
-        <tests.excluded/>
-        <tests.jit>-XX:TieredStopAtLevel=4</tests.jit>
       </properties>
     </profile>
     <!--
@@ -1081,30 +1022,23 @@
           <name>test</name>
         </property>
       </activation>
+      <properties>
+        <!-- A test that is named runs although it is slow. -->
+        <tests.excluded>long</tests.excluded>
+      </properties>
       <modules>
         <module>distribution/authoring/examples</module>
       </modules>
     </profile>
-    <!--
-      1.28.0 is the last formatter for 17, 1.30.0 the first for 25. Both format alike (compared over some 800 files
-      of other projects); do not raise one without comparing again.
-    -->
+    <!-- Last, because it overrides the properties of the others. -->
     <profile>
-      <id>formatter-25</id>
-      <activation>
-        <jdk>[25,)</jdk>
-      </activation>
+      <id>long</id>
+      <modules>
+        <module>distribution/authoring/examples</module>
+      </modules>
       <properties>
-        <google-java-format.version>1.30.0</google-java-format.version>
-      </properties>
-    </profile>
-    <profile>
-      <id>error-prone-21</id>
-      <activation>
-        <jdk>[21,)</jdk>
-      </activation>
-      <properties>
-        <error-prone.version>2.52.0</error-prone.version>
+        <tests.excluded/>
+        <tests.jit>-XX:TieredStopAtLevel=4</tests.jit>
       </properties>
     </profile>
   </profiles>

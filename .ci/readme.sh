@@ -15,8 +15,8 @@ first_steps=$(sed -n '/^## Build, run and test/,/^To run the tests/p' README.md)
 mapfile -t commands < <(sed -n 's/^    //p' <<<"$first_steps")
 [[ ${commands[0]:-} == mvn\ * && ${commands[1]:-} == nats\ * ]] ||
   fail "expected one Maven command and commands of the CLI under \"Build, run and test\""
-page=$(sed -n 's/.*<\(http:[^>]*\)>.*/\1/p' <<<"$first_steps")
-[ -n "$page" ] || fail "no page of the dashboard is named"
+link=$(sed -n 's/.*\(http:[^ ]*token=\).*/\1/p' <<<"$first_steps")
+[ -n "$link" ] || fail "no link to the dashboard is named"
 payload=$(printf '%s\n' "${commands[@]}" | sed -n 's/^nats pub .* //p')
 [ -n "$payload" ] || fail "no command publishes a message"
 
@@ -37,13 +37,15 @@ stop() {
 trap stop EXIT
 
 deadline=$((SECONDS + 480))
-until grep -q 'Server is ready' "$work/log"; do
+until grep -q 'Server is ready' "$work/log" && grep -qF "$link" "$work/log"; do
   if ! kill -0 $session 2>/dev/null || [ $SECONDS -ge $deadline ]; then
     fail "the server did not start: $(cat "$work/log")"
   fi
   sleep 0.2
 done
 
+grep -q 'Clients on this machine may connect' "$work/log" || fail "other machines reach the server: $(cat "$work/log")"
+page=$link$(sed -n 's/.*?token=\([0-9a-f]*\).*/\1/p' "$work/log")
 README_PAGE=$page plugins/monitoring/src/test/browser/run.sh distribution/full/target/natrium-*/bin/nats-server readme.mjs
 
 for command in "${commands[@]:1}"; do

@@ -48,7 +48,7 @@ candidates() { # wanted...
 }
 
 search() { # minutes job...
-  local job minutes table start end unseeded='case|quick-case|planted|upgrade|jdk-25|cli-on-cluster|speed-since-first'
+  local job minutes table start end unseeded='case|quick-case|planted|upgrade|cli-on-cluster|speed-since-first'
   if $is_listing && [[ ! ${1:-} =~ ^[0-9]+$ ]]; then set -- 1 "$@"; fi
   [[ ${1:-} =~ ^[1-9][0-9]{0,5}$ ]] || refuse "--search needs a number of minutes"
   for job in "${@:2}"; do
@@ -84,7 +84,7 @@ run_job() { # name@machine=seed
   local name=${1%@*} seed=${1#*=} machine=${1#*@} jobs
   machine=${machine%=*} jobs=$(all_jobs)
   export TMPDIR=$CI_EVIDENCE # the stores and logs that a failed tester keeps
-  use_jdk 25
+  use_jdk
   (eval "$(awk -v name="$name" '$1 == name { $1 = $2 = $3 = $4 = ""; print }' <<<"$jobs")")
 }
 

@@ -14,7 +14,7 @@ mapfile -t releases < <(cut -d' ' -f1 "$tests/compatibility/releases.txt")
 commit_steps=(tools lint verify rest testers cases churn differential migration)
 
 release_steps() {
-  printf '%s\n' build readme:{21,25,zsh,pwsh,workflow} cases:{1,2,3} clients:{smoke-cli,nats-java,nats-py,nats-js} upgrades:{last,older} dashboard \
+  printf '%s\n' build readme:{bash,zsh,pwsh,workflow} cases:{1,2,3} clients:{smoke-cli,nats-java,nats-py,nats-js} upgrades:{last,older} dashboard \
     standby:{nats-server,natrium}-{1,3} \
     packages:{single-file,start-ratio,service,statefulset,testcontainers,quarkus,micronaut,archetype,spring-boot-3,site} speed:{core,jetstream,startup}
 }
@@ -49,9 +49,9 @@ run_step() { # step
   local part=${1#*:}
   case $1 in
     tools | build) ;;
-    lint | verify | rest | testers) use_jdk 17 ;;
+    lint | verify | rest | testers) use_jdk ;;
     *)
-      use_jdk 25
+      use_jdk
       [ -x "$server" ] || { echo "ci: $bin has no server; build it first" >&2 && return 1; }
       ;;
   esac
@@ -69,29 +69,28 @@ run_step() { # step
       ;;
 
     build)
-      provide mvn python3 cc go jdk-17 jdk-25
-      use_jdk 17
+      provide mvn python3 cc go jdk
+      use_jdk
       rm -rf distribution/server/packages/target
       mvn -B -q package -DskipTests
       ;;
-    readme:[0-9]*)
-      need "jdk-$part" nats npm chromium
-      use_jdk "$part"
+    readme:bash)
+      need nats npm chromium
       enter_copy "my sources"
       .ci/readme.sh
-      [ "$part" != 21 ] || export JAVA_TOOL_OPTIONS=-XX:ActiveProcessorCount=16 # no test may assume two cores
+      export JAVA_TOOL_OPTIONS=-XX:ActiveProcessorCount=16 # no test may assume two cores
       mvn -B -ntp verify
       ;;
-    readme:workflow) need actionlint pwsh nats && actionlint && use_jdk 17 && enter_copy "my sources" && pwsh -NoProfile .ci/readme.ps1 ;;
-    readme:*) need "$part" nats npm chromium && use_jdk 17 && enter_copy "my sources" && .ci/readme.sh "$part" ;;
+    readme:workflow) need actionlint pwsh nats && actionlint && enter_copy "my sources" && pwsh -NoProfile .ci/readme.ps1 ;;
+    readme:*) need "$part" nats npm chromium && enter_copy "my sources" && .ci/readme.sh "$part" ;;
     cases:*) run_cases standard release --share "$part" 3 ;;
     clients:*) need nats ip curl unzip && CONF_JOBS=${CONF_JOBS:-3} "$tests/conformance/conformance-gate.sh" "$server" "$part" ;;
     upgrades:last) need nats openssl && "$tests/compatibility/run.sh" "$server" all "${releases[-1]}" ;;
     upgrades:older) need nats openssl && "$tests/compatibility/run.sh" "$server" short "${releases[@]:0:${#releases[@]}-1}" ;;
     standby:*)
-      local flags=(-origin-servers "${part##*-}" -target-servers "${part##*-}")
+      local flags=(-troubles -origin-servers "${part##*-}" -target-servers "${part##*-}")
       [ "${part%-*}" != natrium ] || flags+=(-origin natrium)
-      "$tests/migration/run.sh" "$server" standby "${flags[@]}"
+      need nats && "$tests/migration/run.sh" "$server" standby "${flags[@]}"
       ;;
     dashboard) need nats npm chromium && plugins/monitoring/src/test/browser/run.sh "$server" ;;
     packages:archetype) need nats && enter_copy && distribution/authoring/archetype/try-readmes.sh ;;
@@ -102,7 +101,7 @@ run_step() { # step
       ;;
     packages:site) need mkdocs && distribution/build/site/make-site.sh ;;
     packages:*) need nats jq rpmbuild zip unzip && try_to_provide helm && .ci/packages.sh "$part" ;;
-    speed:startup) # the budget is a ratio to "java -version", and holds for the class cache of JDK 25
+    speed:startup) # the budget is a ratio to "java -version", and holds with the class cache
       "$bin/natrium" cache
       distribution/bench/bench.sh first --natrium "$bin/natrium" --rounds 9 --modes 'first-.*' --java "$JAVA_HOME/bin/java"
       distribution/bench/bench.sh embedded --jvms 1 --budget-ms 100

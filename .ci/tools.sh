@@ -2,25 +2,26 @@
 # Finds or installs what .ci/run needs.
 
 tools=${XDG_CACHE_HOME:-$HOME/.cache}/natrium-ci
+jdk_release=25 maven_release=3.10 python_release=$(<.python-version) node_release=26
 nack_version=v0.23.0 keycloak_version=26.7.3
-PATH=$PATH:$tools/bin:$tools/go/bin:$tools/node/bin:$tools/prometheus/usr/bin:$tools/nginx/usr/sbin
+PATH=$PATH:$tools/bin:$tools/go/bin:$tools/node/bin:$tools/maven/bin:$tools/python/bin:$tools/prometheus/usr/bin:$tools/nginx/usr/sbin
 PATH=$PATH:$tools/seaweedfs/bin:$tools/kubernetes/bin:$tools/schemathesis/bin:$tools/mkdocs/bin:$tools/powershell/bin:$tools/actionlint/bin
 
-# Prints the home of a JDK, given its feature release. JAVA_HOME_17 and JAVA_HOME_25 take precedence.
+# Prints the home of a JDK of the project's release. JAVA_HOME takes precedence.
 jdk_home() {
-  local named=JAVA_HOME_$1 home
-  for home in "${!named:-}" "${JAVA_HOME:-}" /usr/lib/jvm/* "$tools/jdk-$1/lib/jvm"; do
-    if [ -x "$home/bin/javac" ] && grep -qs "^JAVA_VERSION=\"$1[.\"-]" "$home/release"; then
+  local home
+  for home in "${JAVA_HOME:-}" /usr/lib/jvm/* "$tools/jdk-$jdk_release/lib/jvm"; do
+    if [ -x "$home/bin/javac" ] && grep -qs "^JAVA_VERSION=\"${jdk_release}[.\"-]" "$home/release"; then
       echo "$home"
       return
     fi
   done
-  echo "ci: found no JDK $1; set $named" >&2
+  echo "ci: found no JDK $jdk_release; set JAVA_HOME" >&2
   return 1
 }
 
 use_jdk() {
-  JAVA_HOME=$(jdk_home "$1")
+  JAVA_HOME=$(jdk_home)
   export JAVA_HOME PATH=$JAVA_HOME/bin:$PATH
 }
 
@@ -58,17 +59,17 @@ provide() { # tool...
     case $tool in
       strace | curl | unzip | openssl | jq | zip | zsh) from_debian "$tool" ;;
       chromium) [ -n "${CHROMIUM:-}" ] || from_debian chromium ;;
-      mvn) from_debian maven ;;
-      python3) from_debian python3-venv ;;
+      mvn) from_conda_forge maven "maven>=$maven_release" ;;
+      python3) from_conda_forge python "python=$python_release" ;;
       cc) from_debian build-essential ;;
       ip) from_debian iproute2 ;;
       rpmbuild) from_debian rpm ;;
       prometheus | prometheus-alertmanager) unpack prometheus "$tool" ;;
       promtool) unpack prometheus "$(promtool_package)" ;;
       nginx) unpack nginx nginx ;;
-      jdk-*) jdk_home "${tool#jdk-}" >/dev/null 2>&1 || from_conda_forge "$tool" "openjdk=${tool#jdk-}" ;;
+      jdk) jdk_home >/dev/null 2>&1 || from_conda_forge "jdk-$jdk_release" "openjdk=$jdk_release" ;;
       go) from_conda_forge go go-nocgo ;;
-      npm) from_conda_forge node 'nodejs>=20' ;;
+      npm) from_conda_forge node "nodejs>=$node_release" ;;
       pwsh) from_conda_forge powershell powershell ;;
       actionlint) from_conda_forge actionlint actionlint ;;
       weed) from_conda_forge seaweedfs seaweedfs ;;
@@ -92,11 +93,17 @@ provide() { # tool...
   done
 }
 
+# Maven and Go check their own versions against pom.xml and go.mod.
+require_release() { # name least present
+  printf '%s\n' "$2" "$3" | sort --check=quiet --version-sort || { echo "ci: the checks need $1 $2 or later, not $3" >&2 && return 1; }
+}
+
 # A commit's checks need all of these. Without some, tests would skip themselves.
 provide_all() {
-  provide mvn python3 strace cc ip curl unzip openssl chromium jdk-17 jdk-25 go npm promtool nats reference
+  provide mvn python3 strace cc ip curl unzip openssl chromium jdk go npm promtool nats reference
   "${CHROMIUM:-chromium}" --version
-  node -e 'if (parseInt(process.versions.node) < 20) throw new Error("the tests need Node.js 20 or later")'
+  require_release Node.js "$node_release" "$(node -p process.versions.node)"
+  require_release Python "$python_release" "$(python3 -c 'import platform; print(platform.python_version())')"
   sh distribution/tests/integration/javascript/javascript-client.sh
   unshare --net --mount --pid --fork strace -o /dev/null true ||
     { echo "ci: the fault tests need root, with the right to create namespaces and to trace processes" >&2 && return 1; }

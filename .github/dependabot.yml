@@ -20,18 +20,12 @@ updates:
       # The starter depends on the oldest Spring Boot that it supports, and is tested with the newest.
       # A rule cannot tell the two apart, so spring-boot.version is raised by hand.
       - dependency-name: "org.springframework.boot:*"
-      # The Maven plugin compiles against the oldest API that it needs.
-      - dependency-name: "org.apache.maven:*"
-      # Newer versions do not run on Maven 3.8.
-      - dependency-name: org.codehaus.mojo:versions-maven-plugin
+      # The formatter's next major version formats the sources differently.
+      - dependency-name: com.google.googlejavaformat:google-java-format
+        update-types: ["version-update:semver-major"]
       # These have CVE-2026-22028.
       - dependency-name: org.webjars.npm:preact
         versions: ["[10.26.5,10.26.10)", "[10.27.0,10.27.3)", "[10.28.0,10.28.2)"]
-      # Newer versions do not run on JDK 17. The profiles for newer JDKs are raised by hand.
-      - dependency-name: com.puppycrawl.tools:checkstyle
-        update-types: ["version-update:semver-major"]
-      - dependency-name: com.google.errorprone:error_prone_core
-      - dependency-name: com.google.googlejavaformat:google-java-format
       # The tests of natrium-embedded run beside Netty 4.1. The shipped one follows netty-bom.
       - dependency-name: io.netty:netty-codec-http
       # Netty's BOM chooses tcnative, and Chronicle Queue its core.

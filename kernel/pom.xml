@@ -17,7 +17,15 @@
     </dependency>
     <dependency>
       <groupId>io.natrium</groupId>
+      <artifactId>natrium-server-links</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.natrium</groupId>
       <artifactId>natrium-config</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.natrium</groupId>
+      <artifactId>natrium-system-api</artifactId>
     </dependency>
     <dependency>
       <groupId>io.natrium</groupId>
@@ -55,7 +63,7 @@
       -->
       <plugin>
         <artifactId>maven-antrun-plugin</artifactId>
-        <version>3.1.0</version>
+        <version>3.2.0</version>
         <executions>
           <execution>
             <id>commit</id>
@@ -93,33 +101,19 @@
           </execution>
         </executions>
       </plugin>
-      <!-- For the top folder of an installation. -->
-      <plugin>
-        <artifactId>maven-dependency-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>notices</id>
-            <phase>prepare-package</phase>
-            <goals>
-              <goal>render-dependencies</goal>
-            </goals>
-            <configuration>
-              <template>${notices.templates}/installation.vm</template>
-              <outputFile>${project.build.directory}/THIRD-PARTY.txt</outputFile>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
       <!-- The baselines hold the embedding API alone. -->
       <plugin>
         <groupId>com.github.siom79.japicmp</groupId>
         <artifactId>japicmp-maven-plugin</artifactId>
         <configuration>
           <parameter>
-            <excludes>
-              <!-- Applications get the host from NatsServer. -->
-              <exclude>io.natrium.kernel.plugin.lifecycle.PluginHost#PluginHost(java.util.concurrent.Executor,io.natrium.kernel.plugin.context.ConfigSections,java.util.List)</exclude>
-              <exclude>io.natrium.kernel.plugin.lifecycle.PluginHost#PluginHost(java.util.concurrent.Executor,io.natrium.kernel.plugin.context.ConfigSections,java.util.List,io.natrium.kernel.plugin.execution.CallDeadlines)</exclude>
+            <excludes combine.children="append">
+              <!-- Applications get the host from NatsServer, and only the server calls these. -->
+              <exclude>io.natrium.kernel.plugin.lifecycle.PluginHost#PluginHost(io.natrium.kernel.plugin.context.ConfigSections,java.util.List)</exclude>
+              <exclude>io.natrium.kernel.plugin.lifecycle.PluginHost#PluginHost(io.natrium.kernel.plugin.context.ConfigSections,java.util.List,io.natrium.kernel.plugin.execution.CallDeadlines)</exclude>
+              <exclude>io.natrium.kernel.plugin.lifecycle.PluginHost#absenceOf(java.lang.String,java.util.function.Predicate)</exclude>
+              <exclude>io.natrium.kernel.plugin.lifecycle.PluginHost#expectedChain(java.util.function.Predicate,boolean)</exclude>
+              <exclude>io.natrium.kernel.plugin.lifecycle.PluginHost#expectAuthenticators(java.util.function.Predicate)</exclude>
             </excludes>
           </parameter>
         </configuration>

@@ -89,7 +89,7 @@
                 <Plugin-Version>${project.version}</Plugin-Version>
                 <Plugin-Provider>Natrium</Plugin-Provider>
                 <Plugin-Requires>${plugin.requires}</Plugin-Requires>
-                <Natrium-Java>17</Natrium-Java>
+                <Natrium-Java>25</Natrium-Java>
               </manifestEntries>
             </archive>
           </configuration>

@@ -11,8 +11,56 @@
   <artifactId>natrium-spi</artifactId>
   <name>Natrium SPI</name>
 
+  <dependencies>
+    <!-- One class of it is in the jar; the published POM does not name it. -->
+    <dependency>
+      <groupId>org.snakeyaml</groupId>
+      <artifactId>snakeyaml-engine</artifactId>
+    </dependency>
+  </dependencies>
+
   <build>
     <plugins>
+      <plugin>
+        <artifactId>maven-jar-plugin</artifactId>
+        <configuration>
+          <!-- A second build would otherwise shade the shaded jar. -->
+          <forceCreation>true</forceCreation>
+        </configuration>
+      </plugin>
+      <!-- The reader of byte order marks, for TextFile. -->
+      <plugin>
+        <artifactId>maven-shade-plugin</artifactId>
+        <executions>
+          <execution>
+            <goals>
+              <goal>shade</goal>
+            </goals>
+            <configuration>
+              <dependencyReducedPomLocation>${project.build.directory}/published.xml</dependencyReducedPomLocation>
+              <artifactSet>
+                <includes>
+                  <include>org.snakeyaml:snakeyaml-engine</include>
+                </includes>
+              </artifactSet>
+              <filters>
+                <filter>
+                  <artifact>org.snakeyaml:snakeyaml-engine</artifact>
+                  <includes>
+                    <include>org/snakeyaml/engine/v2/api/YamlUnicodeReader.class</include>
+                  </includes>
+                </filter>
+              </filters>
+              <relocations>
+                <relocation>
+                  <pattern>org.snakeyaml</pattern>
+                  <shadedPattern>natrium.shaded.org.snakeyaml</shadedPattern>
+                </relocation>
+              </relocations>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <!-- The full build ships this Javadoc. -->
       <plugin>
         <artifactId>maven-javadoc-plugin</artifactId>
@@ -29,166 +77,24 @@
           <notree>true</notree>
         </configuration>
       </plugin>
-      <!-- Adds what Java source cannot declare for programs of SPI 0.1. -->
-      <plugin>
-        <artifactId>maven-antrun-plugin</artifactId>
-        <version>3.1.0</version>
-        <dependencies>
-          <dependency>
-            <groupId>org.ow2.asm</groupId>
-            <artifactId>asm</artifactId>
-            <version>${asm.version}</version>
-          </dependency>
-        </dependencies>
-        <executions>
-          <execution>
-            <id>former-descriptors</id>
-            <phase>compile</phase>
-            <goals>
-              <goal>run</goal>
-            </goals>
-            <configuration>
-              <target>
-                <exec executable="${java.home}/bin/java" failonerror="true">
-                  <arg value="-cp"/>
-                  <arg pathref="maven.plugin.classpath"/>
-                  <arg file="${project.basedir}/src/build/java/AddFormerDescriptors.java"/>
-                  <arg file="${project.build.outputDirectory}"/>
-                </exec>
-              </target>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
       <plugin>
         <groupId>com.github.siom79.japicmp</groupId>
         <artifactId>japicmp-maven-plugin</artifactId>
+        <configuration>
+          <parameter>
+            <!-- What 0.8.0 deletes on purpose beside the deprecated members; the release notes have the steps. -->
+            <excludes combine.children="append">
+              <exclude>io.natrium.spi.link.GatewayDomains#foreignDomains()</exclude>
+              <exclude>io.natrium.spi.link.GatewayDomains#isAmbiguous(java.lang.String,java.lang.String)</exclude>
+              <exclude>io.natrium.spi.monitor.MonitorEndpoint#answer(io.natrium.spi.monitor.MonitorRequest,io.natrium.spi.json.JsonOut)</exclude>
+            </excludes>
+            <ignoreMissingClassesByRegularExpressions>
+              <ignoreMissingClassesByRegularExpression>io\.natrium\.spi\.monitor\.JsonOut</ignoreMissingClassesByRegularExpression>
+            </ignoreMissingClassesByRegularExpressions>
+          </parameter>
+        </configuration>
         <!-- A new abstract method fails only in a plugin that implements the type, so those types are compared again. -->
         <executions>
-          <execution>
-            <id>implementers-of-0.1.0</id>
-            <goals>
-              <goal>cmp</goal>
-            </goals>
-            <configuration>
-              <oldVersion>
-                <file>
-                  <path>${project.basedir}/src/baseline/natrium-spi-0.1.0.jar</path>
-                </file>
-              </oldVersion>
-              <parameter>
-                <breakBuildOnSourceIncompatibleModifications>true</breakBuildOnSourceIncompatibleModifications>
-                <excludes>
-                  <exclude>@io.natrium.spi.Preview</exclude>
-                  <exclude>@io.natrium.spi.DoNotImplement</exclude>
-                  <!-- Records whose element types changed; Spi01 converts them for compiled code. -->
-                  <exclude>io.natrium.spi.account.UserSpec</exclude>
-                  <exclude>io.natrium.spi.monitor.MonitorRequest</exclude>
-                  <exclude>io.natrium.spi.transport.ListenSpec</exclude>
-                </excludes>
-              </parameter>
-            </configuration>
-          </execution>
-          <execution>
-            <id>implementers-of-0.2.0</id>
-            <goals>
-              <goal>cmp</goal>
-            </goals>
-            <configuration>
-              <oldVersion>
-                <file>
-                  <path>${project.basedir}/src/baseline/natrium-spi-0.2.0.jar</path>
-                </file>
-              </oldVersion>
-              <parameter>
-                <breakBuildOnSourceIncompatibleModifications>true</breakBuildOnSourceIncompatibleModifications>
-                <excludes>
-                  <exclude>@io.natrium.spi.Preview</exclude>
-                  <exclude>@io.natrium.spi.DoNotImplement</exclude>
-                </excludes>
-              </parameter>
-            </configuration>
-          </execution>
-          <execution>
-            <id>implementers-of-0.3.0</id>
-            <goals>
-              <goal>cmp</goal>
-            </goals>
-            <configuration>
-              <oldVersion>
-                <file>
-                  <path>${project.basedir}/src/baseline/natrium-spi-0.3.0.jar</path>
-                </file>
-              </oldVersion>
-              <parameter>
-                <breakBuildOnSourceIncompatibleModifications>true</breakBuildOnSourceIncompatibleModifications>
-                <excludes>
-                  <exclude>@io.natrium.spi.Preview</exclude>
-                  <exclude>@io.natrium.spi.DoNotImplement</exclude>
-                </excludes>
-              </parameter>
-            </configuration>
-          </execution>
-          <execution>
-            <id>implementers-of-0.4.0</id>
-            <goals>
-              <goal>cmp</goal>
-            </goals>
-            <configuration>
-              <oldVersion>
-                <file>
-                  <path>${project.basedir}/src/baseline/natrium-spi-0.4.0.jar</path>
-                </file>
-              </oldVersion>
-              <parameter>
-                <breakBuildOnSourceIncompatibleModifications>true</breakBuildOnSourceIncompatibleModifications>
-                <excludes>
-                  <exclude>@io.natrium.spi.Preview</exclude>
-                  <exclude>@io.natrium.spi.DoNotImplement</exclude>
-                </excludes>
-              </parameter>
-            </configuration>
-          </execution>
-          <execution>
-            <id>implementers-of-0.5.0</id>
-            <goals>
-              <goal>cmp</goal>
-            </goals>
-            <configuration>
-              <oldVersion>
-                <file>
-                  <path>${project.basedir}/src/baseline/natrium-spi-0.5.0.jar</path>
-                </file>
-              </oldVersion>
-              <parameter>
-                <breakBuildOnSourceIncompatibleModifications>true</breakBuildOnSourceIncompatibleModifications>
-                <excludes>
-                  <exclude>@io.natrium.spi.Preview</exclude>
-                  <exclude>@io.natrium.spi.DoNotImplement</exclude>
-                </excludes>
-              </parameter>
-            </configuration>
-          </execution>
-          <execution>
-            <id>implementers-of-0.6.0</id>
-            <goals>
-              <goal>cmp</goal>
-            </goals>
-            <configuration>
-              <oldVersion>
-                <file>
-                  <path>${project.basedir}/src/baseline/natrium-spi-0.6.0.jar</path>
-                </file>
-              </oldVersion>
-              <parameter>
-                <breakBuildOnSourceIncompatibleModifications>true</breakBuildOnSourceIncompatibleModifications>
-                <excludes>
-                  <exclude>@io.natrium.spi.Preview</exclude>
-                  <exclude>@io.natrium.spi.DoNotImplement</exclude>
-                </excludes>
-              </parameter>
-            </configuration>
-          </execution>
           <execution>
             <id>implementers-of-0.7.0</id>
             <goals>
@@ -202,8 +108,7 @@
               </oldVersion>
               <parameter>
                 <breakBuildOnSourceIncompatibleModifications>true</breakBuildOnSourceIncompatibleModifications>
-                <excludes>
-                  <exclude>@io.natrium.spi.Preview</exclude>
+                <excludes combine.children="append">
                   <exclude>@io.natrium.spi.DoNotImplement</exclude>
                 </excludes>
               </parameter>

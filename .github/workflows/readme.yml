@@ -25,11 +25,11 @@ jobs:
       - uses: actions/setup-java@v4
         with:
           distribution: temurin
-          java-version: "21"
+          java-version: "25"
           cache: maven
       - uses: actions/setup-go@v5
         with:
-          go-version: stable
+          go-version-file: distribution/go.mod
           cache: false
       - run: go install github.com/nats-io/natscli/nats@v0.5.1
       - name: Build, start, and store and read a message

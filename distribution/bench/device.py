@@ -1,7 +1,5 @@
 #!/usr/bin/env python3
 """Measures what a small bundle with tcp, jetstream and leafnode costs a device, beside nats-server. Linux only."""
-from __future__ import annotations
-
 import argparse
 import contextlib
 import os

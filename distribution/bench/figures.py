@@ -1,7 +1,5 @@
 #!/usr/bin/env python3
 """Measures the figures of docs/reference/performance.md, and rewrites its table and chart. It needs an idle Linux machine, Go, cc and the nats CLI."""
-from __future__ import annotations
-
 import argparse
 import html
 import json

@@ -3,8 +3,6 @@
 
 Needs Linux, wrk, the nats CLI and an idle machine.
 """
-from __future__ import annotations
-
 import argparse
 import base64
 import os
@@ -75,7 +73,7 @@ def compare(program: str, folder: Path, rounds: int, messages: int) -> None:
     finally:
         server.kill()
     for column, name in enumerate(("rate", "CPU time")):
-        ratios = [http[column] / client[column] for http, client in zip(*figures.values())]
+        ratios = [http[column] / client[column] for http, client in zip(*figures.values(), strict=True)]
         print(f"{name} of HTTP to NATS, median without the first round: {statistics.median(ratios[1:]):.2f}")
 
 

@@ -98,7 +98,7 @@ class Cluster(cluster_rig.Cluster):
         self.advertised = {name: cluster_rig.lasting_port() if rtt else place['route'] for name, place in self.places.items()}
         if rtt:
             pairs = [(self.advertised[name], place['route']) for name, place in self.places.items()]
-            multiprocessing.Process(target=relay, args=(pairs, rtt / 2000), daemon=True).start()
+            multiprocessing.get_context('fork').Process(target=relay, args=(pairs, rtt / 2000), daemon=True).start()
         for name in self.places:
             self.launch(name)
 

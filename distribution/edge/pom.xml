@@ -72,6 +72,9 @@
                 <fileset>
                   <directory>${project.build.directory}/natrium-edge-${project.version}/lib</directory>
                 </fileset>
+                <fileset>
+                  <directory>${project.build.directory}/natrium-edge-${project.version}/optional</directory>
+                </fileset>
               </filesets>
             </configuration>
           </execution>
@@ -129,6 +132,25 @@
             </configuration>
           </execution>
           <execution>
+            <id>aircompressor</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>single</goal>
+            </goals>
+            <configuration>
+              <finalName>natrium-plugin-jetstream-aircompressor-${aircompressor.version}</finalName>
+              <outputDirectory>${project.build.directory}/optional</outputDirectory>
+              <appendAssemblyId>false</appendAssemblyId>
+              <attach>false</attach>
+              <descriptors>
+                <descriptor>src/main/assembly/aircompressor.xml</descriptor>
+              </descriptors>
+              <archive>
+                <addMavenDescriptor>false</addMavenDescriptor>
+              </archive>
+            </configuration>
+          </execution>
+          <execution>
             <id>archives</id>
             <phase>package</phase>
             <goals>
@@ -157,7 +179,7 @@
         <plugins>
           <plugin>
             <artifactId>maven-antrun-plugin</artifactId>
-            <version>3.1.0</version>
+            <version>3.2.0</version>
             <executions>
               <execution>
                 <id>image</id>

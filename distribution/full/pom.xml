@@ -240,7 +240,7 @@
                   <Plugin-Version>${project.version}</Plugin-Version>
                   <Plugin-Class>io.natrium.tcp.TcpPlugin</Plugin-Class>
                   <Plugin-Requires>${plugin.requires}</Plugin-Requires>
-                  <Natrium-Java>17</Natrium-Java>
+                  <Natrium-Java>25</Natrium-Java>
                   <Natrium-Prepared>true</Natrium-Prepared>
                 </manifestEntries>
               </archive>
@@ -280,7 +280,7 @@
             -->
             <groupId>org.codehaus.mojo</groupId>
             <artifactId>exec-maven-plugin</artifactId>
-            <version>3.6.2</version>
+            <version>3.8.1</version>
             <executions>
               <execution>
                 <id>server</id>
@@ -290,7 +290,7 @@
                 </goals>
                 <configuration>
                   <executable>${project.build.directory}/natrium-${project.version}/bin/${start.script}</executable>
-                  <commandlineArgs>-js -m 8222</commandlineArgs>
+                  <commandlineArgs>-a 127.0.0.1 -js -m 8222</commandlineArgs>
                   <inheritIo>true</inheritIo>
                   <environmentVariables>
                     <!-- The next build deletes the class cache, and the process that makes it can outlive the server. -->

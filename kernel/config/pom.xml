@@ -14,7 +14,7 @@
   <dependencies>
     <dependency>
       <groupId>io.natrium</groupId>
-      <artifactId>natrium-spi</artifactId>
+      <artifactId>natrium-routing</artifactId>
     </dependency>
   </dependencies>
 </project>

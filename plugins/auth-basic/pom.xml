@@ -12,7 +12,7 @@
   <properties>
     <plugin.includes>
       io/natrium/shared/jwt/Ed25519Check.class, io/natrium/shared/jwt/NonceSignature.class, ${bouncycastle.ed25519},
-      org/bouncycastle/crypto/generators/BCrypt*.class
+      org/bouncycastle/crypto/generators/*BCrypt*.class
     </plugin.includes>
   </properties>
   <dependencies>

@@ -56,7 +56,7 @@
           <dependency>
             <groupId>org.jetbrains.kotlin</groupId>
             <artifactId>kotlin-bom</artifactId>
-            <version>2.2.21</version>
+            <version>2.5.0</version>
             <type>pom</type>
             <scope>import</scope>
           </dependency>

@@ -11,7 +11,7 @@
   <name>Natrium plugin: JetStream</name>
   <properties>
     <plugin.includes>
-      io/natrium/**, io/microraft/**, io/airlift/compress/*.class, io/airlift/compress/zstd/**
+      io/natrium/**, io/microraft/**, io/airlift/compress/v3/*.class, io/airlift/compress/v3/zstd/**
     </plugin.includes>
   </properties>
   <dependencies>
@@ -26,6 +26,11 @@
     <dependency>
       <groupId>io.natrium</groupId>
       <artifactId>natrium-raft</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>commons-cli</groupId>
+      <artifactId>commons-cli</artifactId>
+      <scope>test</scope>
     </dependency>
     <!-- Has the JSON parser. -->
     <dependency>

@@ -100,6 +100,11 @@
         </property>
       </activation>
       <dependencies>
+        <dependency>
+          <groupId>commons-cli</groupId>
+          <artifactId>commons-cli</artifactId>
+          <scope>test</scope>
+        </dependency>
         <!-- The log's tests, to run with this journal. -->
         <dependency>
           <groupId>io.natrium</groupId>

@@ -13,6 +13,10 @@
     <!-- As in src/assembly/tcp.jvmargs. -->
     <argLine>${tests.jit} --add-opens=java.base/sun.security.ssl=ALL-UNNAMED</argLine>
     <plugin.excludedGroups/>
+    <plugin.includes>
+      io/**, META-INF/*.properties, META-INF/native/**, META-INF/services/io.*, org/bouncycastle/asn1/**,
+      org/bouncycastle/internal/asn1/misc/**, org/bouncycastle/math/raw/Nat.class, org/bouncycastle/util/**
+    </plugin.includes>
     <plugin.excludes>
       META-INF/maven/**, META-INF/versions/**, META-INF/native-image/**, META-INF/services/reactor.*,
       io/netty/buffer/JfrEventRegistration.class
@@ -22,6 +26,11 @@
     <dependency>
       <groupId>io.natrium</groupId>
       <artifactId>natrium-http</artifactId>
+    </dependency>
+    <!-- Reads OCSP responses. Its ASN.1 classes are in the jar; the published POM does not name it. -->
+    <dependency>
+      <groupId>org.bouncycastle</groupId>
+      <artifactId>bcprov-jdk18on</artifactId>
     </dependency>
     <dependency>
       <groupId>io.netty</groupId>
@@ -91,9 +100,53 @@
           <execution>
             <id>default-jar</id>
             <configuration>
+              <!-- A second build would otherwise shade the shaded jar. -->
+              <forceCreation>true</forceCreation>
               <excludes>
                 <exclude>io/netty/**</exclude>
               </excludes>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <!-- Applications and plugins may have a Bouncy Castle of their own. -->
+      <plugin>
+        <artifactId>maven-shade-plugin</artifactId>
+        <executions>
+          <execution>
+            <goals>
+              <goal>shade</goal>
+            </goals>
+            <configuration>
+              <dependencyReducedPomLocation>${project.build.directory}/published.xml</dependencyReducedPomLocation>
+              <artifactSet>
+                <includes>
+                  <include>org.bouncycastle:bcprov-jdk18on</include>
+                </includes>
+              </artifactSet>
+              <filters>
+                <filter>
+                  <artifact>org.bouncycastle:bcprov-jdk18on</artifact>
+                  <includes>
+                    <include>org/bouncycastle/asn1/*.class</include>
+                    <include>org/bouncycastle/asn1/ocsp/*</include>
+                    <include>org/bouncycastle/asn1/pkcs/PKCSObjectIdentifiers.class</include>
+                    <include>org/bouncycastle/asn1/x500/**</include>
+                    <include>org/bouncycastle/asn1/x509/*.class</include>
+                    <include>org/bouncycastle/internal/asn1/misc/MiscObjectIdentifiers.class</include>
+                    <include>org/bouncycastle/math/raw/Nat.class</include>
+                    <include>org/bouncycastle/util/*.class</include>
+                    <include>org/bouncycastle/util/encoders/*</include>
+                    <include>org/bouncycastle/util/io/*.class</include>
+                  </includes>
+                </filter>
+              </filters>
+              <relocations>
+                <relocation>
+                  <pattern>org.bouncycastle</pattern>
+                  <shadedPattern>natrium.shaded.org.bouncycastle</shadedPattern>
+                </relocation>
+              </relocations>
             </configuration>
           </execution>
         </executions>

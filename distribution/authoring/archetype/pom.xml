@@ -16,7 +16,7 @@
       <!-- Each kind is an example, which the build tests, with variables for its names. -->
       <plugin>
         <artifactId>maven-antrun-plugin</artifactId>
-        <version>3.1.0</version>
+        <version>3.2.0</version>
         <executions>
           <execution>
             <phase>prepare-package</phase>

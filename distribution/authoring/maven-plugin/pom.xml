@@ -13,7 +13,7 @@
   <description>mvn natrium:run starts a server with the plugin of a project</description>
   <packaging>maven-plugin</packaging>
   <prerequisites>
-    <maven>3.8</maven>
+    <maven>3.10</maven>
   </prerequisites>
   <dependencies>
     <dependency>

@@ -23,13 +23,6 @@
       <plugin>
         <groupId>com.github.siom79.japicmp</groupId>
         <artifactId>japicmp-maven-plugin</artifactId>
-        <executions>
-          <!-- That release had no such library. -->
-          <execution>
-            <id>against-0.1.0</id>
-            <phase>none</phase>
-          </execution>
-        </executions>
       </plugin>
     </plugins>
   </build>

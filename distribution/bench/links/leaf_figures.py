@@ -109,7 +109,7 @@ def relayed(size=1 << 30):
     """Microseconds of processor time that two relays in the places of leaf node and hub take for 1 KiB."""
     with socket.create_server(('127.0.0.1', 0)) as listener:
         ends = [None, *(end for _ in range(3) for end in (socket.create_connection(listener.getsockname()), listener.accept()[0])), None]
-    chain = [multiprocessing.Process(target=relay, args=(*ends[n:n + 2], size)) for n in range(0, 8, 2)]
+    chain = [multiprocessing.get_context('fork').Process(target=relay, args=(*ends[n:n + 2], size)) for n in range(0, 8, 2)]
     for process in chain:
         process.start()
     chain[-1].join()

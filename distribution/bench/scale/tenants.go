@@ -56,23 +56,9 @@ type tenancy struct {
 func tenants(r *run) {
 	ports := must(rig.ReservePorts())
 	defer ports.Close()
-	all := []*server{&r.server}
-	routes := make([]string, *servers)
-	for i := range routes {
-		check(ports.Assign(&routes[i]))
-		if i > 0 {
-			all = append(all, &server{interrupt: r.interrupt, executable: r.executable, dir: must(os.MkdirTemp(r.dir, "peer"))})
-		}
-	}
-	for i, s := range all {
-		s.blocks = tenantAccounts
-		if len(all) > 1 {
-			s.blocks += fmt.Sprintf("server_name: s%d\n", i) + rig.ClusterBlock("scale", routes[i], routes)
-		}
-		if i > 0 {
-			s.launch()
-			defer s.stop(syscall.SIGKILL)
-		}
+	all := r.cluster(ports, *servers, tenantAccounts)
+	for _, s := range all[1:] {
+		defer s.stop(syscall.SIGKILL)
 	}
 	r.start()
 	var elections atomic.Int64
@@ -101,6 +87,28 @@ func tenants(r *run) {
 			r.fail("plugin_failed", errors.New(string(line)))
 		}
 	}
+}
+
+// cluster configures servers s0 and up, and launches all but s0, which is that of the run.
+func (r *run) cluster(ports *rig.Ports, count int, blocks string) []*server {
+	all := []*server{&r.server}
+	routes := make([]string, count)
+	for i := range routes {
+		check(ports.Assign(&routes[i]))
+		if i > 0 {
+			all = append(all, &server{interrupt: r.interrupt, executable: r.executable, dir: must(os.MkdirTemp(r.dir, "peer"))})
+		}
+	}
+	for i, s := range all {
+		s.blocks = blocks
+		if len(all) > 1 {
+			s.blocks += fmt.Sprintf("server_name: s%d\n", i) + rig.ClusterBlock("scale", routes[i], routes)
+		}
+		if i > 0 {
+			s.launch()
+		}
+	}
+	return all
 }
 
 // judge takes all phases together. Most are so short that their own p99 is about their longest wait.

@@ -2,8 +2,6 @@
 """Rate and CPU time with which one stream stores large messages, beside the disk's bare rate with fsync. It needs Linux and the nats CLI.
 
 Each measurement gets a new server, and a first pass as its warm-up. The servers take turns, and each figure is a median."""
-from __future__ import annotations
-
 import argparse
 import os
 import statistics

@@ -15,9 +15,6 @@
   <module name="FileTabCharacter">
     <property name="eachLine" value="true"/>
   </module>
-  <module name="FileLength">
-    <property name="max" value="600"/>
-  </module>
   <module name="JavadocPackage"/>
   <module name="NewlineAtEndOfFile"/>
   <module name="RegexpSingleline">

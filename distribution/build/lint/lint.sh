@@ -8,7 +8,7 @@ cd "$here/../../.."
 tools=${NATRIUM_LINT_TOOLS:-${XDG_CACHE_HOME:-$HOME/.cache}/natrium-lint}
 
 python_packages=(ruff==0.17.8 mypy==2.5.0)
-node_packages=(eslint@10.17.0 @eslint/js@10.0.1 globals@17.15.1)
+node_packages=(eslint@10.17.0 @eslint/js@10.0.1 globals@17.16.0)
 shellcheck_version=0.11.0
 
 python=() typed=() shell=() javascript=() go=()
@@ -47,7 +47,7 @@ run() {
 }
 
 if [ ${#python[@]} -gt 0 ]; then
-  venv=$(directory python "${python_packages[@]}")
+  venv=$(directory python "$(python3 --version)" "${python_packages[@]}")
   if [ ! -x "$venv/bin/mypy" ] || [ ! -x "$venv/bin/ruff" ]; then
     python3 -m venv "$venv"
     "$venv/bin/pip" install --quiet --disable-pip-version-check "${python_packages[@]}"

@@ -44,6 +44,7 @@
                        and adds what is in its jar once more. The jar comes first. -->
                   <ignoreClasses combine.children="append">
                     <ignoreClass>io.natrium.tcp.*</ignoreClass>
+                    <ignoreClass>natrium.shaded.org.bouncycastle.*</ignoreClass>
                     <ignoreClass>io.natrium.websocket.*</ignoreClass>
                   </ignoreClasses>
                 </banDuplicateClasses>

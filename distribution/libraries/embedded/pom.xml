@@ -67,7 +67,7 @@
             </goals>
             <configuration>
               <template>${notices.templates}/libraries.vm</template>
-              <excludeGroupIds>org.slf4j,tools.jackson.core</excludeGroupIds>
+              <excludeGroupIds>org.slf4j,org.snakeyaml,tools.jackson.core</excludeGroupIds>
               <outputFile>${project.build.outputDirectory}/META-INF/notices/${project.artifactId}.txt</outputFile>
             </configuration>
           </execution>

@@ -124,13 +124,6 @@
       <plugin>
         <groupId>com.github.siom79.japicmp</groupId>
         <artifactId>japicmp-maven-plugin</artifactId>
-        <executions>
-          <!-- That release had no starter. -->
-          <execution>
-            <id>against-0.1.0</id>
-            <phase>none</phase>
-          </execution>
-        </executions>
       </plugin>
       <plugin>
         <artifactId>maven-enforcer-plugin</artifactId>
@@ -144,6 +137,7 @@
                        and adds what is in its jar once more. The jar comes first. -->
                   <ignoreClasses combine.children="append">
                     <ignoreClass>io.natrium.tcp.*</ignoreClass>
+                    <ignoreClass>natrium.shaded.org.bouncycastle.*</ignoreClass>
                     <ignoreClass>io.natrium.websocket.*</ignoreClass>
                   </ignoreClasses>
                 </banDuplicateClasses>

@@ -20,10 +20,17 @@
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>
     </dependency>
+    <!-- Flags of offline commands, including those of plugins. -->
+    <dependency>
+      <groupId>commons-cli</groupId>
+      <artifactId>commons-cli</artifactId>
+    </dependency>
     <dependency>
       <groupId>org.pf4j</groupId>
       <artifactId>pf4j</artifactId>
-      <scope>test</scope>
+      <!-- only a plugins directory needs it -->
+      <scope>runtime</scope>
+      <optional>true</optional>
     </dependency>
   </dependencies>
 
@@ -50,6 +57,23 @@
                 <compileSourceRoot>${project.basedir}/src/signals/java</compileSourceRoot>
               </compileSourceRoots>
               <showWarnings>false</showWarnings>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <!-- For the top folder of an installation. -->
+      <plugin>
+        <artifactId>maven-dependency-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>notices</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>render-dependencies</goal>
+            </goals>
+            <configuration>
+              <template>${notices.templates}/installation.vm</template>
+              <outputFile>${project.build.directory}/THIRD-PARTY.txt</outputFile>
             </configuration>
           </execution>
         </executions>

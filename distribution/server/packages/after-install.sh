@@ -24,4 +24,5 @@ if [ -d /run/systemd/system ]; then
     rm /run/natrium.was-active
     systemctl start natrium
   fi
+  systemctl try-restart natrium-follow
 fi

@@ -4,7 +4,7 @@ set -e
 case $1 in
   remove | 0)
     if [ -d /run/systemd/system ]; then
-      systemctl disable --now natrium
+      systemctl disable --now natrium natrium-follow
     fi
     rm -rf /usr/lib/natrium/cache
     # the copies that "natrium plugin install" has made

@@ -55,9 +55,7 @@ write_sbom() {
 archive_jdk_classes() {
   if "$runtime/bin/java" -version 2>/dev/null; then
     # The headers are those of the start script. A fixed collector and heap give the same bytes.
-    headers=-XX:+UseCompactObjectHeaders
-    [ "$(sed -n 's/^JAVA_VERSION="\([0-9]*\).*/\1/p' "$runtime/release")" -ge 25 ] || headers=
-    "$runtime/bin/java" -Xshare:dump ${headers:+"$headers"} -XX:+UseG1GC -Xms128m -Xmx128m
+    "$runtime/bin/java" -Xshare:dump -XX:+UseCompactObjectHeaders -XX:+UseG1GC -Xms128m -Xmx128m
   else
     echo "${0##*/}: this machine cannot run the runtime for $architecture, so its first start stays slower" >&2
   fi
@@ -66,7 +64,7 @@ archive_jdk_classes() {
 # make_file BUILD FOLDER
 make_file() {
   tar -C "$work" -xzf "$built/$1/target/$2.tar.gz"
-  jdk=${NATRIUM_JDK:-${JAVA_HOME:-}}
+  jdk=${NATRIUM_JDK:-}
   [ -z "${NATRIUM_JMODS:-}" ] || jdk=$NATRIUM_JMODS/..
   "$work/$2/bin/natrium" bundle --format file ${jdk:+--jdk "$jdk"} --output "$work/file"
   case $(sed -n '/^processor=/{p;q}' "$work/file") in
@@ -101,7 +99,7 @@ make_archive() {
 
 lay_out_files() {
   home=$tree/usr/lib/natrium
-  install -D -m 644 "$here/natrium.service" "$tree/usr/lib/systemd/system/natrium.service"
+  install -D -m 644 -t "$tree/usr/lib/systemd/system" "$here"/natrium{,-follow}.service
   install -D -m 640 "$here/natrium.conf" "$tree/etc/natrium/natrium.conf"
   mv "$work/$name" "$home"
   mv "$home/conf/jvm.options" "$tree/etc/natrium"

@@ -28,3 +28,4 @@ cp -a %{tree}/etc %{tree}/usr %{buildroot}
 /usr/bin/natrium
 /usr/lib/natrium
 /usr/lib/systemd/system/natrium.service
+/usr/lib/systemd/system/natrium-follow.service

@@ -1,6 +1,6 @@
 @echo off
 rem Installs or removes the Windows service "natrium". Run it as an administrator.
-rem NATRIUM_JAVA names the JDK (17 or newer), else JAVA_HOME. natrium-service.exe is Procrun of Apache Commons Daemon.
+rem It finds the JDK as nats-server.bat does. natrium-service.exe is Procrun of Apache Commons Daemon.
 setlocal EnableExtensions
 for %%D in ("%~dp0..") do set "HOME_DIR=%%~fD"
 set "WRAPPER=%HOME_DIR%\bin\natrium-service.exe"
@@ -10,8 +10,8 @@ echo Usage: service install, or service remove 1>&2
 exit /b 2
 
 :install
-if not defined NATRIUM_JAVA set "NATRIUM_JAVA=%JAVA_HOME%"
-if not exist "%NATRIUM_JAVA%\bin\server\jvm.dll" goto no_java
+call "%HOME_DIR%\lib\start\jdk.bat"
+if not exist "%JDK%\bin\server\jvm.dll" goto no_java
 call "%HOME_DIR%\lib\start\leftovers.bat"
 if errorlevel 1 exit /b 1
 if not exist "%HOME_DIR%\data" mkdir "%HOME_DIR%\data"
@@ -22,7 +22,7 @@ call "%HOME_DIR%\lib\start\tuning.bat"
 set "OPTIONS=%TUNING: =;%;-Dnatrium.home=%HOME_DIR%"
 if defined NATRIUM_JAVA_OPTS set "OPTIONS=%OPTIONS%;%NATRIUM_JAVA_OPTS: =;%"
 "%WRAPPER%" //IS//natrium --DisplayName Natrium --Description "A NATS server" --Startup auto ^
-  --Jvm "%NATRIUM_JAVA%\bin\server\jvm.dll" --Classpath "%HOME_DIR%\lib\*" ^
+  --Jvm "%JDK%\bin\server\jvm.dll" --Classpath "%HOME_DIR%\lib\*" ^
   --JvmOptions "%OPTIONS%" ^
   --StartMode jvm --StartClass io.natrium.launcher.Main --StartPath "%HOME_DIR%" --StartParams "-c;conf\service.conf" ^
   --StopMode jvm --StopClass io.natrium.launcher.os.OsSignals --StopMethod terminate --StopTimeout 90 ^
@@ -35,5 +35,5 @@ sc delete natrium
 exit /b %ERRORLEVEL%
 
 :no_java
-echo No JDK found: name it with NATRIUM_JAVA 1>&2
+echo No JDK 25 or newer found: install one, or name it with NATRIUM_JAVA 1>&2
 exit /b 1

@@ -1,7 +1,5 @@
 """What the cases alerts_* share: a Prometheus on 127.0.0.1 with the rules of the distribution under test. Not a case."""
 
-from __future__ import annotations
-
 import atexit
 import json
 import re
@@ -118,7 +116,7 @@ class Prometheus(peer.ServerProcess):
             alerts = [each for each in self.get("alerts")["alerts"] if each["labels"]["alertname"] != self.ignored]
             firing = [each["labels"] for each in alerts if each["state"] == "firing"]
             fired.update(each["alertname"] for each in firing)
-            is_reached = len(alerts) == len(firing) == len(wanted) and all(one.items() <= seen.items() for one, seen in zip(wanted, firing))
+            is_reached = len(alerts) == len(firing) == len(wanted) and all(one.items() <= seen.items() for one, seen in zip(wanted, firing, strict=True))
             if is_reached or time.monotonic() > end:
                 break
             time.sleep(0.2)

@@ -1,7 +1,5 @@
 """What the cases archive_* with the S3 mock share. All servers get the plugin store-s3 and a small heap. Not a case."""
 
-from __future__ import annotations
-
 import atexit
 import base64
 import hashlib

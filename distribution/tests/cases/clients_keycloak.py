@@ -5,8 +5,6 @@ Keycloak runs on the JDK in KEYCLOAK_JAVA_HOME, if that is set, with a database 
 """
 # case: gate=search seconds=400 cpu=200 needs=nats,network,KEYCLOAK_HOME
 
-from __future__ import annotations
-
 import asyncio
 import importlib
 import json

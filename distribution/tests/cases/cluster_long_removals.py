@@ -1,6 +1,6 @@
 """A long purge and a tighter limit, which the leader writes in batches, leave all replicas the same.
 
-A second argument names the executable of the two followers, such as that of an earlier release.
+A second argument names the executable of the two followers, such as that of release 0.7.0.
 """
 # case: gate=release seconds=58 cpu=25
 

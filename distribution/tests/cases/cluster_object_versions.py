@@ -1,4 +1,4 @@
-"""Object versions through kills during puts, leader changes, a backup and a mirror; with NATRIUM_OLD, beside an older server. Natrium only."""
+"""Object versions through kills during puts, leader changes, a backup and a mirror; with NATRIUM_OLD, after an upgrade. Natrium only."""
 # case: gate=search seconds=233 cpu=92 needs=natrium-0.2.0
 
 import base64
@@ -7,7 +7,6 @@ import os
 import random
 import sys
 import threading
-import time
 
 import peer
 from cluster_lib import Cluster, Worker, problem, until
@@ -103,32 +102,13 @@ def upgrades(old: str) -> None:
         client.api("STREAM.CREATE.OBJ_" + name, config(name, value))
     bucket = Bucket(client, "STORED")
     bucket.put("a", "old")
+    cluster.stop(*"abc")
     sys.argv[1] = new
-    for name in "ab":
-        cluster.restart(name)
-        client.whole("OBJ_STORED")
-    system = cluster.client("a", "sys")
-    for _ in range(20):
-        if cluster.http("a", "/jsz").get("meta_cluster", {}).get("leader") in ("a", "b"):
-            break
-        system.api("META.LEADER.STEPDOWN")
-        time.sleep(1)
+    cluster.start(*"abc")
     client = cluster.client("a")
-    bucket = Bucket(client, "STORED")
-    for what, answer in (("a new bucket", client.api("STREAM.CREATE.OBJ_NEW", config("NEW", 1))),
-                         ("adding the key", client.edit("OBJ_PLAIN", metadata={"natrium.versions": "1"}))):
-        peer.check(f"{what} is refused beside an old replica", "support" in problem(answer), problem(answer))
-
-    client.lead("a", "OBJ_STORED")
-    peer.check("a stored key takes effect", bucket.put("a", "moved") and bucket.versions("a") == ["old", "moved"])
-    peer.check("the info warns of the old replica", "older release" in str(client.api("STREAM.INFO.OBJ_STORED").get("warnings")))
-    peer.check("the old server leads", client.lead("c", "OBJ_STORED"))
-    client.insist(bucket.meta("b"), {**bucket.info("a"), "name": "b"}, ROLLUP)
-    bucket.purge(bucket.meta("a"))
-    cluster.restart("c")
     client.whole("OBJ_STORED")
-    peer.check("what it renamed outlives the versions of the old name",
-               bucket.put("a", "x") and bucket.put("a", "y") and bucket.versions("a") == ["x", "y"] and bucket.get("b") == "moved")
+    bucket = Bucket(client, "STORED")
+    peer.check("a stored key takes effect", bucket.put("a", "new") and bucket.versions("a") == ["old", "new"])
     answer = client.edit("OBJ_INVALID", description="edited")
     peer.check("a stored invalid value allows updates, with a warning", not problem(answer) and "no effect" in str(answer.get("warnings")), problem(answer))
     peer.check("the key can be added after the upgrade", not problem(client.edit("OBJ_PLAIN", metadata={"natrium.versions": "1"})))

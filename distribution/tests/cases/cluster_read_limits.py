@@ -50,8 +50,8 @@ inboxes = [alice.post("$JS.API.DIRECT.GET.USERS", {"seq": 2}) for _ in range(50)
 check("nor does a repeated request pass", all(not alice.take(each)[0]["data"] for each in inboxes))
 audit = carol.listen("$JS.EVENT.ADVISORY.API")
 carol.flush()
-User(a, "app").api("STREAM.MSG.GET.USERS", {"seq": 2})
-same("the audit advisory has no message", [json.loads(each["data"])["response"] for each in carol.take(audit)], ["{}"])
+User(a, "app").api("STREAM.INFO.USERS")
+same("the audit advisory has no response", [json.loads(each["data"])["response"] for each in carol.take(audit)], ["{}"])
 carol.send(f"UNSUB {audit}\r\n")
 
 # Consumers

@@ -30,14 +30,17 @@ js = cluster.client("a")
 check("0.4.0 serves both versions", [js.lead(name, "LEADS") and body(js, "LEADS", 6) for name in "ab"] == ["old", "new"])
 assert js.lead("a", "PAIR") and js.scale("PAIR", 2), js.api("STREAM.INFO.PAIR")
 
+cluster.stop(*"abc")
 sys.argv[1] = NEW
 cluster.jetstream += "\nscrub_interval: 0"
-cluster.restart("c")
-cluster.restart("b")
+cluster.launch("b")
+cluster.launch("c")
+assert until(lambda: cluster.http("c", "/healthz?js-meta-only=true").get("status"), "ok", 90) == "ok"  # PAIR needs a
 cluster.jetstream = cluster.jetstream.split("\n")[0]
 js = cluster.client("c")
 advisories = js.listen("$JS.EVENT.ADVISORY.STREAM.REPLICA_DIVERGED.*")
-cluster.restart("a")
+cluster.start("a")
+assert cluster.healthy("b", 90) and cluster.healthy("c", 90)
 assert all(js.lead("a", name) for name in ("SAME", "PAIR", "LEADS"))
 check("the majority outvotes the leader", until(lambda: list(orphans(cluster, "a")), ["LEADS"], 60) == ["LEADS"])
 check("two replicas are only reported", until(lambda: replication(cluster, "a")["disputed"], 1, 30) == 1 and not problem(js.put("PAIR")))

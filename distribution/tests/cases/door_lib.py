@@ -1,7 +1,5 @@
 """A copy of the installation, and builds of the authenticator of the first guide. Not a case."""
 
-from __future__ import annotations
-
 import atexit
 import json
 import shutil
@@ -29,6 +27,7 @@ def door(*, lacks_class: bool = False) -> Path:
     if lacks_class:
         source = source.replace("String user =", "new Library(); String user =") + "class Library {}"
     (WORK / "Door.java").write_text(source)
+    # An older --release than the server's own must compile against its jars.
     subprocess.run(["javac", "--release", "17", "-proc:none", "-cp", f"{HOME}/lib/*", "-d", folder, WORK / "Door.java"], check=True, timeout=120)
     (folder / "com/example/door/Library.class").unlink(missing_ok=True)
     (folder / "plugin.properties").write_text("plugin.id=door\nplugin.version=1.0.0\n")

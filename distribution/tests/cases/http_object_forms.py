@@ -3,6 +3,7 @@
 
 import base64
 import hashlib
+import itertools
 import random
 import re
 from pathlib import Path
@@ -36,7 +37,7 @@ def store(bucket: str, name: str, form: str) -> None:
     """Leaves only this object in the bucket."""
     client.api("STREAM.PURGE.OBJ_" + bucket)
     if not form.endswith("link"):
-        for start, end in zip(CUTS, CUTS[1:]):
+        for start, end in itertools.pairwise(CUTS):
             client.put(f"$O.{bucket}.C.{bucket}", CONTENT[start:end])
     encode = base64.b64encode if form.split(",")[0] == "Java" else base64.urlsafe_b64encode
     nuid = {} if form == "JavaScript, link" else {"nuid": bucket}

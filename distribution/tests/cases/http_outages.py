@@ -88,7 +88,7 @@ def absent_hub() -> None:
     def all_are_worth_a_retry(when: str) -> None:
         tried = [*requests, "streams/HOOKS?js_domain=hub"]
         with ThreadPoolExecutor(len(tried)) as pool:
-            for request, seen in zip(tried, pool.map(status, tried)):
+            for request, seen in zip(tried, pool.map(status, tried), strict=True):
                 check(f"{when}: {request}", seen in (503, 504), seen)
 
     all_succeed("with the hub")

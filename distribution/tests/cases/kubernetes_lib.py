@@ -1,7 +1,5 @@
 """A Kubernetes API server without nodes, and the servers of the Helm chart as plain processes. Not a case."""
 
-from __future__ import annotations
-
 import atexit
 import json
 import os

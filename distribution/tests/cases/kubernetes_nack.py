@@ -106,6 +106,11 @@ check("NACK has deleted the consumers", js.state("orders")["consumer_count"] == 
 run("kubectl", "delete", KINDS, "--all")
 check("and the streams and buckets", js.api("STREAM.NAMES")["total"] == 0)
 
+policy = get("networkpolicy/nats-routes")["spec"]
+routes, others = policy["ingress"]
+check("only the servers reach the port of routes", policy["podSelector"]["matchLabels"].items() <= pods.template["metadata"]["labels"].items()
+      and routes["from"] == [{"podSelector": policy["podSelector"]}] and [each["port"] for each in routes["ports"]] == [6222]
+      and not any(each["port"] <= 6222 <= each["endPort"] for each in others["ports"] if "endPort" in each), policy)
 monitor = get("podmonitor/nats-natrium")["spec"]
 ports = {each["name"]: each["containerPort"] for each in pods.container["ports"]}
 check("the PodMonitor selects the servers' own metrics", monitor["selector"]["matchLabels"].items() <= pods.template["metadata"]["labels"].items()

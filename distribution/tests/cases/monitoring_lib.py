@@ -1,7 +1,5 @@
 """Two clusters and a leaf node with fixed traffic and fixed leaders, for monitoring_values.py."""
 
-from __future__ import annotations
-
 import json
 import re
 import time

@@ -5,11 +5,9 @@
 
 With --tools it also compares what nats-surveyor, prometheus-nats-exporter and nats-top from PATH show, and the
 server's own /metrics with the exporter's. monitoring_differences.txt lists what may differ; anything else is printed,
-and makes the exit status 1. Python 3.9, standard library only.
+and makes the exit status 1. Standard library only.
 """
 # case: gate=search seconds=142 cpu=45 needs=idle,reference,nats-surveyor,prometheus-nats-exporter,nats-top args="NATS_REFERENCE --tools"
-
-from __future__ import annotations
 
 import argparse
 import contextlib
@@ -97,7 +95,7 @@ def top(servers: Supercluster, name: str) -> Iterator[tuple[str, Any]]:
     head, *rows = ([cell.strip() for cell in line.split(",")] for line in text[text.index("HOST"):].strip().splitlines())
     names = {str(each["cid"]): identity(each) for each in servers.http(name, "/connz?auth=1")["connections"]}
     yield f"top {name} rows", len(rows)
-    for row in (dict(zip(head, cells)) for cells in rows):
+    for row in (dict(zip(head, cells, strict=False)) for cells in rows):
         for column in ("SUBS", "MSGS_TO", "MSGS_FROM", "BYTES_TO", "BYTES_FROM"):
             yield f"top {name} [{names[row['CID']]}].{column}", row[column]
 

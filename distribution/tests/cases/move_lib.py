@@ -1,7 +1,5 @@
 """What the cases of `natrium migrate` share: a nats-server, a target and the command. Not a case."""
 
-from __future__ import annotations
-
 import atexit
 import contextlib
 import os

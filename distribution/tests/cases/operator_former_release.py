@@ -1,4 +1,4 @@
-"""A rolling upgrade keeps the accounts and deletions of a release that stored no delete requests. Needs its executable in NATRIUM_OLD."""
+"""An upgrade keeps the accounts and deletions of a release that stored no delete requests. Needs its executable in NATRIUM_OLD."""
 # case: gate=release seconds=53 cpu=15 needs=natrium-0.3.0
 
 import os
@@ -32,10 +32,6 @@ with start("a") as a:
     expect("the upgraded server has what it had", a, [False, True, True])
     peer.check("the former deletion blocks its JWT", "jwt was deleted" in realm.push(a, tokens[gone]))
     assert realm.delete(a, missed) == "deleted 1 accounts"
-    with start("b", old) as b:
-        expect("the former release synchronizes JWTs", b, [False, True, True])
-        peer.check("it brings no account back", not until(lambda: admits(a, user(missed)), True, 3))
-        peer.check("it is sent nothing that it cannot read", "Merging" not in b.log())
     with start("b") as b:
-        expect("after its upgrade it learns of the deletion", b, [False, True, False])
+        expect("another server learns of the deletion", b, [False, True, False])
 peer.done()

@@ -1,4 +1,4 @@
-"""What the cases share: start a server, speak the client protocol, sign with nkeys. Python 3.9, standard library only."""
+"""What the cases share: start a server, speak the client protocol, sign with nkeys. Standard library only."""
 
 import atexit
 import base64

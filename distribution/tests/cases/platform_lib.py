@@ -1,7 +1,5 @@
 """What the cases platform_* share: a server that is configured as by the Helm chart, and its limits. Not a case."""
 
-from __future__ import annotations
-
 import atexit
 import os
 import re

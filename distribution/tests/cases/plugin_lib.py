@@ -21,7 +21,7 @@ def build(plugins, name, source):
     work = Path(tempfile.mkdtemp())
     (work / f"{name}.java").write_text(source)
     (work / "manifest").write_text(f"Plugin-Id: {name.lower()}\nPlugin-Version: 1.0.0\nPlugin-Class: {name}\n")
-    subprocess.run(["javac", "-proc:none", "--release", "17", "-cp", f"{HOME}/lib/*", "-d", "classes", f"{name}.java"], cwd=work, check=True)
+    subprocess.run(["javac", "-proc:none", "--release", "25", "-cp", f"{HOME}/lib/*", "-d", "classes", f"{name}.java"], cwd=work, check=True)
     subprocess.run(["jar", "cfm", f"{plugins}/{name}.jar", "manifest", "-C", "classes", "."], cwd=work, check=True)
 
 

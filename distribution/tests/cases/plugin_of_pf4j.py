@@ -49,7 +49,7 @@ for shipped in PLUGINS.iterdir():
     if "tcp" not in shipped.name:
         shipped.unlink()
 source = Path(__file__).resolve().parent.parent / "churn" / "Door.java"
-run("javac", "--release", "17", "-cp", f"{HOME}/lib/*", "-processor", "org.pf4j.processor.ExtensionAnnotationProcessor", "-d", ".", source)
+run("javac", "--release", "25", "-cp", f"{HOME}/lib/*", "-processor", "org.pf4j.processor.ExtensionAnnotationProcessor", "-d", ".", source)
 door, index = (WORK / "Door.class").read_bytes(), (WORK / INDEX).read_bytes()
 
 jar = {"META-INF/MANIFEST.MF": "Plugin-Id: door\nPlugin-Version: 1.0.0\n", "Door.class": door, "users": "alice"}

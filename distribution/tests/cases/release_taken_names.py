@@ -13,7 +13,7 @@ import peer
 from rig import http_text
 
 SOURCE = """
-import io.natrium.spi.json.*;
+import io.natrium.spi.json.JsonOut;
 import io.natrium.spi.monitor.*;
 import io.natrium.spi.plugin.*;
 import java.util.*;
@@ -30,14 +30,14 @@ public final class Own implements ServerPlugin {
   }
 }
 """
-SPI = Path(__file__).resolve().parents[3] / "spi/src/baseline/natrium-spi-0.2.0.jar"
+SPI = Path(__file__).resolve().parents[3] / "spi/src/baseline/natrium-spi-0.7.0.jar"
 
 folder = Path(tempfile.mkdtemp())
 shutil.copytree(Path(sys.argv[1]).resolve().parent.parent / "plugins", folder / "plugins")
 (folder / "Own.java").write_text(SOURCE)
-subprocess.run(["javac", "--release", "17", "-cp", SPI, "Own.java"], cwd=folder, check=True)
+subprocess.run(["javac", "--release", "25", "-cp", SPI, "Own.java"], cwd=folder, check=True)
 with zipfile.ZipFile(folder / "plugins/own.jar", "w") as jar:
-    jar.writestr("META-INF/MANIFEST.MF", "Plugin-Id: own\nPlugin-Version: 1.0.0\nPlugin-Requires: >=1.0.0 & <1.1.0\nPlugin-Class: Own\n")
+    jar.writestr("META-INF/MANIFEST.MF", "Plugin-Id: own\nPlugin-Version: 1.0.0\nPlugin-Requires: >=1.1.0 & <2.0.0\nPlugin-Class: Own\n")
     for compiled in folder.glob("*.class"):
         jar.write(compiled, compiled.name)
 

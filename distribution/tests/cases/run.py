@@ -1,8 +1,6 @@
 #!/usr/bin/env python3
 """Runs the cases of this folder against a server executable. README.md tells how a case declares itself."""
 
-from __future__ import annotations
-
 import argparse
 import contextlib
 import fnmatch

@@ -1,7 +1,5 @@
 """A small S3 server in memory on 127.0.0.1. It has conditional writes, and checks no signature. Not a case."""
 
-from __future__ import annotations
-
 import hashlib
 import sys
 import threading

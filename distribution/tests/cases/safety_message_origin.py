@@ -1,7 +1,7 @@
 """No destination that a user can choose reaches the JetStream or system API, by any path. Natrium only.
 
 Each destination is sent along each path to guarded subjects and to an open one, which shows that the message is made. Subscribers watch at the same
-server and behind a route, a gateway and a leaf node. FAR_SERVER names another executable for those three: a nats-server or a former release.
+server and behind a route, a gateway and a leaf node. FAR_SERVER names another executable for those three: a nats-server or release 0.7.0.
 With the argument `senders`, verified_sender is on and all publishes claim a false sender, which must arrive nowhere."""
 # case: gate=release seconds=10 cpu=8
 # case: part=senders args=senders gate=release seconds=10 cpu=8

@@ -57,6 +57,17 @@ def add_source(client):
     wait_until(lambda: client.state('SOURCED')['messages'] == client.state('PLAIN')['messages'], 'the source')
 
 
+def add_ignored_rollups(client):
+    """A stream that allows rollups only since it has copied some."""
+    client.add_stream('CARTS', subjects=['cart'], allow_rollup_hdrs=True)
+    config = client.add_stream('HISTORY', sources=[{'name': 'CARTS'}])['config']
+    for count in (1, 2, 3):
+        client.publish('cart', b'all', {'Nats-Rollup': 'sub'}, then=id)
+        client.settle()
+        wait_until(lambda: client.state('HISTORY')['messages'] == count, 'the source')
+    client.api('STREAM.UPDATE.HISTORY', **{**config, 'sources': [], 'subjects': ['history'], 'allow_rollup_hdrs': True})
+
+
 def describe(client):
     """Everything that has to stay as it is."""
     found = {}
@@ -100,6 +111,7 @@ def main():
     with tempfile.TemporaryDirectory() as work:
         with Server(options.reference, work + '/first') as first:
             fill(first.client, random.Random(1))
+            add_ignored_rollups(first.client)
             expected = describe(first.client)
             with Server(options.natrium, work + '/natrium', 'key: secret') as natrium:
                 move(first, natrium, work + '/there')

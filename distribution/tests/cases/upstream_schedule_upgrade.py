@@ -1,15 +1,14 @@
-"""One schedule ends another only once all replicas do so, and an upgrade ends none. NATRIUM_OLD is the executable of 0.3.0. Natrium only."""
+"""One schedule ends another, but an upgrade ends none. NATRIUM_OLD is the executable of 0.3.0. Natrium only."""
 # case: gate=release seconds=61 cpu=33 needs=natrium-0.3.0
 
 import os
 import sys
-import time
 
 from cluster_lib import Cluster, Worker, problem
 from parity_lib import until
 from peer import check, done
 
-NEW, OLD = sys.argv[1], os.environ.get("NATRIUM_OLD")
+NEW, OLD = sys.argv[1], os.environ["NATRIUM_OLD"]
 
 
 def last(js: Worker, subject: str) -> int:
@@ -28,32 +27,25 @@ def fires(js: Worker, name: str, seconds: float) -> bool:
     return bool(until(lambda: last(js, f"s.{name}.out") > before, True, seconds))
 
 
-cluster = Cluster(start=False)
-sys.argv[1] = OLD or NEW
-cluster.launch("c")
-sys.argv[1] = NEW
-cluster.start("a", "b")
-assert cluster.healthy("c", 90)
+sys.argv[1] = OLD
+cluster = Cluster()
 js = cluster.client("a")
 js.stream("S", subjects=["s.>"], num_replicas=3, allow_msg_schedules=True)
 assert js.whole("S")
-kept = "ca" if OLD else ""
-for leader in kept:
-    assert js.lead(leader, "S")
-    deliver_to_schedule(js, leader)
-    check(f"beside an older replica a schedule goes on, led by {leader}", fires(js, leader, 10))
-if OLD:
-    cluster.restart("c")
-    assert js.whole("S")
-    time.sleep(2)  # for its heartbeat
+deliver_to_schedule(js, "old")
+check("under 0.3.0 a schedule goes on", fires(js, "old", 10))
+cluster.stop(*"abc")
+sys.argv[1] = NEW
+cluster.start(*"abc")
+js = cluster.client("a")
+assert js.whole("S")
 deliver_to_schedule(js, "new")
-check("with all replicas upgraded it ends", not fires(js, "new", 2.5))
+check("after the upgrade a new one ends", not fires(js, "new", 2.5))
 cluster.kill(*"abc")
 cluster.start(*"abc")
 js = cluster.client("a")
 assert js.whole("S") and js.lead("c", "S")
 check("it stays ended after a crash", not fires(js, "new", 2.5))
-for leader in kept:
-    check("one from before the upgrade still fires", fires(js, leader, 10))
+check("one from before the upgrade still fires", fires(js, "old", 10))
 check("the replicas agree", until(lambda: len(set(cluster.counts("S"))), 1) == 1)
 done()

@@ -1,8 +1,6 @@
-"""The API, /jsz and /metrics agree on delays and missed messages, through a leader change and a restart; with NATRIUM_OLD, beside an older server."""
-# case: gate=release seconds=43 cpu=24 needs=natrium-0.3.0
+"""The API, /jsz and /metrics agree on delays and missed messages, through a leader change and a restart."""
+# case: gate=release seconds=43 cpu=24
 
-import os
-import sys
 from typing import Any
 
 from cluster_lib import SECOND, Cluster, problem
@@ -10,13 +8,7 @@ from parity_lib import until
 from peer import check, done
 from rig import http_text
 
-NEW, OLD = sys.argv[1], os.environ.get("NATRIUM_OLD")
-cluster = Cluster(start=False)
-sys.argv[1] = OLD or NEW
-cluster.launch("c")
-sys.argv[1] = NEW
-cluster.start("a", "b")
-assert cluster.healthy("c", 90)
+cluster = Cluster()
 js = cluster.client("c")
 
 
@@ -61,8 +53,6 @@ check("the leader has the metrics", metric("a", "consumer_late", "JOBS") == [0, 
 check("a follower has none", metric("b", "consumer_late", "JOBS") == [])
 check("/jsz has the verdict", "stalled" in str(cluster.http("a", "/jsz?consumers=true")))
 age = delay("JOBS")["age"]
-if OLD:
-    check("an older leader answers without a delay", js.lead("c", "JOBS") and delay("JOBS") == {})
 check("the next leader knows the age at once", js.lead("b", "JOBS") and delay("JOBS")["age"] > age and delay("JOBS")["late"])
 cluster.restart("a")
 check("so does a restarted one", js.lead("a", "JOBS") and delay("JOBS")["age"] > age and delay("JOBS")["late"])

@@ -104,7 +104,7 @@ imports = block("plugin-examples.md", "import static")
 (FOLDER / "Guests.java").write_text(imports + block("plugin-examples.md", "class Guests"))
 (FOLDER / "More.java").write_text(imports + MORE)
 (FOLDER / "HelloPlugin.java").write_text("package com.example;" + imports + block("first-plugin.md", "class HelloPlugin"))
-subprocess.run(["javac", "--release", "17", "-proc:none", "-cp", f"{HOME}/lib/*", "Guests.java", "More.java"], cwd=FOLDER, check=True)
+subprocess.run(["javac", "--release", "25", "-proc:none", "-cp", f"{HOME}/lib/*", "Guests.java", "More.java"], cwd=FOLDER, check=True)
 subprocess.run(["sh", "-ec", block("first-plugin.md", "manifest.txt")], cwd=FOLDER, env=ENV, check=True)
 
 CONFIG = f'listen: "127.0.0.1:@PORT@"\nhttp: "{HTTP}"\n'

@@ -1,21 +1,27 @@
 import io.natrium.spi.plugin.Declaration;
 import io.natrium.spi.plugin.PluginContext;
 import io.natrium.spi.plugin.ServerPlugin;
-import io.natrium.spi.system.SystemPort;
 
 /** Fails a plugin as the loop watchdog would, on a message to {@code fail.SERVER_ID.PLUGIN}. */
 public final class Saboteur implements ServerPlugin {
 
-  private volatile SystemPort port;
+  private volatile Object port;
+  private Class<?> portType;
 
   @Override
   public void declare(Declaration declaration) {
-    declaration.uses(SystemPort.class, true);
+    try {
+      portType =
+          declaration.getClass().getClassLoader().loadClass("io.natrium.shared.system.SystemPort");
+    } catch (ClassNotFoundException e) {
+      throw new IllegalStateException(e);
+    }
+    declaration.uses(portType, true);
   }
 
   @Override
   public void start(PluginContext context) {
-    context.whenAvailable(SystemPort.class, found -> port = found.orElseThrow());
+    context.whenAvailable(portType, found -> port = found.orElseThrow());
     String prefix = "fail." + context.server().id() + '.';
     context
         .sessions()
@@ -26,7 +32,8 @@ public final class Saboteur implements ServerPlugin {
   /** The SPI has no such operation, and a plugin cannot link to the kernel's classes. */
   private void fail(String id) {
     try {
-      Object host = port.plugins().getClass().getMethod("host").invoke(port.plugins());
+      Object plugins = portType.getMethod("plugins").invoke(port);
+      Object host = plugins.getClass().getMethod("host").invoke(plugins);
       host.getClass().getMethod("fail", String.class, String.class).invoke(host, id, "by churn");
     } catch (ReflectiveOperationException e) {
       throw new IllegalStateException(e);

@@ -18,7 +18,6 @@ const (
 	devicePace   = 400 * time.Millisecond
 )
 
-// fleetConfig has only keys that 0.4.0 knows.
 const fleetConfig = `server_name: %s, listen: %s, http: %s
 jetstream { store_dir: %q, max_file: 4GB, max_mem: 128MB, file_shards: %d, scrub_interval: "2s" }
 mqtt { listen: %s, stream_replicas: 3, ack_wait: "2s"%s }

@@ -32,10 +32,10 @@ type signedAccount struct {
 func publicKey(key nkeys.KeyPair) string { return must(key.PublicKey()) }
 
 func newOperator(r *loginRound) authority {
-	o := &operator{loginRound: r, key: must(nkeys.CreateOperator()), clock: time.Now().AddDate(0, -1, 0).Unix()}
+	o := &operator{loginRound: r, key: must(nkeys.CreateOperator(nkeys.AlgEd25519)), clock: time.Now().AddDate(0, -1, 0).Unix()}
 	preload := ""
 	newAccount := func() *signedAccount {
-		a := &signedAccount{key: must(nkeys.CreateAccount()), revocations: map[string]int64{}}
+		a := &signedAccount{key: must(nkeys.CreateAccount(nkeys.AlgEd25519)), revocations: map[string]int64{}}
 		preload += fmt.Sprintf("%s: %q\n", publicKey(a.key), o.issueAccount(a))
 		return a
 	}
@@ -92,7 +92,7 @@ func (o *operator) issueAccount(a *signedAccount) string {
 }
 
 func (o *operator) issueUser(a *signedAccount) (name string, login nats.Option) {
-	key := must(nkeys.CreateUser())
+	key := must(nkeys.CreateUser(nkeys.AlgEd25519))
 	jwt := o.issue(a.key, key, object{"type": "user", "subs": -1, "data": -1, "payload": -1})
 	return publicKey(key), nats.UserJWT(func() (string, error) { return jwt, nil }, key.Sign)
 }

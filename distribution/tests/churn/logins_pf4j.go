@@ -25,7 +25,7 @@ type door struct {
 func newDoor(r *loginRound) authority {
 	d := &door{loginRound: r}
 	r.require("write the door", os.WriteFile(d.path("Door.java"), doorSource, 0o644))
-	output, err := exec.Command("javac", "-proc:none", "--release", "17", "-cp", d.path("natrium/lib/*"), d.path("Door.java")).CombinedOutput()
+	output, err := exec.Command("javac", "-proc:none", "--release", "25", "-cp", d.path("natrium/lib/*"), d.path("Door.java")).CombinedOutput()
 	if r.require("compile the door "+string(output), err) {
 		d.class = must(os.ReadFile(d.path("Door.class")))
 		d.put(d.admitting(""))

@@ -25,7 +25,7 @@ func (d *deployment) installSaboteur() error {
 		return err
 	}
 	for _, words := range [][]string{
-		{"javac", "-proc:none", "--release", "17", "-cp", "natrium/lib/*", "Saboteur.java"},
+		{"javac", "-proc:none", "--release", "25", "-cp", "natrium/lib/*", "Saboteur.java"},
 		{"jar", "cfm", "natrium/plugins/saboteur.jar", "saboteur.mf", "Saboteur.class"},
 	} {
 		command := exec.Command(words[0], words[1:]...)

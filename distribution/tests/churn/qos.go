@@ -2,7 +2,9 @@ package main
 
 import (
 	"fmt"
+	"math"
 	"strconv"
+	"strings"
 	"sync"
 	"syscall"
 )
@@ -20,10 +22,38 @@ type qosFlow struct {
 	peers      []*qosPeer
 
 	lock                           sync.Mutex // guards the rest, and the peers
-	isSubscribed, isStopped        bool
+	isSubscribed                   bool
+	quota                          int // how many messages the publisher may send
 	sent, acknowledged, deliveries int
 	received                       map[int]bool
 	latest, disordered             int
+	// Only for -workload commands. Without the map of reason codes, a publisher sends a refused message again.
+	arrivals  []arrival
+	refusals  map[int]byte
+	oversized map[int]bool
+}
+
+// An arrival is a PUBLISH that the subscriber has passed to its application.
+type arrival struct {
+	number   int
+	qos      byte
+	isResent bool
+}
+
+func newFlow(c *scenario, topic string, level, qos byte) *qosFlow {
+	f := &qosFlow{topic: fmt.Sprintf("%s/level%d/qos%d", topic, level, qos), level: level, qos: qos, received: map[int]bool{}}
+	f.peers = []*qosPeer{{flow: f, scenario: c, isPublisher: true}, {flow: f, scenario: c, unreleased: map[uint16]bool{}}}
+	return f
+}
+
+func (f *qosFlow) publisher() *qosPeer  { return f.peers[0] }
+func (f *qosFlow) subscriber() *qosPeer { return f.peers[1] }
+
+func (f *qosFlow) payload(number int) []byte {
+	if f.oversized[number] {
+		return fmt.Append(nil, number, " ", f.topic, strings.Repeat(" ", maxReportSize))
+	}
+	return fmt.Append(nil, number, " ", f.topic)
 }
 
 func playQoS(c *scenario) {
@@ -34,8 +64,8 @@ func playQoS(c *scenario) {
 	var flows []*qosFlow
 	for _, level := range []byte{4, 5} {
 		for _, qos := range []byte{1, 2} {
-			f := &qosFlow{topic: fmt.Sprintf("level%d/qos%d", level, qos), level: level, qos: qos, received: map[int]bool{}}
-			f.peers = []*qosPeer{{flow: f, scenario: c, isPublisher: true}, {flow: f, scenario: c, unreleased: map[uint16]bool{}}}
+			f := newFlow(c, "flow", level, qos)
+			f.quota = math.MaxInt
 			flows = append(flows, f)
 			defer f.report(c)
 			defer inBackground(c.ctx, f.peers[0].run, f.peers[1].run)()
@@ -52,7 +82,7 @@ func playQoS(c *scenario) {
 	}
 	for _, f := range flows {
 		f.awaitProgress()
-		f.locked(func() { f.isStopped = true })
+		f.locked(func() { f.quota = f.sent })
 		f.await("is complete", func() bool { return len(f.received) == f.sent && f.acknowledged == f.sent })
 	}
 }
@@ -78,9 +108,11 @@ func (f *qosFlow) awaitProgress() {
 	f.await("goes on", func() bool { return len(f.received) > before+3*qosWindow })
 }
 
-func (f *qosFlow) deliver(payload []byte) {
-	number := must(strconv.Atoi(string(payload)))
+func (f *qosFlow) deliver(first byte, payload []byte) {
+	word, _, _ := strings.Cut(string(payload), " ")
+	number := must(strconv.Atoi(word))
 	demand(number < f.sent, "nobody has sent %d to %s", number, f.topic)
+	f.arrivals = append(f.arrivals, arrival{number, first >> 1 & 3, first&mqttDuplicate != 0})
 	if f.deliveries++; !f.received[number] {
 		if number < f.latest {
 			f.disordered++

@@ -117,7 +117,7 @@ func (w *site) rollBack(marker string) {
 		for name, content := range map[string][]byte{marker + ".jar": good, marker: []byte("Plugin-Class: BadUpdate\n"), "BadUpdate.java": badUpdateSource} {
 			succeed(os.WriteFile(w.path(name), content, 0o644))
 		}
-		execute("javac", "-proc:none", "--release", "17", "-cp", jar+":"+w.path("natrium/lib/*"), w.path("BadUpdate.java"))
+		execute("javac", "-proc:none", "--release", "25", "-cp", jar+":"+w.path("natrium/lib/*"), w.path("BadUpdate.java"))
 		execute("jar", "u0fm", bad, w.path(marker), "-C", w.directory, "BadUpdate.class", "-C", w.directory, marker)
 	}
 	w.changePlugins(func() { w.putPlugin(filepath.Base(jar), must(os.ReadFile(bad))) }, "by churn; the former build")

@@ -22,6 +22,8 @@ case $mode in
       "-logins oidc -servers 1 -ops -crash,-reload -turns 5"
       "-logins pf4j -servers 1 -ops -crash,-reload -turns 5"
       "-fleet 60 -servers 3 -ops -restart,-stepdown -turns 2"
+      "-workload commands -servers 1 -ops -crash,-move,-stepdown"
+      "-workload commands -servers 3 -ops purge,limit,subjects,restore,source,full-reports,stepdown,move"
       "-workload reloads -servers 1 -ops jetstream,rollback-late,others"
     )
     ;;

@@ -60,6 +60,15 @@ type streamInfo struct {
 	}
 }
 
+func (info streamInfo) isSettled(replicas int) bool {
+	group := info.Cluster
+	isSettled := group.Leader != "" && group.Desired == nil && len(group.Replicas) == replicas-1
+	for _, replica := range group.Replicas {
+		isSettled = isSettled && replica.Current
+	}
+	return isSettled
+}
+
 func (s *stream) info() (info streamInfo, err error) {
 	err = s.admin.api("STREAM.INFO."+s.name, nil, &info)
 	return info, err
@@ -181,13 +190,8 @@ func (s *stream) awaitReplicas(count int) (info streamInfo, ok bool) {
 		if info, err = s.info(); err != nil {
 			return err
 		}
-		group := info.Cluster
-		isSettled := group.Leader != "" && group.Desired == nil && len(group.Replicas) == count-1
-		for _, replica := range group.Replicas {
-			isSettled = isSettled && replica.Current
-		}
-		if !isSettled {
-			return fmt.Errorf("%+v", group)
+		if !info.isSettled(count) {
+			return fmt.Errorf("%+v", info.Cluster)
 		}
 		return nil
 	})

@@ -13,7 +13,7 @@ import (
 )
 
 var (
-	workloadFlag = flag.String("workload", "", "faults, crash, replicas, order, order-speed, qos, http or reloads, in place of the catalog of streams")
+	workloadFlag = flag.String("workload", "", "faults, crash, replicas, order, order-speed, qos, commands, http or reloads, in place of the catalog of streams")
 	programFlag  = flag.String("program", "", "-workload: run this executable, such as nats-server, in place of the installation's")
 	otherFlag    = flag.String("other", "", "-workload faults or crash: the executable of another build with the same store format")
 )
@@ -34,7 +34,8 @@ type workload struct {
 
 var workloads = map[string]workload{
 	"faults": faultsWorkload, "crash": crashWorkload, "replicas": replicasWorkload,
-	"order": orderWorkload, "order-speed": orderSpeedWorkload, "qos": qosWorkload, "http": httpWorkload, "reloads": reloadsWorkload,
+	"order": orderWorkload, "order-speed": orderSpeedWorkload, "qos": qosWorkload, "commands": commandsWorkload,
+	"http": httpWorkload, "reloads": reloadsWorkload,
 }
 
 var (

@@ -124,7 +124,7 @@ class Site:
         routes = json.dumps([f"nats://127.0.0.1:{port}" for port in ports[2::3]])
         self.servers: list[Server] = []
         self.streams: list[Stream] = []
-        for name, port, http, route in zip(names, ports[0::3], ports[1::3], ports[2::3]):
+        for name, port, http, route in zip(names, ports[0::3], ports[1::3], ports[2::3], strict=False):
             cluster = f'cluster {{ name: compat, listen: "127.0.0.1:{route}", routes: {routes} }}' if len(names) > 1 else ""
             self.servers.append(Server(folder, name, port, http, "", f"server_tags: [{name}]\n{shared}{cluster}"))
 
@@ -213,25 +213,17 @@ def single(site: Site, old: str, new: str) -> None:
     site.finish(server, kept)
 
 
-def rolling(site: Site, old: str, new: str) -> None:
-    """The stream with one replica is on the first server, so that it runs longest beside old ones."""
-    first, second, last = site.servers
+def cluster(site: Site, old: str, new: str) -> None:
+    """Three servers with an R3 and an R1 stream are upgraded together."""
+    first, _, last = site.servers
     start(old, *site.servers)
     replicated = site.add_stream("R3", num_replicas=3)
     site.add_stream("R1", placement={"tags": [first.name]})
     site.check("three old servers", first, *site.streams)
-    for server in (first, second):
+    for server in site.servers:
         server.stop(signal.SIGTERM, TIMEOUT)
-        start(new, server)
-        for leader in (server, last):
-            replicated.lead(leader)
-            site.check(f"{server.name} upgraded, {leader.name} leads", leader, *site.streams)
-            site.require_format(OLD_FORMAT)
-
-    last.stop(signal.SIGTERM, TIMEOUT)
-    site.check("the last old server is away", first, *site.streams)
     site.require_format(OLD_FORMAT)
-    start(new, last)
+    start(new, *site.servers)
     until(f"store format {LEDGER_FORMAT}", lambda: all(store_format(server) == LEDGER_FORMAT for server in site.servers))
     site.end_grace_period()
     replicated.lead(last)
@@ -248,7 +240,7 @@ def main() -> int:
         parser.error("not found: " + ", ".join(unknown))
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(2))
     status = 0
-    for scenario, names in ((single, "a"), (rolling, "abc")):
+    for scenario, names in ((single, "a"), (cluster, "abc")):
         folder = Path(tempfile.mkdtemp(prefix="compat-archives-"))
         try:
             with closing(Site(folder, names)) as site:

@@ -16,6 +16,7 @@ from typing import Any
 sys.path.append(str(Path(__file__).resolve().parent.parent / "rig"))
 from cluster_rig import lasting_port
 from rig import Connection, Delivery, ServerProcess, http_text
+from rig import http_get as http_get
 
 CLI = os.environ.get("NATS_CLI", "nats")
 TIMEOUT = 90  # seconds for a start, an election or a copy

@@ -18,9 +18,10 @@ from pathlib import Path
 from typing import NamedTuple
 
 from contents import ACCOUNTS, GAPS, OBJECTS, ORDERS, add_bulk, await_copies, delivery, digest, fill, read, thin_out
-from installation import CLI, TIMEOUT, Client, Json, Server, StepFailed, free_ports, home_of, until
+from installation import CLI, TIMEOUT, Client, Json, Server, StepFailed, free_ports, home_of, http_get, until
 
 WRONG_REVISION = 10071
+REFUSAL = "which runs a Natrium release before 0.7.0"
 
 
 class Tier(Enum):
@@ -35,6 +36,7 @@ class Upgrade(Enum):
     STOP = auto()
     KILL = auto()
     ROLLING = auto()
+    REFUSED = auto()
 
 
 class Scenario(NamedTuple):
@@ -54,7 +56,9 @@ SCENARIOS = {
     "sealed": Scenario(tier=Tier.CHUNKS),
     "sealed-killed": Scenario(Upgrade.KILL, cipher="chacha", tier=Tier.CHUNKS),
     "archive": Scenario(cipher="aes", tier=Tier.ARCHIVE),
+    "at-once-archive": Scenario(servers=3, tier=Tier.ARCHIVE),
     "rolling-archive": Scenario(Upgrade.ROLLING, servers=3, tier=Tier.ARCHIVE),
+    "refused": Scenario(Upgrade.REFUSED, servers=3),
 }
 
 
@@ -91,7 +95,7 @@ class Trial:
         ports = free_ports(3 * self.scenario.servers)
         routes = [f"nats://127.0.0.1:{port}" for port in ports[2::3]]
         self.servers: list[Server] = []
-        for server, port, http, route in zip("abc", ports[0::3], ports[1::3], ports[2::3]):
+        for server, port, http, route in zip("abc", ports[0::3], ports[1::3], ports[2::3], strict=False):
             cluster = f'cluster {{ name: compat, listen: "127.0.0.1:{route}", routes: {json.dumps(routes)} }}' if len(routes) > 1 else ""
             self.servers.append(Server(folder, server, port, http, encryption, shared + cluster))
         self.first = self.servers[0]
@@ -181,7 +185,7 @@ class Trial:
         self.check("upgraded", self.servers)
 
     def upgrade_in_turn(self) -> None:
-        for server, following in zip(self.servers, self.servers[1:] + self.servers[:1]):
+        for server, following in zip(self.servers, self.servers[1:] + self.servers[:1], strict=True):
             server.stop(signal.SIGTERM, TIMEOUT)
             self.check(f"{server.name} away", [following])
             self.write(following)
@@ -192,6 +196,34 @@ class Trial:
             self.check(f"{server.name} upgraded", [following])
             if self.failures:
                 return
+
+    def refuse_in_turn(self) -> None:
+        """An upgrade one server at a time from a release that is too old. The majority serves, and the other server gets nothing."""
+        a, b, c = self.servers
+        a.stop(signal.SIGTERM, TIMEOUT)
+        a.start(self.options.new, [])
+        until("a to refuse the others in /healthz", lambda: REFUSAL in http_get(a.http, "/healthz", 20)[1])
+        self.write_without(a, b)
+        b.stop(signal.SIGTERM, TIMEOUT)
+        c.stop(signal.SIGTERM, TIMEOUT)
+        b.start(self.options.new, [])
+        a.await_health()
+        b.await_health()
+        c.start(self.options.old, [])
+        until("b to refuse c in its log", lambda: f"refuses server c, {REFUSAL}" in b.log())
+        self.write_without(c, a)
+        self.compare("beside an old server", {"a": 200, "b": 200, "c": 503}, {one.name: http_get(one.http, "/healthz", 20)[0] for one in self.servers})
+        c.stop(signal.SIGTERM, TIMEOUT)
+        c.start(self.options.new, [])
+        c.await_health()
+        self.check("upgraded", self.servers)
+
+    def write_without(self, outsider: Server, server: Server) -> None:
+        before = self.last
+        self.check(f"without {outsider.name}", [server])
+        self.write(server)
+        streams, = (one["stream_detail"] for one in outsider.document("jsz?streams=true")["account_details"] if one["name"] == "SHOP")
+        self.compare(f"the replica of {outsider.name}", {"ORDERS": before}, {one["name"]: one["state"]["last_seq"] for one in streams})
 
     def go_on(self) -> None:
         shop = Client(self.first)
@@ -225,6 +257,8 @@ class Trial:
         self.prepare()
         if self.scenario.upgrade is Upgrade.ROLLING:
             self.upgrade_in_turn()
+        elif self.scenario.upgrade is Upgrade.REFUSED:
+            self.refuse_in_turn()
         else:
             self.upgrade_at_once()
         if self.failures:
@@ -253,7 +287,7 @@ def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("old")
     parser.add_argument("new")
-    parser.add_argument("--only", type=lambda text: text.split(","), default=SCENARIOS, metavar="SCENARIO,...")
+    parser.add_argument("--only", type=lambda text: text.split(","), required=True, metavar="SCENARIO,...")
     parser.add_argument("--remove", choices=REMOVALS, help="take this away before the upgrade, to show that the check notices")
     parser.add_argument("--keep", action="store_true", help="keep stores and logs")
     options = parser.parse_args()

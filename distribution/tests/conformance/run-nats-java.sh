@@ -11,7 +11,6 @@ RUNNER_VERSION=${RUNNER_VERSION:-3.0.1}
 START_TRIES=${START_TRIES:-200}
 B=$CONF_WORK/build/nats-java-$JNATS_VERSION-$START_TRIES
 JAVA=${JAVA_HOME:+$JAVA_HOME/bin/}java
-export LC_ALL=C.UTF-8 # JDK 17 takes its character set from the locale; testEncodedPassword needs UTF-8
 
 if [ ! -f "$B/done" ]; then
   rm -rf "$B"; mkdir -p "$B/lib" "$B/home/src/test/java" "$B/home/src/test/resources" "$B/classes"

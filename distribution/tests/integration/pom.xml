@@ -253,8 +253,6 @@
             <natrium.soak.seed>${natrium.soak.seed}</natrium.soak.seed>
           </systemPropertyVariables>
         </configuration>
-        <!-- They choose by excludes, because the profile "rest" would add its classes to any includes.
-             (A)?+.+ matches everything except A. -->
         <executions>
           <execution>
             <id>default-test</id>
@@ -278,9 +276,10 @@
             </goals>
             <configuration>
               <reuseForks>false</reuseForks>
-              <excludes combine.children="append">
-                <exclude>%regex[(.*/(contract|plugins)/.*)?+.+]</exclude>
-              </excludes>
+              <includes>
+                <include>**/contract/**/*Test.java</include>
+                <include>**/plugins/**/*Test.java</include>
+              </includes>
             </configuration>
           </execution>
           <execution>
@@ -294,9 +293,9 @@
             <configuration>
               <forkCount>1</forkCount>
               <argLine>-XX:TieredStopAtLevel=4 -Xbatch</argLine>
-              <excludes combine.children="append">
-                <exclude>%regex[(.*/allocation/.*)?+.+]</exclude>
-              </excludes>
+              <includes>
+                <include>**/allocation/**/*Test.java</include>
+              </includes>
             </configuration>
           </execution>
         </executions>

@@ -73,6 +73,10 @@ func (r *run) execute(faults []*fault, program string, arguments ...string) *exe
 	return e
 }
 
+func (s *side) cli(arguments ...string) *execution {
+	return s.run.execute(nil, "nats", append([]string{"--no-context", "--server", s.urls(false), "--timeout", patience.String()}, arguments...)...)
+}
+
 func (r *run) migrate(step string, faults []*fault, options ...string) *execution {
 	r.note("%s begins", step)
 	arguments := []string{"migrate", step, "--from", r.origin.urls(*withFaults), "--to", r.target.urls(*withFaults),

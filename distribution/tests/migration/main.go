@@ -21,6 +21,7 @@ var (
 	flowCount     = flag.Uint64("flows", 0, "also migrate so many random flows on the same servers, with the seeds from -seed on")
 	withCatalog   = flag.Bool("catalog", true, "migrate the streams of catalog.go")
 	withFaults    = flag.Bool("faults", false, "kill the command and leaders, and cut connections")
+	withTroubles  = flag.Bool("troubles", false, "with -takeovers: the origin first has read errors, a damaged block, a restore or leader changes")
 	liveMarkers   = flag.Bool("markers", false, "have the origin write delete markers during the switch too")
 	maxDowntime   = flag.Duration("downtime", 0, "fail if a stream's first PubAck comes later after the fence; default no limit")
 	speedRounds   = flag.Int("speed", 0, "only compare copy with backup and restore, in so many rounds")

@@ -82,10 +82,10 @@ func (s *site) remove(at *side) {
 	}
 }
 
-func send(js jetstream.JetStream, subject string, payload []byte) (*jetstream.PubAck, error) {
+func send(js jetstream.JetStream, subject string, payload []byte, options ...jetstream.PublishOpt) (*jetstream.PubAck, error) {
 	ctx, cancel := context.WithTimeout(context.Background(), time.Second)
 	defer cancel()
-	return js.Publish(ctx, subject, payload, jetstream.WithRetryAttempts(0))
+	return js.Publish(ctx, subject, payload, append(options, jetstream.WithRetryAttempts(0))...)
 }
 
 // load runs the publishers and workers at the origin.
@@ -232,7 +232,7 @@ func (s *site) checkProgress(reported time.Time) {
 	}
 	s.lock.Unlock()
 	// A restart of nats-server may forget acknowledgements.
-	if has := s.consumerAtTarget("EVENTS", "bill").AckFloor.Stream; int(has) < floor && !*withFaults {
+	if has := s.consumerAtTarget("EVENTS", "bill").AckFloor.Stream; int(has) < floor && !*withFaults && !*withTroubles {
 		s.fail("%s: bill goes on behind %d, and had finished %d", s.name, has, floor)
 	}
 }

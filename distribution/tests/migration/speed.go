@@ -23,16 +23,13 @@ func (r *run) compareSpeed() {
 	r.createStreams()
 	r.fillStreams()
 	directory := filepath.Join(r.dir, "backup")
-	cli := func(at *side, arguments ...string) *execution {
-		return r.execute(nil, "nats", append([]string{"--no-context", "--server", at.urls(false), "--timeout", patience.String()}, arguments...)...)
-	}
 	copying := &method{name: "copy",
 		transfer: func() []*execution { return []*execution{r.migrate("copy", nil)} },
 		undo:     func() { r.complete("abort", nil) },
 	}
 	restoring := &method{name: "backup and restore",
 		transfer: func() []*execution {
-			return []*execution{cli(r.origin, "backup", "account", "--force", directory), cli(r.target, "backup", "restore", "account", directory)}
+			return []*execution{r.origin.cli("backup", "account", "--force", directory), r.target.cli("backup", "restore", "account", directory)}
 		},
 		undo: func() {
 			for _, name := range r.target.streamNames() {

@@ -69,7 +69,7 @@ func (r *run) pauseUpTo(longest time.Duration) {
 // checkStandby makes one takeover after the other on the same servers, each with streams of its own.
 func (r *run) checkStandby() {
 	for i := range *takeovers {
-		r.checkTakeover(newSite(r, fmt.Sprint("T", i)), (int(r.seed)+i)%3)
+		r.checkTakeover(newSite(r, fmt.Sprint("T", i)), (int(r.seed)+i)%3, (int(r.seed)+i)%len(troubles))
 		if r.failures.Load() > 0 {
 			return
 		}
@@ -83,8 +83,9 @@ const (
 	nothingDies // open runs beside a follow that goes on
 )
 
-func (r *run) checkTakeover(s *site, cause int) {
+func (r *run) checkTakeover(s *site, cause, trouble int) {
 	s.create()
+	v := s.newVault()
 	stopLoad := s.load()
 	options := []string{"--streams", s.pattern(), "--interval", "50ms", "--timeout", "2s"}
 	f := r.follow(false, options...)
@@ -94,6 +95,10 @@ func (r *run) checkTakeover(s *site, cause int) {
 		f = r.follow(false, options...)
 	}
 	r.await("a complete pass", f.current)
+	if *withTroubles {
+		r.report("%s: the origin has %s", s.name, troubles[trouble].name)
+		v.endure(troubles[trouble].strike, f)
+	}
 	if *withFaults {
 		r.restartOne(r.sides()[r.random.IntN(2)])
 	}
@@ -122,6 +127,7 @@ func (r *run) checkTakeover(s *site, cause int) {
 			r.origin.launch(n)
 		}
 	}
+	v.check()
 	summary := s.check(times)
 	r.report("%s, %s: %.1f s old; %s", s.name, []string{"follow is killed", "the origin is killed", "beside follow"}[cause],
 		lost.Sub(times[s.stream("JOBS")]).Seconds(), summary)

@@ -132,7 +132,7 @@ func between(from, to time.Duration) change {
 }
 
 func signed(a account, u *user) {
-	u.issuer, u.IssuerAccount = must(nkeys.CreateAccount()), a.Subject
+	u.issuer, u.IssuerAccount = must(nkeys.CreateAccount(nkeys.AlgEd25519)), a.Subject
 	a.SigningKeys.Add(must(u.issuer.PublicKey()))
 }
 

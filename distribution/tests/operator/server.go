@@ -44,17 +44,17 @@ type client struct {
 }
 
 func newAccount() account {
-	key := must(nkeys.CreateAccount())
+	key := must(nkeys.CreateAccount(nkeys.AlgEd25519))
 	return account{jwt.NewAccountClaims(must(key.PublicKey())), key}
 }
 
 func (a account) newUser() *user {
-	key := must(nkeys.CreateUser())
+	key := must(nkeys.CreateUser(nkeys.AlgEd25519))
 	return &user{jwt.NewUserClaims(must(key.PublicKey())), key, a.key}
 }
 
 func start(exe string) *server {
-	s := &server{exe: exe, dir: must(os.MkdirTemp("", "operator-")), operator: must(nkeys.CreateOperator()), system: newAccount()}
+	s := &server{exe: exe, dir: must(os.MkdirTemp("", "operator-")), operator: must(nkeys.CreateOperator(nkeys.AlgEd25519)), system: newAccount()}
 	claims := jwt.NewOperatorClaims(must(s.operator.PublicKey()))
 	claims.SystemAccount = s.system.Subject
 	config := fmt.Sprintf(`listen: "127.0.0.1:-1", ports_file_dir: ".", authorization { timeout: 20 }

@@ -1,6 +1,4 @@
-"""Launches a cluster on 127.0.0.1, for the cases, the scripts and the benchmarks. Python 3.9, standard library only."""
-
-from __future__ import annotations
+"""Launches a cluster on 127.0.0.1, for the cases, the scripts and the benchmarks. Standard library only."""
 
 import http.client
 import json

@@ -8,6 +8,6 @@ reference=${NATS_REFERENCE:-$(command -v nats-server || true)}
 if [ -z "${NATS_REFERENCE:-}" ] && ! go version -m "$reference" 2>/dev/null | grep -w "v$version" >/dev/null; then
   tools=${XDG_CACHE_HOME:-$HOME/.cache}/natrium-reference/$version
   reference=$tools/nats-server
-  [ -x "$reference" ] || GOBIN=$tools GOTOOLCHAIN=go1.27.3 go install "github.com/nats-io/nats-server/v2@v$version"
+  [ -x "$reference" ] || GOBIN=$tools GOTOOLCHAIN=auto go install "github.com/nats-io/nats-server/v2@v$version"
 fi
 echo "$reference"

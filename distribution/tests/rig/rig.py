@@ -1,6 +1,4 @@
-"""A server process and a connection to it, for the cases and the scripts. Python 3.9, standard library only."""
-
-from __future__ import annotations
+"""A server process and a connection to it, for the cases and the scripts. Standard library only."""
 
 import glob
 import json

@@ -28,7 +28,13 @@
     </dependency>
     <dependency>
       <groupId>io.airlift</groupId>
-      <artifactId>aircompressor</artifactId>
+      <artifactId>aircompressor-v3</artifactId>
+    </dependency>
+    <!-- Only for "natrium store", which the launcher runs. -->
+    <dependency>
+      <groupId>commons-cli</groupId>
+      <artifactId>commons-cli</artifactId>
+      <scope>provided</scope>
     </dependency>
     <!-- Has the JSON parser. -->
     <dependency>

@@ -19,6 +19,11 @@
 
   <dependencies>
     <dependency>
+      <groupId>commons-cli</groupId>
+      <artifactId>commons-cli</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>io.natrium</groupId>
       <artifactId>natrium-testkit</artifactId>
       <scope>test</scope>

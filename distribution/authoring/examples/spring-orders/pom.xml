@@ -14,6 +14,7 @@
   <name>Natrium example: a Spring Boot application</name>
 
   <properties>
+    <java.version>25</java.version>
     <natrium.version>0.8.0</natrium.version>
     <maven.deploy.skip>true</maven.deploy.skip>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>

@@ -125,14 +125,14 @@ has_copies 2
 stop
 "${as_user[@]}" /opt/natrium store check /data
 has_copies 1
-chown 4243 "$root/opt/plugins"
 start
 [ "$(client kv get colors sky --raw)" = blue ]
 echo 'ok: a newer file keeps the data, and removes the old copy once that is unused'
 
-grep 'ignoring /opt/plugins' "$log"
-if tells_time; then false; fi
 stop
+chown 4243 "$root/opt/plugins"
+if "${as_user[@]}" /opt/natrium -t -c /opt/server.conf 2>"$log"; then false; fi
+grep 'time.jar is refused: its directory is skipped' "$log"
 start --plugins_dir /opt/plugins
 tells_time
 stop

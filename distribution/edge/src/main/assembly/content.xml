@@ -83,7 +83,7 @@
       <lineEnding>unix</lineEnding>
     </file>
     <file>
-      <source>../../kernel/target/THIRD-PARTY.txt</source>
+      <source>../server/launcher/target/THIRD-PARTY.txt</source>
       <outputDirectory>.</outputDirectory>
       <fileMode>0644</fileMode>
     </file>
@@ -104,6 +104,11 @@
       <destName>natrium-plugin-mqtt-${project.version}.jar</destName>
       <fileMode>0644</fileMode>
     </file>
+    <file>
+      <source>${project.build.directory}/optional/natrium-plugin-jetstream-aircompressor-${aircompressor.version}.jar</source>
+      <outputDirectory>optional</outputDirectory>
+      <fileMode>0644</fileMode>
+    </file>
   </files>
   <dependencySets>
     <dependencySet>
@@ -116,6 +121,10 @@
         <include>io.natrium:natrium-launcher</include>
         <include>org.pf4j:pf4j</include>
       </includes>
+      <excludes>
+        <!-- The jar of the SPI has its part of it. -->
+        <exclude>org.snakeyaml:snakeyaml-engine</exclude>
+      </excludes>
       <outputFileNameMapping>${artifact.artifactId}-${artifact.baseVersion}${dashClassifier?}.${artifact.extension}</outputFileNameMapping>
     </dependencySet>
     <!-- Leaf nodes, and the compression that they share with the kernel. -->
@@ -161,7 +170,6 @@
       <includes>
         <include>io.natrium:natrium-log</include>
         <include>io.natrium:natrium-raft</include>
-        <include>io.airlift:aircompressor</include>
       </includes>
       <outputFileNameMapping>natrium-plugin-jetstream-${artifact.artifactId}-${artifact.baseVersion}.${artifact.extension}</outputFileNameMapping>
     </dependencySet>

@@ -61,7 +61,7 @@
           <include>org/bouncycastle/crypto/*.class</include>
           <include>org/bouncycastle/crypto/constraints/*.class</include>
           <include>org/bouncycastle/crypto/digests/*.class</include>
-          <include>org/bouncycastle/crypto/generators/BCrypt*.class</include>
+          <include>org/bouncycastle/crypto/generators/*BCrypt*.class</include>
           <include>org/bouncycastle/crypto/params/*.class</include>
           <include>org/bouncycastle/math/*.class</include>
           <include>org/bouncycastle/math/ec/*.class</include>

@@ -113,7 +113,7 @@
       <lineEnding>unix</lineEnding>
     </file>
     <file>
-      <source>../../kernel/target/THIRD-PARTY.txt</source>
+      <source>../server/launcher/target/THIRD-PARTY.txt</source>
       <outputDirectory>.</outputDirectory>
       <fileMode>0644</fileMode>
     </file>
@@ -134,11 +134,16 @@
         <include>io.natrium:natrium-launcher</include>
         <include>io.natrium:natrium-migrate</include>
         <include>org.pf4j:pf4j</include>
+        <include>commons-cli:commons-cli</include>
         <!-- For the system plugin. Maven reaches it through other plugins first. -->
         <include>io.natrium:natrium-s2</include>
         <!-- For migrate, likewise. -->
         <include>io.natrium:natrium-jetstream-client</include>
       </includes>
+      <excludes>
+        <!-- The jar of the SPI has its part of it. -->
+        <exclude>org.snakeyaml:snakeyaml-engine</exclude>
+      </excludes>
       <outputFileNameMapping>${artifact.artifactId}-${artifact.baseVersion}${dashClassifier?}.${artifact.extension}</outputFileNameMapping>
     </dependencySet>
   </dependencySets>

@@ -53,6 +53,10 @@
         <include>io.natrium:natrium-http</include>
         <include>io.netty:netty-tcnative-*</include>
       </includes>
+      <excludes>
+        <!-- The jar of tcp has its part of it. -->
+        <exclude>org.bouncycastle:bcprov-jdk18on</exclude>
+      </excludes>
     </dependencySet>
   </dependencySets>
 </assembly>

@@ -14,6 +14,8 @@
   <description>Micronaut starts the image "natrium" in place of "nats". Needs a container engine.</description>
 
   <properties>
+    <jdk.version>25</jdk.version>
+    <release.version>25</release.version>
     <micronaut.test.resources.enabled>true</micronaut.test.resources.enabled>
   </properties>
 

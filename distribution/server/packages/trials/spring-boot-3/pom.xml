@@ -14,6 +14,7 @@
   <description>The starter and the JUnit extension in the oldest Spring Boot and JUnit that they support. Needs the installed artifacts.</description>
 
   <properties>
+    <java.version>25</java.version>
     <junit-jupiter.version>5.10.5</junit-jupiter.version>
   </properties>
 

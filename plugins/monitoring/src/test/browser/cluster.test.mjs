@@ -131,12 +131,12 @@ scenario('killed servers stay in the picture, with the streams that they had', a
   assert.equal(await notes.getByText('misses n3').count(), 0);
 });
 
-scenario('a cluster without credentials is shown whole without a login', async () => {
+scenario('a cluster without credentials is shown whole from the link in the log', async () => {
   const [near, far] = await startCluster(...numbered(2, i => ({ accounts: '', more: `server_tags: [n${i}]` })));
   const client = await far.connect('', { name: 'over-there' });
   await until(() => fill(client, 'THERE', on(far)).then(() => true));
   await Promise.all(numbered(3, () => client.js.publish('there.a', 'x')));
-  const page = await open(near, 'streams');
+  const page = await open(near, `streams?token=${await near.token()}`);
   await cell(page, 'THERE', '3');
   await go(page, 'connections');
   await see(row(page, 'over-there'), 'n2');

@@ -152,3 +152,17 @@ scenario('a user is not told about the user with its connection id on another se
   await until(() => users.length >= 20);
   assert.deepEqual(users, Array(20).fill('app'));
 });
+
+scenario('a server without users takes the page only from the link in its log', async () => {
+  const unguarded = await startServer({ jetStream: false, accounts: '' });
+  const page = await open(unguarded, 'messages');
+  await button(page.getByRole('main'), 'Connect').click();
+  await see(page, 'open the link that the server has written to its log');
+  await page.keyboard.press('Escape');
+  await page.goto(`${unguarded.url}/#/messages?token=${await unguarded.token()}`);
+  await button(page.getByRole('main'), 'Connect').click();
+  await page.locator('button.who').waitFor();
+  assert.equal(page.url(), `${unguarded.url}/#/messages`);
+  await page.reload();
+  await page.locator('button.who').waitFor();
+});

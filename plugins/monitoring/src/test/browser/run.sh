@@ -2,7 +2,7 @@
 # Runs the dashboard in headless Chromium against real servers.
 #   run.sh /path/to/bin/nats-server [FILE...]
 # FILE is one or more *.test.mjs or tasks.mjs (default: all of these), or attention.mjs, scale.mjs or screenshots.mjs.
-# Needs Node.js 20, npm, the nats CLI, and Chromium on the PATH or in $CHROMIUM. Pictures go to
+# Needs Node.js 26, npm, the nats CLI, and Chromium on the PATH or in $CHROMIUM. Pictures go to
 # plugins/monitoring/target/browser/pictures; PICTURES=1 adds some of passing tests.
 set -euo pipefail
 CHROMIUM=${CHROMIUM:-$(command -v chromium || command -v chromium-browser || command -v google-chrome || true)}

@@ -77,6 +77,8 @@ export async function startServer({ name = 'tested', more = '', accounts = ACCOU
   return {
     name, url, kill, folder, pid: child.pid, port: Number(new URL(ports.nats[0]).port),
     read: path => fetch(`${url}/${path}`).then(answer => answer.json()),
+    /** The token of the link in the log. */
+    token: () => until(() => /\?token=(\w+)/.exec(readFileSync(join(folder, 'log'), 'utf8'))[1]),
     /** Runs the nats CLI as a user, and returns what it prints. */
     cli: async (user, ...words) => (await promisify(execFile)('nats', ['--no-context', '-s', ports.nats[0], '--user', user, '--password', PASSWORD, '--timeout', '30s', ...words], { cwd: folder })).stdout,
     /** A client: {nc, jsm, js}. */

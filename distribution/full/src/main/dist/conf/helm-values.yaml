@@ -46,26 +46,67 @@ podTemplate:
         fsGroup: 1000
         fsGroupChangePolicy: OnRootMismatch
 
-# The chart's own PodMonitor scrapes the exporter, which lacks the metrics of monitoring/alerts.yml.
+# A list in your own values replaces this one, so copy the NetworkPolicy into it.
 extraResources:
-  - apiVersion: monitoring.coreos.com/v1
-    kind: PodMonitor
+  # Routes have no login, and a server that joins gets every message. Only these pods reach their port.
+  - apiVersion: networking.k8s.io/v1
+    kind: NetworkPolicy
     metadata:
-      # It becomes part of the job's name, in which the alerts look for "natrium".
       name:
-        $tplYaml: '{{ include "nats.fullname" $ }}-natrium'
+        $tplYaml: '{{ include "nats.fullname" $ }}-routes'
       namespace:
         $tplYaml: '{{ include "nats.namespace" $ | quote }}'
       labels:
         $tplYaml: '{{ include "nats.labels" $ }}'
     spec:
-      selector:
+      podSelector:
         matchLabels:
           $tplYaml: '{{ include "nats.selectorLabels" $ }}'
-      podMetricsEndpoints:
-        - port: monitor
-          path: /metrics
-          interval: 15s
-          relabelings:
-            # A pod keeps its name through a restart, but not its address.
-            - {sourceLabels: [__meta_kubernetes_pod_name], targetLabel: instance}
+      policyTypes: [Ingress]
+      ingress:
+        - from:
+            - podSelector:
+                matchLabels:
+                  $tplYaml: '{{ include "nats.selectorLabels" $ }}'
+          ports:
+            - port:
+                $tplYaml: '{{ .Values.config.cluster.port }}'
+        # A policy can only allow, so this leaves all other ports open. The names serve network plugins that lack ranges.
+        - ports:
+            - port: 1
+              endPort:
+                $tplYaml: '{{ sub .Values.config.cluster.port 1 }}'
+            - port:
+                $tplYaml: '{{ add .Values.config.cluster.port 1 }}'
+              endPort: 65535
+            - port: nats
+            - port: monitor
+            - port: websocket
+            - port: mqtt
+            - port: leafnodes
+            - port: gateway
+            - port: http-api
+            - port: prom-metrics
+  # The chart's own PodMonitor scrapes the exporter, which lacks the metrics of monitoring/alerts.yml.
+  # This one is installed if the cluster has the Prometheus Operator. The alerts look for "natrium" in the job's name.
+  - $tplYamlSpread: |
+      {{- if .Capabilities.APIVersions.Has "monitoring.coreos.com/v1" }}
+      - apiVersion: monitoring.coreos.com/v1
+        kind: PodMonitor
+        metadata:
+          name: {{ include "nats.fullname" $ }}-natrium
+          namespace: {{ include "nats.namespace" $ | quote }}
+          labels:
+            {{- include "nats.labels" $ | nindent 6 }}
+        spec:
+          selector:
+            matchLabels:
+              {{- include "nats.selectorLabels" $ | nindent 8 }}
+          podMetricsEndpoints:
+            - port: monitor
+              path: /metrics
+              interval: 15s
+              relabelings:
+                # A pod keeps its name through a restart, but not its address.
+                - {sourceLabels: [__meta_kubernetes_pod_name], targetLabel: instance}
+      {{- end }}

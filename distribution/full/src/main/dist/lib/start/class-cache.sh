@@ -56,17 +56,16 @@ read_variant() {
 cache='' use='' make='' digest=''
 [ "$NATRIUM_CACHE" != off ] && ! is_decided cache && [ -n "$best_build" ] && read_digest
 if [ -n "$digest" ]; then
-  if [ "$best_major" -ge 25 ]; then kind=aot; else kind=jsa; fi
   read_variant
-  archive=$best_build-$digest$variant.$kind
+  archive=$best_build-$digest$variant.aot
   if [ -n "$NATRIUM_CACHE_DIR" ]; then
     cache=$NATRIUM_CACHE_DIR/$archive
   elif [ -w "$home" ]; then
     cache=$home/cache/$archive
   elif [ -r "$home/cache/$archive" ]; then
     cache=$home/cache/$archive # made when the image was built
-  elif [ -r "$home/cache/$best_build-$digest.$kind" ]; then
-    cache=$home/cache/$best_build-$digest.$kind # likewise, with other options: the JVM decides
+  elif [ -r "$home/cache/$best_build-$digest.aot" ]; then
+    cache=$home/cache/$best_build-$digest.aot # likewise, with other options: the JVM decides
   elif [ -n "$XDG_CACHE_HOME$HOME" ]; then
     # one folder for all installations of the user: the path of this one becomes part of the name
     name='' rest=${home#/}
@@ -83,15 +82,11 @@ if [ -n "$NATRIUM_TRAIN" ]; then
   options='' converted='' NATRIUM_JAVA_OPTS="$sizes $layout"
   unset JAVA_TOOL_OPTIONS JDK_JAVA_OPTIONS _JAVA_OPTIONS
   read_user_options
-  if [ "$best_major" -ge 25 ]; then
-    make=-XX:AOTCacheOutput=$cache.$$
-  else
-    make=-XX:ArchiveClassesAtExit=$cache.$$
-  fi
+  make=-XX:AOTCacheOutput=$cache.$$
 elif [ -n "$cache" ] && [ -r "$cache" ]; then
   # not one that was made before a jar was put in; the launcher makes it anew
-  if [ "$best_major" -ge 25 ]; then use=-XX:AOTCache=$cache; else use=-XX:SharedArchiveFile=$cache; fi
-  # JDK 25 loads all classes of a cache at once, so there is a smaller one too.
+  use=-XX:AOTCache=$cache
+  # The JVM loads all classes of a cache at once, so there is a smaller one too.
   case $role in core | command) [ -r "${cache%.aot}.core.aot" ] && use=-XX:AOTCache=${cache%.aot}.core.aot ;; esac
   for jar in "$home"/lib/*.jar; do
     # shellcheck disable=SC3013 # every sh has -nt

@@ -100,12 +100,7 @@ use_g1() {
 use_serial() {
   # The heap begins small, grows as it is needed and shrinks at a collection.
   prefer -XX:+UseSerialGC -XX:InitialRAMPercentage=0.1 -XX:-ShrinkHeapInSteps -Dnatrium.heap.keeper=true
-  if [ "$best_major" -ge 25 ]; then
-    prefer -XX:MinHeapFreeRatio=10 -XX:MaxHeapFreeRatio=20
-  else
-    # These JDKs collect everything whenever the heap grows, so it grows in large steps.
-    prefer -XX:MinHeapFreeRatio=60 -XX:MaxHeapFreeRatio=70 -XX:MinHeapDeltaBytes=32m
-  fi
+  prefer -XX:MinHeapFreeRatio=10 -XX:MaxHeapFreeRatio=20
   to_mib "$given_heap"
   if [ "$mib" -eq 0 ] || [ "$mib" -ge 100 ]; then prefer -XX:NewSize=${young}m; fi
 }

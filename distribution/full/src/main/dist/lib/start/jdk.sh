@@ -1,9 +1,9 @@
 # shellcheck shell=sh disable=SC2034,SC2154 # the parts of bin/nats-server share variables
-# Chooses the JDK. Sets best to its folder, and best_major, best_rank and best_build to its version.
+# Chooses the JDK. Sets best to its folder, and best_major and best_build to its version.
 
-last_tested=25
+first_supported=25 last_tested=25
 
-# Sets major and rank from version: 17.0.9 has the rank 17000009.
+# Sets major and rank from version: 25.0.3 has the rank 25000003.
 rank_version() {
   [ -n "$version" ] || return 1
   [ -n "$build" ] || build=$version
@@ -54,8 +54,10 @@ consider() {
   [ "${linked_major:-$major}" = "$major" ] || return
   merit=$rank
   [ "${major:-0}" -gt $last_tested ] || merit=$((rank + 1000000000))
-  if [ "${major:-0}" -ge 17 ] && [ "$merit" -gt "$best_merit" ]; then
-    best=$jdk best_merit=$merit best_rank=$rank best_major=$major best_build=$build
+  if [ "${major:-0}" -lt $first_supported ]; then
+    too_old=${too_old:-" ($jdk is Java $version)"}
+  elif [ "$merit" -gt "$best_merit" ]; then
+    best=$jdk best_merit=$merit best_major=$major best_build=$build
   fi
 }
 
@@ -104,6 +106,7 @@ if [ "${1-}" = bundle ]; then
           NATRIUM_JAVA=${argument#*=}
         elif read_release "${argument#*=}" && [ -e "$jdk/bin/jlink" ]; then
           linked_major=$major
+          [ "$major" -ge $first_supported ] || fail "the JDK of --jdk is Java $version: $first_supported or newer is needed"
         fi
         ;;
     esac
@@ -111,7 +114,7 @@ if [ "${1-}" = bundle ]; then
   done
 fi
 
-best='' best_merit=0 best_rank=0 best_major=0 best_build=''
+best='' best_merit=0 best_major=0 best_build='' too_old=''
 if [ -n "$NATRIUM_JAVA" ]; then
   case $NATRIUM_JAVA in
     */bin/java) best=${NATRIUM_JAVA%/bin/java} ;;
@@ -119,15 +122,14 @@ if [ -n "$NATRIUM_JAVA" ]; then
   esac
   [ -x "$best/bin/java" ] || fail "NATRIUM_JAVA=$NATRIUM_JAVA is no JDK: $best/bin/java is missing"
   if identify "$best/bin/java"; then
-    best_rank=$rank best_major=$major best_build=$build
-    [ "$major" -ge 17 ] || fail "NATRIUM_JAVA=$NATRIUM_JAVA is Java $version: 17 or newer is needed"
+    best_major=$major best_build=$build
+    [ "$major" -ge $first_supported ] || fail "NATRIUM_JAVA=$NATRIUM_JAVA is Java $version: $first_supported or newer is needed"
   fi
-elif [ -x "$home/runtime/bin/java" ] && [ -z "$linked_major" ]; then
-  identify "$home/runtime/bin/java" && consider
 else
-  [ -n "$JAVA_HOME" ] && identify "${JAVA_HOME%/}/bin/java" && ! is_cut_down && consider
+  [ -z "$linked_major" ] && identify "$home/runtime/bin/java" && consider
+  [ -z "$best" ] && [ -n "$JAVA_HOME" ] && identify "${JAVA_HOME%/}/bin/java" && ! is_cut_down && consider
   [ -n "$best" ] || search
 fi
 [ -n "$best" ] || [ -z "$linked_major" ] ||
   fail "the JDK of --jdk is for another machine. Linking it needs a JDK $linked_major for this one: install one, or name it with NATRIUM_JAVA"
-[ -n "$best" ] || fail "no JDK 17 or newer found: install one, or name it with JAVA_HOME or NATRIUM_JAVA"
+[ -n "$best" ] || fail "no JDK $first_supported or newer found$too_old: install one, or name it with JAVA_HOME or NATRIUM_JAVA"

@@ -12,7 +12,7 @@ trap 'exit 1' HUP INT TERM
 trained=$digest
 read_digest
 [ "$digest" = "$trained" ] || exit 1 # changed on the way: it may hold classes of both
-# to the disk before it gets its name: JDK 17 crashes over an archive that a power loss cut short
+# to the disk before it gets its name, or a power loss could cut it short
 sync "$cache.$$" 2>/dev/null || sync
 size=$(wc -c <"$cache.$$")
 core=${cache%.aot}.core.aot
@@ -22,7 +22,7 @@ echo "$NATRIUM_TRAIN_KEY" $((size)) >"$cache.key.$$" &&
 rm -f "$cache".[0-9]* # what killed trainings left
 # Without the JetStream plugin, the smaller cache would be nearly the same.
 for jar in "$home"/plugins/*jetstream*.jar; do :; done
-if [ "$kind" = aot ] && [ -r "$jar" ] && "$best/bin/java" -Dnatrium.train.core=true "$@" && [ -s "$cache.$$" ]; then
+if [ -r "$jar" ] && "$best/bin/java" -Dnatrium.train.core=true "$@" && [ -s "$cache.$$" ]; then
   sync "$cache.$$" 2>/dev/null || sync
   read_digest
   [ "$digest" = "$trained" ] && mv -f "$cache.$$" "$core"

@@ -22,6 +22,7 @@ if not "%GIVEN:+UseEpsilonGC=%"=="%GIVEN%" set "COLLECTOR="
 set "TUNING=-XX:MetaspaceSize=64m -Dio.netty.jfr.enabled=false -XX:+ExitOnOutOfMemoryError -XX:CompileCommand=quiet"
 set "TUNING=%TUNING% -XX:CompileCommand=exclude,java.util.concurrent.ThreadPoolExecutor::runWorker"
 set "TUNING=%TUNING% -XX:CompileCommand=exclude,io.natrium.kernel.plugin.execution.PluginThreads::runTracked"
+set "TUNING=%TUNING% --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -XX:+UseCompactObjectHeaders"
 if defined COLLECTOR set "TUNING=%TUNING% %COLLECTOR%"
 endlocal & set "TUNING=%TUNING%%DEFAULTS%"
 exit /b 0

@@ -1,5 +1,5 @@
 # shellcheck shell=sh disable=SC2034,SC2154 # the parts of bin/nats-server share variables
-# Sets tuning to our JVM options: those that this JDK has, on settings that the user has left open.
+# Sets tuning to our JVM options, on settings that the user has left open.
 # docs/internals/jvm.md has the reasons.
 
 prefer() {
@@ -15,6 +15,8 @@ prefer() {
 # Some builds of a JDK lack a compiler or 64-bit headers, and with them their options.
 tuning=-XX:+UnlockDiagnosticVMOptions
 prefer -XX:+IgnoreUnrecognizedVMOptions -XX:+ExitOnOutOfMemoryError -XX:MetaspaceSize=64m
+# That exit has the status 3, with which "migrate follow" says that it must not be started again.
+[ "${1-}" != migrate ] || prefer -XX:+CrashOnOutOfMemoryError -XX:+SuppressFatalErrorMessage -XX:-CreateCoredumpOnCrash
 # These would undo the logging options that the JVM reads before them.
 [ -n "$logs_early" ] || tuning="$tuning -Xlog:disable -Xlog:all=error:stderr"
 
@@ -22,15 +24,12 @@ prefer -XX:+IgnoreUnrecognizedVMOptions -XX:+ExitOnOutOfMemoryError -XX:Metaspac
 # would load all of the recorder during the first TLS handshake.
 prefer -Djdk.reflect.useNativeAccessorOnly=true -Dio.netty.jfr.enabled=false
 
-[ "$best_major" -ge 22 ] && tuning="$tuning --enable-native-access=ALL-UNNAMED"
-[ "$best_major" -ge 23 ] && prefer --sun-misc-unsafe-memory-access=allow
+tuning="$tuning --enable-native-access=ALL-UNNAMED"
+prefer --sun-misc-unsafe-memory-access=allow
 # The class cache would hold machine code for the processor that made it, and an image runs on others.
-[ "$best_major" -ge 25 ] && prefer -XX:-AOTAdapterCaching
+prefer -XX:-AOTAdapterCaching
 
-# Earlier JDKs lack these two, or have them as experiments and then refuse to start.
-[ "$best_major" -ge 25 ] && prefer -XX:+UseCompactObjectHeaders
-case $best_major in 17) since=17000012 ;; 21) since=21000004 ;; *) since=23000000 ;; esac
-[ "$best_rank" -ge $since ] && prefer -XX:TrimNativeHeapInterval=10000
+prefer -XX:+UseCompactObjectHeaders -XX:TrimNativeHeapInterval=10000
 
 # Half of a start's processor time would go into compiling code of the JDK that only a start runs.
 # So the compilers wait ten times as long as usual, except for our code, Netty, MicroRaft, and
@@ -48,9 +47,8 @@ elif [ "$role" = jetstream ] && ! is_decided CompileThresholdScaling; then
   # Watches, commits and uploads run much code a few times a second. Interpreted, it holds up other clients.
   others=4 ours=0.25
   prefer -XX:Tier3InvocationThreshold=20 -XX:Tier3MinInvocationThreshold=5 -XX:Tier3CompileThreshold=400
-  prefer -XX:Tier0InvokeNotifyFreqLog=4
-  [ "$best_major" -ge 25 ] && prefer -XX:Tier0ProfileDelayFactor=1
-elif [ "$best_major" -ge 25 ]; then
+  prefer -XX:Tier0InvokeNotifyFreqLog=4 -XX:Tier0ProfileDelayFactor=1
+else
   # What was cold in the training would stay slow for 100 to 250 times as many calls as usual.
   prefer -XX:Tier0ProfileDelayFactor=1 -XX:Tier2ProfileDelayFactor=25
 fi
@@ -68,12 +66,7 @@ tuning="$tuning -XX:CompileCommand=exclude,io.natrium.kernel.plugin.execution.Pl
 tuning="$tuning -XX:CompileCommand=exclude,java.util.concurrent.ThreadPoolExecutor::runWorker"
 
 # The JVM's own threads would wake an idle server 5 to 25 times a second, to tidy up and to count.
-prefer -XX:AsyncDeflationInterval=30000
-if [ "$best_major" -ge 23 ]; then
-  prefer -XX:ServiceThreadCleanupInterval=30000
-else
-  prefer -XX:PerfDataSamplingInterval=5000 -XX:GuaranteedSafepointInterval=30000
-fi
+prefer -XX:AsyncDeflationInterval=30000 -XX:ServiceThreadCleanupInterval=30000
 
 # A small container on a large node sees all its cores. The JVM would take up to 18 compiler threads
 # and glibc an arena for each thread, and each of those keeps the most memory that it has needed.
@@ -82,10 +75,10 @@ if [ -n "$limit" ] && [ "$limit" -lt $((800 * 1048576)) ]; then
   case $given in *-Dnatrium.small=true*) ;; *) export MALLOC_ARENA_MAX="${MALLOC_ARENA_MAX:-2}" ;; esac
 fi
 
-# "natrium bundle --small" asks for the savings that are no options of every JDK.
+# "natrium bundle --small" asks for these savings.
 case $given in
   *-Dnatrium.small=true*)
-    [ "$best_major" -ge 18 ] && prefer --finalization=disabled
+    prefer --finalization=disabled
     export MALLOC_ARENA_MAX="${MALLOC_ARENA_MAX:-1}" # glibc would give each thread an arena
     ;;
 esac

@@ -43,7 +43,7 @@ note_option() {
     -Xms* | -XX:InitialHeapSize=* | -XX:MinHeapSize=*) given_initial=${1#-Xms} ;;
     -XX:MaxDirectMemorySize=*) given_direct=$1 ;;
     -XX:AOTMode=on | -XX:AOTMode=auto) ;;
-    -Xshare:on | -Xshare:auto) [ "$best_major" -ge 25 ] && decided="$decided cache " ;; # refused beside AOTCache
+    -Xshare:on | -Xshare:auto) decided="$decided cache " ;; # refused beside AOTCache
     -Xshare:* | -XX:AOTMode=* | -XX:AOTCache* | -XX:AOTConfiguration=* | -XX:SharedArchiveFile=* | \
       -XX:ArchiveClassesAtExit=* | -XX:*ClassList*) decided="$decided cache " ;;
   esac
@@ -117,19 +117,17 @@ EOF
 options='' decoded='' converting='' converted='' file_defaults='' newline='
 '
 [ -z "$signalling" ] && [ -r "$home/conf/jvm.options" ] && options=$home/conf/jvm.options
-# Java reads no byte order mark and no UTF-16 in such a file, so its options go on the command line.
+# The JVM reads no byte order mark in such a file. If the file begins with neither an option nor a comment,
+# the launcher decodes it, and its options go on the command line.
 if [ -n "$options" ]; then
   read -r line <"$options"
   case $line in
-    '' | [#-]*) ;;
+    '' | [[:space:]#\"\'-]*) ;;
     *)
-      case $(od -An -N2 -tx1 "$options") in
-        *'ef bb'*) decoded=$(tail -c +4 "$options") options= ;;
-        *'ff fe'* | *'fe ff'*)
-          decoded=$(iconv -f UTF-16 -t UTF-8 "$options") || fail "save $options as UTF-8"
-          options=
-          ;;
-      esac
+      decoded=$(unset JAVA_TOOL_OPTIONS JDK_JAVA_OPTIONS _JAVA_OPTIONS &&
+        "$best/bin/java" -Xlog:disable -Xmx16m -cp "$home/lib/*" io.natrium.launcher.cli.OptionsFile "$options") ||
+        fail "cannot read $options"
+      options=
       ;;
   esac
 fi

@@ -1,4 +1,4 @@
-// node --experimental-websocket node.js CHECK WEBSOCKET_URL TEST_URL, with NODE_PATH
+// node node.js CHECK WEBSOCKET_URL TEST_URL, with NODE_PATH
 const check = require(process.argv[2]);
 const nats = require("@nats-io/nats-core");
 const test = process.argv[4];

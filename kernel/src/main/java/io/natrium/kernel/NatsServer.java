@@ -5,16 +5,17 @@ import io.natrium.kernel.conductor.ServerSetup;
 import io.natrium.kernel.config.ConfigCheck;
 import io.natrium.kernel.config.ConfigOrigin;
 import io.natrium.kernel.config.Overlay;
+import io.natrium.kernel.guard.AuthenticatorPlugin;
 import io.natrium.kernel.inproc.InProcessConnection;
 import io.natrium.kernel.options.ServerOptions;
 import io.natrium.kernel.plugin.PluginHandle;
 import io.natrium.kernel.plugin.PluginResult;
-import io.natrium.kernel.plugin.classpath.AuthenticatorPlugin;
 import io.natrium.kernel.plugin.classpath.ClassPathSource;
 import io.natrium.kernel.plugin.classpath.ManifestScan;
 import io.natrium.kernel.plugin.lifecycle.PluginHost;
 import io.natrium.kernel.plugin.pf4j.JarPluginSource;
 import io.natrium.kernel.plugin.source.PluginSource;
+import io.natrium.kernel.plugin.source.SkippedDirectory;
 import io.natrium.spi.auth.Authenticator;
 import io.natrium.spi.auth.Grant;
 import io.natrium.spi.memory.MemoryBudget;
@@ -159,23 +160,6 @@ public final class NatsServer implements AutoCloseable {
     conductor.onLifecycle(Objects.requireNonNull(listener, "listener"));
     hasLifecycleListener = true;
     return this;
-  }
-
-  /**
-   * Sets what runs after each reload, in place of any earlier listener.
-   *
-   * @deprecated use {@link #onLifecycle}
-   */
-  @Deprecated
-  public NatsServer onReloaded(Runnable listener) {
-    Objects.requireNonNull(listener, "listener");
-    return onLifecycle(
-        new LifecycleListener() {
-          @Override
-          public void reloaded() {
-            listener.run();
-          }
-        });
   }
 
   /** Plugins of the server and their state. */
@@ -358,6 +342,17 @@ public final class NatsServer implements AutoCloseable {
                 + " path only",
             missing);
       }
+      return this;
+    }
+
+    /**
+     * Names a plugins directory that is not to be loaded, for example because others can write to
+     * it. Each jar in it is refused, unless a plugin with its ID is loaded.
+     *
+     * @param reason the cause and its remedy, for the refusal
+     */
+    public Builder skippedPluginsDirectory(Path directory, String reason) {
+      directories.add(new SkippedDirectory(directory, "its directory is skipped: " + reason));
       return this;
     }
 

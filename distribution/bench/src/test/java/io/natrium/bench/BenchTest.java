@@ -14,10 +14,12 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The driver from its command line, with servers that are processes. */
+@Tag("slow")
 class BenchTest {
 
   private final ByteArrayOutputStream bytes = new ByteArrayOutputStream();

@@ -3,6 +3,7 @@ package io.natrium.kernel.conductor;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.natrium.kernel.account.Account;
+import io.natrium.kernel.account.AccountOptions;
 import io.natrium.kernel.account.Accounts;
 import io.natrium.kernel.account.Traffic;
 import io.natrium.kernel.auth.AuthCoordinator;
@@ -13,7 +14,6 @@ import io.natrium.kernel.session.Connections;
 import io.natrium.kernel.session.InterestWatch;
 import io.natrium.kernel.session.ServiceOffer;
 import io.natrium.kernel.session.Session;
-import io.natrium.shared.config.account.AccountOptions;
 import io.natrium.shared.config.account.AccountsSection;
 import io.natrium.spi.Registration;
 import io.natrium.spi.account.AccountChanges;
@@ -351,11 +351,9 @@ final class AccountControl
           .skip(most)
           .forEach(
               session ->
-                  session
-                      .announcements()
-                      .expel(
-                          "maximum account active connections exceeded",
-                          CloseReason.MAX_ACCOUNT_CONNECTIONS_EXCEEDED));
+                  session.expel(
+                      "maximum account active connections exceeded",
+                      CloseReason.MAX_ACCOUNT_CONNECTIONS_EXCEEDED));
     }
   }
 

@@ -12,6 +12,7 @@ import io.natrium.kernel.config.ConfigCheck;
 import io.natrium.kernel.config.ConfigOrigin;
 import io.natrium.kernel.config.LoadedConfig;
 import io.natrium.kernel.config.ReloadOutcome;
+import io.natrium.kernel.guard.LoginGuard;
 import io.natrium.kernel.inproc.InProcessConnection;
 import io.natrium.kernel.inproc.InProcessTransport;
 import io.natrium.kernel.intercept.InterceptorRegistry;
@@ -40,6 +41,8 @@ import io.natrium.kernel.session.SessionEnvironment;
 import io.natrium.kernel.session.SessionEvents;
 import io.natrium.kernel.system.MonitorRegistry;
 import io.natrium.kernel.transport.TransportRegistry;
+import io.natrium.shared.system.SystemPort;
+import io.natrium.shared.system.TrafficSnapshot;
 import io.natrium.spi.account.AccountChanges;
 import io.natrium.spi.account.ConfiguredUsers;
 import io.natrium.spi.config.ReloadPlan;
@@ -56,8 +59,6 @@ import io.natrium.spi.plugin.ServerKeys;
 import io.natrium.spi.plugin.ServerProfile;
 import io.natrium.spi.session.CloseReason;
 import io.natrium.spi.session.InternalClient;
-import io.natrium.spi.system.SystemPort;
-import io.natrium.spi.system.TrafficSnapshot;
 import io.natrium.spi.transport.TlsPolicy;
 import java.time.Duration;
 import java.time.Instant;
@@ -102,6 +103,7 @@ public final class Conductor {
   private final PendingLogins pendingLogins = new PendingLogins();
   private final Traffic traffic = new Traffic();
   private final TransportRegistry transports = new TransportRegistry();
+  private final ListenerReport exposure = new ListenerReport(auth, transports);
   private final ProtocolRegistry protocols = new ProtocolRegistry();
   private final MonitorRegistry monitoring = new MonitorRegistry();
   private final InterceptorRegistry interceptors;
@@ -109,6 +111,7 @@ public final class Conductor {
   private final BlockPool blocks;
   private final AnswerThreads answers = new AnswerThreads();
   private final PluginHost plugins;
+  private final LoginGuard guard = new LoginGuard();
   private final KernelPort system;
   private final LoginReport logins;
   private final Advertisements advertisements = new Advertisements(this::advertise);
@@ -142,7 +145,8 @@ public final class Conductor {
             current::boundPort,
             accountControl.section(),
             new SenderSection(this::verifySenders),
-            this::plugins);
+            this::plugins,
+            guard);
     // The direct memory of the JVM is as large as the heap by default.
     long heap = memory.total();
     this.blocks = new BlockPool(setup.outboundBudget() > 0 ? setup.outboundBudget() : heap / 2);
@@ -172,7 +176,7 @@ public final class Conductor {
     this.inProcess = new InProcessTransport(protocol);
     List<PluginSource> sources = new ArrayList<>(setup.sources());
     sources.add(new BuiltinSource(id -> plugins().plugin(id).isPresent()));
-    this.plugins = new PluginHost(configuration, sources);
+    this.plugins = new PluginHost(configuration, sources, guard);
     this.system =
         new KernelPort(
             new LiveServer(this, current, configuration, advertisements, environment, listener),
@@ -245,7 +249,7 @@ public final class Conductor {
   }
 
   private DryRun dryRun() {
-    return new DryRun(setup, configuration, plugins);
+    return new DryRun(setup, configuration, plugins, guard);
   }
 
   /** Reads the configuration before {@link #start}, to set up logging. */
@@ -286,9 +290,8 @@ public final class Conductor {
       if (setup.listening()) {
         openness().refuseUncheckedUsers();
         listener.open(current.options(), plugins.faultOf(ClientListener.SCHEME));
-        openness().report(current.options().listener());
       }
-      plugins.onSettled(logins::logIfChanged);
+      plugins.onSettled(this::reportAccess);
       current.listensAt(listener.port());
       system.observer().opening();
       protocol.open(true);
@@ -301,6 +304,16 @@ public final class Conductor {
       shutDown();
       throw failure;
     }
+  }
+
+  private void reportAccess() {
+    reportListeners();
+    logins.logIfChanged();
+  }
+
+  private void reportListeners() {
+    exposure.logIfChanged(
+        current.options().listener(), listener.port(), configuration.current().reading().root());
   }
 
   private Openness openness() {
@@ -366,7 +379,6 @@ public final class Conductor {
     int surplus = connections.count() - newOptions.limits().maxConnections();
     connections.all().stream()
         .limit(Math.max(0, surplus))
-        .map(session -> session.announcements())
         .forEach(
             each ->
                 each.expel("maximum connections exceeded", CloseReason.MAX_CONNECTIONS_EXCEEDED));
@@ -378,7 +390,7 @@ public final class Conductor {
 
   private void renewInfo() {
     if (current.saysAnew(listener.port())) {
-      connections.all().forEach(session -> session.announcements().tellInfo());
+      connections.all().forEach(session -> session.tellInfo());
     }
   }
 
@@ -405,14 +417,13 @@ public final class Conductor {
    * @throws ReloadException if anything in it is wrong or cannot change; nothing is changed then
    */
   public void reload() throws ReloadException {
-    boolean requiredCredentials = openness().isClosed(current.options().listener());
     ReloadOutcome outcome =
         thread.run(
             () ->
                 plugins.undisturbed(
                     () ->
                         configuration.reload(
-                            next -> plugins.expectAuthenticators(next::configures))));
+                            next -> plugins.beforeConfiguration(next::configures))));
     if (outcome instanceof ReloadOutcome.Refused refused) {
       throw new ReloadException(refused.reasons());
     }
@@ -423,9 +434,7 @@ public final class Conductor {
     Set<String> absent = auth.absent();
     plugins.startConfigured(); // first, since one of them may have a say in who stays
     openness().reportUncheckedUsers();
-    if (requiredCredentials && setup.listening()) {
-      openness().report(current.options().listener());
-    }
+    reportListeners();
     // A new or unloaded authenticator may have no section that asks for clients to be checked.
     if (auth.takeNewcomer() || applied.reauthenticate() || !auth.absent().containsAll(absent)) {
       await(thread.run(accountControl::reauthenticate));
@@ -467,7 +476,7 @@ public final class Conductor {
           protocol.open(false);
           plugins.drainAll(DrainReason.LAME_DUCK, Duration.ZERO);
           current.leaving();
-          connections.all().forEach(session -> session.announcements().tellLeaving());
+          connections.all().forEach(session -> session.tellLeaving());
           new LameDuck(thread.executor(), this::closeInBackground)
               .begin(current.options().timing(), connections.withLeafNodes());
         });
@@ -563,7 +572,7 @@ public final class Conductor {
   }
 
   public ServerStatistics statistics() {
-    TrafficSnapshot counted = traffic.snapshot();
+    TrafficSnapshot counted = traffic.snapshot(TrafficSnapshot::new);
     return new ServerStatistics(
         connections.count(),
         connections.total(),

@@ -1,6 +1,7 @@
 package io.natrium.kernel.conductor;
 
 import io.natrium.kernel.ServerStartException;
+import io.natrium.kernel.account.AccountOptions;
 import io.natrium.kernel.config.ConfigException;
 import io.natrium.kernel.config.ConfigLoader;
 import io.natrium.kernel.config.ConfigOrigin;
@@ -9,6 +10,7 @@ import io.natrium.kernel.config.LoadedConfig;
 import io.natrium.kernel.config.Overlay;
 import io.natrium.kernel.config.ReloadCoordinator;
 import io.natrium.kernel.config.ReloadOutcome;
+import io.natrium.kernel.guard.LoginGuard;
 import io.natrium.kernel.options.AlgorithmsSection;
 import io.natrium.kernel.options.ListenerOptions;
 import io.natrium.kernel.options.ServerOptions;
@@ -21,7 +23,6 @@ import io.natrium.kernel.plugin.lifecycle.PluginHost;
 import io.natrium.kernel.plugin.source.PluginSource;
 import io.natrium.shared.config.ConfigParser;
 import io.natrium.shared.config.ConfigSource;
-import io.natrium.shared.config.account.AccountOptions;
 import io.natrium.shared.config.account.AccountsSection;
 import io.natrium.shared.config.section.OptionalPlugins;
 import io.natrium.shared.config.section.PluginRestarts;
@@ -37,7 +38,6 @@ import io.natrium.spi.config.Problems;
 import io.natrium.spi.config.ReloadPlan;
 import io.natrium.spi.plugin.ConfigHandle;
 import io.natrium.spi.wire.Quoted;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -49,7 +49,6 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -60,6 +59,7 @@ final class Configuration implements ConfigSections {
   private static final String KERNEL = "kernel";
 
   private final SectionRegistry registry;
+  private final LoginGuard guard;
   private final ConfigLoader loader;
   private final ConfigOrigin origin;
   private final ServerOptionsSection kernelSection;
@@ -87,12 +87,14 @@ final class Configuration implements ConfigSections {
       IntSupplier boundPort,
       AccountsSection accounts,
       SenderSection senders,
-      Supplier<PluginHost> plugins) {
+      Supplier<PluginHost> plugins,
+      LoginGuard guard) {
+    this.guard = guard;
     this.registry = new SectionRegistry(id -> absenceOf(id, plugins.get()));
     this.requiredSection =
         new RequiredPlugins( // before the start, requirePlugins judges them
             (id, configured) ->
-                coordinator == null ? Optional.empty() : plugins.get().absenceOf(id, configured));
+                coordinator == null ? Optional.empty() : guard.absenceOf(id, configured));
     this.accountsSection = accounts;
     this.senderSection = senders;
     this.origin = origin;
@@ -125,6 +127,11 @@ final class Configuration implements ConfigSections {
   @Override
   public List<String> requiredPlugins() {
     return coordinator == null ? List.of() : current().value(requiredSection);
+  }
+
+  @Override
+  public Set<String> optionalPlugins() {
+    return coordinator == null ? Set.of() : current().value(optionalSection);
   }
 
   boolean hasNoAuthUser() {
@@ -165,15 +172,14 @@ final class Configuration implements ConfigSections {
    */
   void requirePlugins(LoadedConfig config, PluginHost plugins) {
     for (String id : config.value(requiredSection)) {
-      Optional<String> why = plugins.absenceOf(id, config.reading()::configures);
+      Optional<String> why = guard.absenceOf(id, config.reading()::configures);
       if (why.isPresent()) {
         throw new ServerStartException(RequiredPlugins.complaint(id, why.get()));
       }
     }
     Set<String> optional = config.value(optionalSection);
     for (PluginSource.Refusal jar : plugins.refused()) {
-      String file = String.valueOf(Path.of(jar.source()).getFileName());
-      if (Stream.of(OptionalPlugins.ANY, jar.id(), file).noneMatch(optional::contains)) {
+      if (!jar.isOptional(optional)) {
         throw new ServerStartException(
             "plugin %s from %s is refused: %s. ".formatted(jar.id(), jar.source(), jar.reason())
                 + "Replace or remove it, or add %s to optional_plugins"

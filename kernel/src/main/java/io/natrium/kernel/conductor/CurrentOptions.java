@@ -2,6 +2,7 @@ package io.natrium.kernel.conductor;
 
 import io.natrium.kernel.Version;
 import io.natrium.kernel.options.ServerOptions;
+import io.natrium.kernel.options.WriteTimeout;
 import io.natrium.kernel.protocol.ServerInfo;
 import io.natrium.kernel.session.SessionLimits;
 import io.natrium.spi.config.HostPort;
@@ -10,6 +11,7 @@ import io.natrium.spi.link.Advertisement;
 import io.natrium.spi.plugin.ServerIdentity;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Supplier;
 
 /** The current options and what follows from them. Written by the conductor, read by any thread. */
@@ -126,7 +128,9 @@ final class CurrentOptions {
         options.timing().pingInterval(),
         options.timing().pingMax(),
         options.timing().writeDeadline(),
-        options.timing().writeTimeout(),
+        Optional.of(options.timing().writeTimeout())
+            .filter(policy -> policy != WriteTimeout.DEFAULT)
+            .map(WriteTimeout.CLOSE::equals),
         authTimeout(options.listener().tls()),
         !options.features().noHeaderSupport(),
         options.features().noFastProducerStall(),

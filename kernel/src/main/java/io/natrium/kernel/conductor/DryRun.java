@@ -3,6 +3,7 @@ package io.natrium.kernel.conductor;
 import io.natrium.kernel.ServerStartException;
 import io.natrium.kernel.config.ConfigCheck;
 import io.natrium.kernel.config.LoadedConfig;
+import io.natrium.kernel.guard.LoginGuard;
 import io.natrium.kernel.plugin.PluginHandle;
 import io.natrium.kernel.plugin.PluginState;
 import io.natrium.kernel.plugin.lifecycle.PluginHost;
@@ -11,7 +12,8 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /** Finds what would end a start, as {@code -t} does, and starts nothing. Thread: the conductor. */
-record DryRun(ServerSetup setup, Configuration configuration, PluginHost plugins) {
+record DryRun(
+    ServerSetup setup, Configuration configuration, PluginHost plugins, LoginGuard guard) {
 
   /** Tests once; {@code more} may test further while the plugins are declared, and add advice. */
   ConfigCheck test(Consumer<List<String>> more) {
@@ -37,7 +39,7 @@ record DryRun(ServerSetup setup, Configuration configuration, PluginHost plugins
                       "the optional plugin in " + jar.source() + " is refused: " + jar.reason()));
       more.accept(advice);
       return new ConfigCheck(
-          tested.digest(), advice, LoginReport.expected(tested.reading(), plugins));
+          tested.digest(), advice, LoginReport.expected(tested.reading(), guard));
     } finally {
       plugins.close();
     }

@@ -7,14 +7,14 @@ import io.natrium.kernel.session.SessionEvents;
 import io.natrium.kernel.system.LiveAccounts;
 import io.natrium.kernel.system.LiveConnections;
 import io.natrium.kernel.system.ObservedEvents;
+import io.natrium.shared.system.AccountTable;
+import io.natrium.shared.system.ConnectionTable;
+import io.natrium.shared.system.DocumentRegistry;
+import io.natrium.shared.system.PluginControl;
+import io.natrium.shared.system.ServerObserver;
+import io.natrium.shared.system.ServerView;
+import io.natrium.shared.system.SystemPort;
 import io.natrium.spi.session.InternalClient;
-import io.natrium.spi.system.AccountTable;
-import io.natrium.spi.system.ConnectionTable;
-import io.natrium.spi.system.DocumentRegistry;
-import io.natrium.spi.system.PluginControl;
-import io.natrium.spi.system.ServerObserver;
-import io.natrium.spi.system.ServerView;
-import io.natrium.spi.system.SystemPort;
 import java.util.Optional;
 
 /** Serves the plugin of the system account, and holds its observer. Thread: any. */

@@ -76,14 +76,13 @@ record LeavingSessions(Connections connections) implements Departures {
   }
 
   private static Duration spread(List<Session> leaving, Duration grace) {
-    leaving.forEach(session -> session.announcements().tellLeaving());
+    leaving.forEach(session -> session.tellLeaving());
     Collections.shuffle(leaving, ThreadLocalRandom.current());
     long edge = Math.min(grace.toNanos() / EDGE, LONGEST_EDGE.toNanos());
     long spread = grace.toNanos() - 2 * edge;
     for (int i = 0; i < leaving.size(); i++) {
       leaving
           .get(i)
-          .announcements()
           .closeAfter(
               Duration.ofNanos(edge + spread / leaving.size() * i), CloseReason.SERVER_SHUTDOWN);
     }

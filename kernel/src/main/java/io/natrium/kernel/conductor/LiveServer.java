@@ -7,8 +7,8 @@ import io.natrium.kernel.options.ServerOptions;
 import io.natrium.kernel.options.TimingOptions;
 import io.natrium.kernel.options.WriteTimeout;
 import io.natrium.kernel.session.SessionEnvironment;
-import io.natrium.spi.system.ServerView;
-import io.natrium.spi.system.TrafficSnapshot;
+import io.natrium.shared.system.ServerView;
+import io.natrium.shared.system.TrafficSnapshot;
 import io.natrium.spi.transport.PeerInfo;
 import java.util.Locale;
 import java.util.Map;
@@ -72,6 +72,6 @@ record LiveServer(
 
   @Override
   public TrafficSnapshot traffic() {
-    return environment.traffic().snapshot();
+    return environment.traffic().snapshot(TrafficSnapshot::new);
   }
 }

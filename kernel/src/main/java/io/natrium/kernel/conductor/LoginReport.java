@@ -2,7 +2,7 @@ package io.natrium.kernel.conductor;
 
 import io.natrium.kernel.auth.AuthCoordinator;
 import io.natrium.kernel.auth.LoginChain;
-import io.natrium.kernel.plugin.lifecycle.PluginHost;
+import io.natrium.kernel.guard.LoginGuard;
 import io.natrium.shared.config.section.Reading;
 import io.natrium.spi.account.ConfiguredUsers;
 import io.natrium.spi.account.UserSpec;
@@ -38,9 +38,9 @@ final class LoginReport {
   }
 
   /** The lines that a server with this configuration would log, without starting a plugin. */
-  static List<String> expected(Reading config, PluginHost plugins) {
+  static List<String> expected(Reading config, LoginGuard guard) {
     return new LoginChain(
-            plugins.expectedChain(config::configures, hasUsers(config)), defaults(config))
+            guard.expectedChain(config::configures, hasUsers(config)), defaults(config))
         .lines();
   }
 

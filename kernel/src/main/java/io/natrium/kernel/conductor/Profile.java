@@ -2,7 +2,6 @@ package io.natrium.kernel.conductor;
 
 import io.natrium.kernel.options.TimingOptions;
 import io.natrium.spi.auth.ConnectionType;
-import io.natrium.spi.compat.Spi01;
 import io.natrium.spi.config.ConfigBoolean;
 import io.natrium.spi.config.ConfigMap;
 import io.natrium.spi.config.TlsOptions;
@@ -96,7 +95,7 @@ record Profile(CurrentOptions current, Configuration configuration, boolean list
     if (mapsIn(root, "leafnodes", "leaf")) {
       types.addAll(EnumSet.of(ConnectionType.LEAFNODE, ConnectionType.LEAFNODE_WS));
     }
-    return Spi01.typesForCaller(types);
+    return types;
   }
 
   /** The clients of a plugin's listener count as standard ones. */

@@ -9,6 +9,7 @@ import io.natrium.spi.config.ConfigValue;
 import io.natrium.spi.config.Position;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.UnaryOperator;
 
 /**
  * Values from the command line (or a builder), laid over the tree of the file before any section
@@ -23,9 +24,9 @@ public final class Overlay {
   /** One change: a null value removes. */
   private record Change(List<String> path, ConfigValue value, List<String> aliases) {}
 
-  private final List<Change> changes;
+  private final List<UnaryOperator<ConfigMap>> changes;
 
-  private Overlay(List<Change> changes) {
+  private Overlay(List<UnaryOperator<ConfigMap>> changes) {
     this.changes = List.copyOf(changes);
   }
 
@@ -66,9 +67,14 @@ public final class Overlay {
     return plus(new Change(List.of(path.split("\\.")), null, List.of(aliases)));
   }
 
+  /** Binds every listener that names no host to 127.0.0.1, as befits the server of a test. */
+  public Overlay loopbackByDefault() {
+    return then(new Overlay(List.of(LoopbackDefault::apply)));
+  }
+
   /** Lays another overlay over this one; the other wins. */
   public Overlay then(Overlay other) {
-    List<Change> both = new ArrayList<>(changes);
+    List<UnaryOperator<ConfigMap>> both = new ArrayList<>(changes);
     both.addAll(other.changes);
     return new Overlay(both);
   }
@@ -76,8 +82,8 @@ public final class Overlay {
   /** Lays the values over a tree. */
   public ConfigMap apply(ConfigMap root) {
     ConfigMap result = root;
-    for (Change change : changes) {
-      result = apply(result, change, 0);
+    for (UnaryOperator<ConfigMap> change : changes) {
+      result = change.apply(result);
     }
     return result;
   }
@@ -107,8 +113,6 @@ public final class Overlay {
   }
 
   private Overlay plus(Change change) {
-    List<Change> more = new ArrayList<>(changes);
-    more.add(change);
-    return new Overlay(more);
+    return then(new Overlay(List.of(root -> apply(root, change, 0))));
   }
 }

@@ -5,8 +5,8 @@ import java.util.Map;
 
 /**
  * Reads the objects that nearly every peer sends: flat ones of plain texts, whole numbers and
- * words. Leaves all others to Jackson, wrong ones included. Jackson's first parser needs
- * BigDecimal, whose tables take a JVM longer than its whole start. Used once, by one thread.
+ * words. Leaves all others to Jackson, wrong ones included. That spares the first login the setup
+ * of Jackson; decisions.md has the figure. Used once, by one thread.
  */
 final class FlatObject {
 

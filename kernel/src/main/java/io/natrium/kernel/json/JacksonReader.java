@@ -1,7 +1,6 @@
 package io.natrium.kernel.json;
 
 import io.natrium.spi.json.JsonException;
-import io.natrium.spi.json.JsonReader;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -9,6 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Function;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
@@ -17,7 +17,7 @@ import tools.jackson.core.StreamReadConstraints;
 import tools.jackson.core.json.JsonFactory;
 
 /** Reads JSON with Jackson, within bounds for text of peers. Thread: any. */
-public final class JacksonReader implements JsonReader {
+public final class JacksonReader implements Function<String, Map<String, Object>> {
 
   private static final int DEEPEST = 10_000;
   private static final int LONGEST_NUMBER = 32;
@@ -35,13 +35,13 @@ public final class JacksonReader implements JsonReader {
             .build();
   }
 
-  /** Made by the service loader. */
+  /** Called by {@link io.natrium.spi.json.JsonObject}, which finds this class by its name. */
   public JacksonReader() {
     Objects.requireNonNull(JsonFactory.class, "a missing library is found now, not by a peer");
   }
 
   @Override
-  public Map<String, Object> read(String text) {
+  public Map<String, Object> apply(String text) {
     Map<String, Object> flat = FlatObject.read(text);
     return flat == null ? parse(text) : flat;
   }

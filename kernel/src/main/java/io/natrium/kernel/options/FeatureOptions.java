@@ -1,6 +1,5 @@
 package io.natrium.kernel.options;
 
-import io.natrium.spi.compat.Spi01;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -28,30 +27,5 @@ public record FeatureOptions(
   /** What a server without configuration uses. */
   public static FeatureOptions defaults() {
     return new FeatureOptions(false, false, false, false, Map.of());
-  }
-
-  @Deprecated
-  public FeatureOptions withNoHeaderSupport(boolean noHeaderSupport) {
-    return Spi01.with(this, "noHeaderSupport", noHeaderSupport);
-  }
-
-  @Deprecated
-  public FeatureOptions withDisableSublistCache(boolean disableSublistCache) {
-    return Spi01.with(this, "disableSublistCache", disableSublistCache);
-  }
-
-  @Deprecated
-  public FeatureOptions withNoFastProducerStall(boolean noFastProducerStall) {
-    return Spi01.with(this, "noFastProducerStall", noFastProducerStall);
-  }
-
-  @Deprecated
-  public FeatureOptions withProxyProtocol(boolean proxyProtocol) {
-    return Spi01.with(this, "proxyProtocol", proxyProtocol);
-  }
-
-  @Deprecated
-  public FeatureOptions withFeatureFlags(Map<String, Boolean> featureFlags) {
-    return Spi01.with(this, "featureFlags", featureFlags);
   }
 }

@@ -1,6 +1,5 @@
 package io.natrium.kernel.options;
 
-import io.natrium.spi.compat.Spi01;
 import java.util.Objects;
 
 /**
@@ -21,20 +20,5 @@ public record FileOptions(String pidFile, String portsFileDir, String storeDir) 
   /** What a server without configuration uses. */
   public static FileOptions defaults() {
     return new FileOptions("", "", "");
-  }
-
-  @Deprecated
-  public FileOptions withPidFile(String pidFile) {
-    return Spi01.with(this, "pidFile", pidFile);
-  }
-
-  @Deprecated
-  public FileOptions withPortsFileDir(String portsFileDir) {
-    return Spi01.with(this, "portsFileDir", portsFileDir);
-  }
-
-  @Deprecated
-  public FileOptions withStoreDir(String storeDir) {
-    return Spi01.with(this, "storeDir", storeDir);
   }
 }

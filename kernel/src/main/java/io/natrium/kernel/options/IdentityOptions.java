@@ -1,6 +1,5 @@
 package io.natrium.kernel.options;
 
-import io.natrium.spi.compat.Spi01;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -37,20 +36,5 @@ public record IdentityOptions(String serverName, List<String> tags, Map<String, 
   /** What a server without configuration uses. */
   public static IdentityOptions defaults() {
     return new IdentityOptions("", List.of(), Map.of());
-  }
-
-  @Deprecated
-  public IdentityOptions withServerName(String serverName) {
-    return Spi01.with(this, "serverName", serverName);
-  }
-
-  @Deprecated
-  public IdentityOptions withTags(List<String> tags) {
-    return Spi01.with(this, "tags", tags);
-  }
-
-  @Deprecated
-  public IdentityOptions withMetadata(Map<String, String> metadata) {
-    return Spi01.with(this, "metadata", metadata);
   }
 }

@@ -1,7 +1,5 @@
 package io.natrium.kernel.options;
 
-import io.natrium.spi.compat.Spi01;
-
 /**
  * What one connection and the server as a whole may use. Sizes in bytes. Immutable.
  *
@@ -94,45 +92,5 @@ public record LimitOptions(
   /** What a server without configuration uses. */
   public static LimitOptions defaults() {
     return new LimitOptions(MAX_CONTROL_LINE, 1 << 20, 64L << 20, 65_536, 0, 0, 0, 10_000);
-  }
-
-  @Deprecated
-  public LimitOptions withMaxControlLine(int maxControlLine) {
-    return Spi01.with(this, "maxControlLine", maxControlLine);
-  }
-
-  @Deprecated
-  public LimitOptions withMaxPayload(int maxPayload) {
-    return Spi01.with(this, "maxPayload", maxPayload);
-  }
-
-  @Deprecated
-  public LimitOptions withMaxPending(long maxPending) {
-    return Spi01.with(this, "maxPending", maxPending);
-  }
-
-  @Deprecated
-  public LimitOptions withMaxConnections(int maxConnections) {
-    return Spi01.with(this, "maxConnections", maxConnections);
-  }
-
-  @Deprecated
-  public LimitOptions withMaxSubscriptions(int maxSubscriptions) {
-    return Spi01.with(this, "maxSubscriptions", maxSubscriptions);
-  }
-
-  @Deprecated
-  public LimitOptions withMaxSubTokens(int maxSubTokens) {
-    return Spi01.with(this, "maxSubTokens", maxSubTokens);
-  }
-
-  @Deprecated
-  public LimitOptions withMaxTracedMsgLen(int maxTracedMsgLen) {
-    return Spi01.with(this, "maxTracedMsgLen", maxTracedMsgLen);
-  }
-
-  @Deprecated
-  public LimitOptions withMaxClosedClients(int maxClosedClients) {
-    return Spi01.with(this, "maxClosedClients", maxClosedClients);
   }
 }

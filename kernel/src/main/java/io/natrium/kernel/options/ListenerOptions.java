@@ -1,6 +1,5 @@
 package io.natrium.kernel.options;
 
-import io.natrium.spi.compat.Spi01;
 import io.natrium.spi.config.TlsOptions;
 import java.util.Objects;
 
@@ -32,20 +31,5 @@ public record ListenerOptions(
 
   public ListenerOptions withPort(int port) {
     return new ListenerOptions(host, port, clientAdvertise, tls, allowNonTls);
-  }
-
-  @Deprecated
-  public ListenerOptions withClientAdvertise(String clientAdvertise) {
-    return Spi01.with(this, "clientAdvertise", clientAdvertise);
-  }
-
-  @Deprecated
-  public ListenerOptions withTls(TlsOptions tls) {
-    return Spi01.with(this, "tls", tls);
-  }
-
-  @Deprecated
-  public ListenerOptions withAllowNonTls(boolean allowNonTls) {
-    return Spi01.with(this, "allowNonTls", allowNonTls);
   }
 }

@@ -1,6 +1,5 @@
 package io.natrium.kernel.options;
 
-import io.natrium.spi.compat.Spi01;
 import java.util.Objects;
 
 /**
@@ -75,88 +74,5 @@ public record LoggingOptions(
   /** What a server without configuration uses. */
   public static LoggingOptions defaults() {
     return new LoggingOptions("", 0, 0, false, "", false, false, false, false, true, false, false);
-  }
-
-  @Deprecated
-  public LoggingOptions(
-      String file,
-      long sizeLimit,
-      long maxFiles,
-      boolean syslog,
-      String remoteSyslog,
-      boolean debug,
-      boolean trace,
-      boolean traceVerbose,
-      boolean traceHeaders,
-      boolean logtime,
-      boolean logtimeUtc) {
-    this(
-        file,
-        sizeLimit,
-        maxFiles,
-        syslog,
-        remoteSyslog,
-        debug,
-        trace,
-        traceVerbose,
-        traceHeaders,
-        logtime,
-        logtimeUtc,
-        false);
-  }
-
-  @Deprecated
-  public LoggingOptions withFile(String file) {
-    return Spi01.with(this, "file", file);
-  }
-
-  @Deprecated
-  public LoggingOptions withSizeLimit(long sizeLimit) {
-    return Spi01.with(this, "sizeLimit", sizeLimit);
-  }
-
-  @Deprecated
-  public LoggingOptions withMaxFiles(long maxFiles) {
-    return Spi01.with(this, "maxFiles", maxFiles);
-  }
-
-  @Deprecated
-  public LoggingOptions withSyslog(boolean syslog) {
-    return Spi01.with(this, "syslog", syslog);
-  }
-
-  @Deprecated
-  public LoggingOptions withRemoteSyslog(String remoteSyslog) {
-    return Spi01.with(this, "remoteSyslog", remoteSyslog);
-  }
-
-  @Deprecated
-  public LoggingOptions withDebug(boolean debug) {
-    return Spi01.with(this, "debug", debug);
-  }
-
-  @Deprecated
-  public LoggingOptions withTrace(boolean trace) {
-    return Spi01.with(this, "trace", trace);
-  }
-
-  @Deprecated
-  public LoggingOptions withTraceVerbose(boolean traceVerbose) {
-    return Spi01.with(this, "traceVerbose", traceVerbose);
-  }
-
-  @Deprecated
-  public LoggingOptions withTraceHeaders(boolean traceHeaders) {
-    return Spi01.with(this, "traceHeaders", traceHeaders);
-  }
-
-  @Deprecated
-  public LoggingOptions withLogtime(boolean logtime) {
-    return Spi01.with(this, "logtime", logtime);
-  }
-
-  @Deprecated
-  public LoggingOptions withLogtimeUtc(boolean logtimeUtc) {
-    return Spi01.with(this, "logtimeUtc", logtimeUtc);
   }
 }

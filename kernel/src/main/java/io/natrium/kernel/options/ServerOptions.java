@@ -1,6 +1,5 @@
 package io.natrium.kernel.options;
 
-import io.natrium.spi.compat.Spi01;
 import io.natrium.spi.config.GoDuration;
 import io.natrium.spi.config.HostPort;
 import java.util.ArrayList;
@@ -99,30 +98,5 @@ public record ServerOptions(
   private static boolean isHost(String text) {
     return text.indexOf(':') < 0
         || (text.startsWith("[") && text.indexOf(']') == text.length() - 1);
-  }
-
-  @Deprecated
-  public ServerOptions withIdentity(IdentityOptions identity) {
-    return Spi01.with(this, "identity", identity);
-  }
-
-  @Deprecated
-  public ServerOptions withLimits(LimitOptions limits) {
-    return Spi01.with(this, "limits", limits);
-  }
-
-  @Deprecated
-  public ServerOptions withLogging(LoggingOptions logging) {
-    return Spi01.with(this, "logging", logging);
-  }
-
-  @Deprecated
-  public ServerOptions withFiles(FileOptions files) {
-    return Spi01.with(this, "files", files);
-  }
-
-  @Deprecated
-  public ServerOptions withFeatures(FeatureOptions features) {
-    return Spi01.with(this, "features", features);
   }
 }

@@ -1,6 +1,5 @@
 package io.natrium.kernel.options;
 
-import io.natrium.spi.compat.Spi01;
 import java.time.Duration;
 import java.util.Objects;
 
@@ -63,45 +62,5 @@ public record TimingOptions(
         gracePeriod,
         connectErrorReports,
         reconnectErrorReports);
-  }
-
-  @Deprecated
-  public TimingOptions withPingInterval(Duration pingInterval) {
-    return Spi01.with(this, "pingInterval", pingInterval);
-  }
-
-  @Deprecated
-  public TimingOptions withPingMax(int pingMax) {
-    return Spi01.with(this, "pingMax", pingMax);
-  }
-
-  @Deprecated
-  public TimingOptions withWriteDeadline(Duration writeDeadline) {
-    return Spi01.with(this, "writeDeadline", writeDeadline);
-  }
-
-  @Deprecated
-  public TimingOptions withWriteTimeout(WriteTimeout writeTimeout) {
-    return Spi01.with(this, "writeTimeout", writeTimeout);
-  }
-
-  @Deprecated
-  public TimingOptions withLameDuckDuration(Duration lameDuckDuration) {
-    return Spi01.with(this, "lameDuckDuration", lameDuckDuration);
-  }
-
-  @Deprecated
-  public TimingOptions withLameDuckGracePeriod(Duration lameDuckGracePeriod) {
-    return Spi01.with(this, "lameDuckGracePeriod", lameDuckGracePeriod);
-  }
-
-  @Deprecated
-  public TimingOptions withConnectErrorReports(int connectErrorReports) {
-    return Spi01.with(this, "connectErrorReports", connectErrorReports);
-  }
-
-  @Deprecated
-  public TimingOptions withReconnectErrorReports(int reconnectErrorReports) {
-    return Spi01.with(this, "reconnectErrorReports", reconnectErrorReports);
   }
 }

@@ -10,12 +10,12 @@ import io.natrium.kernel.interest.MatchCounts;
 import io.natrium.kernel.interest.SubscriptionIndex;
 import io.natrium.kernel.service.ServiceBinder;
 import io.natrium.kernel.session.SessionEnvironment;
+import io.natrium.shared.system.AccountView;
+import io.natrium.shared.system.ConnectionView;
+import io.natrium.shared.system.SubscriptionView;
+import io.natrium.shared.system.TrafficSnapshot;
 import io.natrium.spi.account.AccountImport;
 import io.natrium.spi.account.AccountSpec;
-import io.natrium.spi.system.AccountView;
-import io.natrium.spi.system.ConnectionView;
-import io.natrium.spi.system.SubscriptionView;
-import io.natrium.spi.system.TrafficSnapshot;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -50,7 +50,7 @@ record LiveAccount(SessionEnvironment environment, Account account) implements A
 
   @Override
   public TrafficSnapshot pastTraffic() {
-    return account.past().snapshot();
+    return account.past().snapshot(TrafficSnapshot::new);
   }
 
   @Override

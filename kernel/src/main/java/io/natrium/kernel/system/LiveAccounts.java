@@ -2,8 +2,8 @@ package io.natrium.kernel.system;
 
 import io.natrium.kernel.account.Account;
 import io.natrium.kernel.session.SessionEnvironment;
-import io.natrium.spi.system.AccountTable;
-import io.natrium.spi.system.AccountView;
+import io.natrium.shared.system.AccountTable;
+import io.natrium.shared.system.AccountView;
 import java.util.List;
 import java.util.Optional;
 

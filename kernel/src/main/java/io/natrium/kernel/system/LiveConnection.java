@@ -5,11 +5,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.natrium.kernel.session.Session;
 import io.natrium.kernel.session.SessionEnvironment;
 import io.natrium.kernel.session.Snapshots;
+import io.natrium.shared.system.AccountView;
+import io.natrium.shared.system.ConnectionSnapshot;
+import io.natrium.shared.system.ConnectionView;
 import io.natrium.spi.auth.Grant;
 import io.natrium.spi.session.CloseReason;
-import io.natrium.spi.system.AccountView;
-import io.natrium.spi.system.ConnectionSnapshot;
-import io.natrium.spi.system.ConnectionView;
 import io.natrium.spi.transport.TlsInfo;
 import java.security.cert.X509Certificate;
 import java.util.Collection;
@@ -82,6 +82,6 @@ record LiveConnection(SessionEnvironment environment, Session session) implement
 
   @Override
   public void tellLameDuck() {
-    session.announcements().tellLeaving();
+    session.tellLeaving();
   }
 }

@@ -1,9 +1,9 @@
 package io.natrium.kernel.system;
 
 import io.natrium.kernel.session.SessionEnvironment;
-import io.natrium.spi.system.ConnectionSnapshot;
-import io.natrium.spi.system.ConnectionTable;
-import io.natrium.spi.system.ConnectionView;
+import io.natrium.shared.system.ConnectionSnapshot;
+import io.natrium.shared.system.ConnectionTable;
+import io.natrium.shared.system.ConnectionView;
 import java.util.List;
 import java.util.Optional;
 

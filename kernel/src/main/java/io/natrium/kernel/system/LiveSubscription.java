@@ -3,7 +3,7 @@ package io.natrium.kernel.system;
 import io.natrium.kernel.account.Account;
 import io.natrium.kernel.interest.SubscriptionEntry;
 import io.natrium.kernel.session.Session;
-import io.natrium.spi.system.SubscriptionView;
+import io.natrium.shared.system.SubscriptionView;
 
 /** An entry of an account's index as the SPI shows it. Thread: any. */
 record LiveSubscription(Account account, SubscriptionEntry entry) implements SubscriptionView {

@@ -1,13 +1,13 @@
 package io.natrium.kernel.system;
 
 import io.natrium.kernel.system.NameTable.Holder;
+import io.natrium.shared.system.DocumentRegistry;
 import io.natrium.spi.Registration;
 import io.natrium.spi.json.JsonOut;
 import io.natrium.spi.monitor.HealthCheck;
 import io.natrium.spi.monitor.MonitorEndpoint;
 import io.natrium.spi.monitor.MonitorRequest;
 import io.natrium.spi.monitor.Monitoring;
-import io.natrium.spi.system.DocumentRegistry;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;

@@ -6,9 +6,12 @@ import io.natrium.kernel.session.Session;
 import io.natrium.kernel.session.SessionEnvironment;
 import io.natrium.kernel.session.SessionEvents;
 import io.natrium.kernel.trace.MessageTrace;
+import io.natrium.shared.system.CompletedTrace;
+import io.natrium.shared.system.LoginFailure;
+import io.natrium.shared.system.ServerObserver;
+import io.natrium.spi.json.JsonOut;
 import io.natrium.spi.session.CloseReason;
-import io.natrium.spi.system.LoginFailure;
-import io.natrium.spi.system.ServerObserver;
+import java.util.function.Consumer;
 
 /** Passes the events of sessions on to the observer of the server. Thread: their loops. */
 public record ObservedEvents(SessionEnvironment environment, ServerObserver observer)
@@ -40,7 +43,29 @@ public record ObservedEvents(SessionEnvironment environment, ServerObserver obse
   public void traced(MessageTrace trace) {
     environment.accounts().hooks().traced(trace);
     if (trace.isPublished()) {
-      observer.traced(trace);
+      observer.traced(new Completed(trace));
+    }
+  }
+
+  private record Completed(MessageTrace trace) implements CompletedTrace {
+    @Override
+    public String account() {
+      return trace.account();
+    }
+
+    @Override
+    public String destination() {
+      return trace.destination();
+    }
+
+    @Override
+    public String acceptEncoding() {
+      return trace.acceptEncoding();
+    }
+
+    @Override
+    public void write(JsonOut out, Consumer<JsonOut> server) {
+      trace.write(out, server);
     }
   }
 }

@@ -63,6 +63,13 @@ public final class TransportRegistry implements Transports {
                 Announcement::kind, Collectors.mapping(Announcement::url, Collectors.toList())));
   }
 
+  /** The listeners that are not bound to loopback, by port. */
+  public List<ExposedPort> exposed() {
+    return ExposedPort.among(
+        transports.values().stream().flatMap(each -> each.boundAddresses().stream()).toList(),
+        announced());
+  }
+
   @Override
   public Optional<TransportProvider> byScheme(String scheme) {
     return Optional.ofNullable(transports.get(scheme));

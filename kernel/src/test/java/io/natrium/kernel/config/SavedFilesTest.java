@@ -2,6 +2,7 @@ package io.natrium.kernel.config;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -16,8 +17,10 @@ import io.natrium.spi.config.ReloadPlan;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -77,6 +80,37 @@ class SavedFilesTest {
       String message = assertThrows(RuntimeException.class, () -> loader.load(origin)).getMessage();
       assertTrue(message.contains("Windows-1252"), message);
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "password: s3crét",
+        "password: \"s3crét\"",
+        "a: ['s3crét']",
+        "s3crét: 1",
+        "a: (\ns3crét\n)\n"
+      })
+  void refusesAnUndecodableKeyOrValue(String line) throws Exception {
+    Path part = Files.writeString(folder.resolve("part"), "# Büro\n" + line + '\n', ISO_8859_1);
+    Path main = Files.writeString(folder.resolve("main"), "include part");
+    ConfigSyntaxException refusal =
+        assertThrows(ConfigSyntaxException.class, () -> parser.parseFile(main.toString()));
+    String message = refusal.getMessage();
+    assertTrue(
+        message.matches("(?s).*" + Pattern.quote(part + ":") + "[2-4].*Windows-1252.*"), message);
+    assertFalse(message.contains("s3cr"), message);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"UTF-16LE", "UTF-16BE"})
+  void refusesUtf16WithoutAMark(String name) throws Exception {
+    Path file = Files.writeString(folder.resolve("main"), "port: 1\n");
+    Files.writeString(file, "debug: true\n", Charset.forName(name), StandardOpenOption.APPEND);
+    String message =
+        assertThrows(ConfigSyntaxException.class, () -> parser.parseFile(file.toString()))
+            .getMessage();
+    assertTrue(message.contains(file + ": line 2") && message.contains("UTF-16"), message);
   }
 
   @Test

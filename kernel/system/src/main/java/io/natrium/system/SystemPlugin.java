@@ -1,10 +1,10 @@
 package io.natrium.system;
 
+import io.natrium.shared.system.BuiltinPlugin;
+import io.natrium.shared.system.SystemPort;
 import io.natrium.spi.account.UserDirectory;
-import io.natrium.spi.plugin.BuiltinPlugin;
 import io.natrium.spi.plugin.Declaration;
 import io.natrium.spi.plugin.PluginContext;
-import io.natrium.spi.system.SystemPort;
 import java.util.List;
 
 /**

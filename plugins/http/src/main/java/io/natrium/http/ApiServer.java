@@ -18,6 +18,7 @@ import io.natrium.spi.memory.MemoryBudget;
 import io.natrium.spi.plugin.PluginContext;
 import io.natrium.spi.plugin.PluginReloads;
 import io.natrium.spi.plugin.ServerProfile;
+import io.natrium.spi.store.StateDirectory;
 import io.natrium.spi.transport.IoLoop;
 import io.natrium.spi.transport.Listener;
 import io.natrium.spi.transport.PeerInfo;
@@ -121,6 +122,10 @@ final class ApiServer implements Connection.Service {
     router = new Router(() -> settings.options.rules(), logins, jetStreams, sweeper);
     context.whenAvailable(ServerProfile.class, found -> profile = found);
     context.whenAvailable(PluginReloads.class, found -> reloads = found);
+    context.whenAvailable(
+        StateDirectory.class,
+        found ->
+            found.ifPresent(state -> sweeper.recordIn(state.path().resolve(HttpOptions.UPLOADS))));
     context.monitoring().describe(NAME, this::describe);
   }
 

@@ -56,12 +56,17 @@ record HttpOptions(
           Duration.ofSeconds(65),
           new Server("", new JetStreams.Place("", false, false)));
 
-  /** Where open uploads are recorded. Without a store, the port keeps a machine's servers apart. */
+  static final String UPLOADS = "http-uploads";
+
+  /**
+   * Where open uploads are recorded, unless JetStream has a state directory. Without a store, the
+   * port keeps a machine's servers apart.
+   */
   Path uploadsFolder() {
     return server.storeDir.isEmpty()
         ? Path.of(
             System.getProperty("java.io.tmpdir"),
             "natrium-http-uploads-" + listen.map(HostPort::port).orElse(0))
-        : Path.of(server.storeDir, "http-uploads");
+        : Path.of(server.storeDir, UPLOADS);
   }
 }

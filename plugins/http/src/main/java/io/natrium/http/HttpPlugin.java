@@ -9,6 +9,7 @@ import io.natrium.spi.plugin.PluginContext;
 import io.natrium.spi.plugin.PluginReloads;
 import io.natrium.spi.plugin.ServerPlugin;
 import io.natrium.spi.plugin.ServerProfile;
+import io.natrium.spi.store.StateDirectory;
 import io.natrium.tcp.api.NettyHost;
 import java.io.IOException;
 import java.time.Duration;
@@ -32,6 +33,7 @@ public final class HttpPlugin implements ServerPlugin {
         .uses(ServerProfile.class, true)
         .uses(PluginReloads.class, false)
         .uses(LeafDomains.class, false)
+        .uses(StateDirectory.class, false)
         .drainsFirst(); // it needs JetStream to clean up after uploads
   }
 

@@ -10,6 +10,7 @@ import io.natrium.spi.json.JsonObject;
 import io.natrium.spi.json.JsonOut;
 import io.natrium.spi.monitor.MonitorRequest;
 import io.natrium.spi.plugin.PluginContext;
+import io.natrium.spi.plugin.ServerPlugin;
 import io.natrium.testkit.Await;
 import io.natrium.testkit.TestServers;
 import io.nats.client.Connection;
@@ -52,11 +53,15 @@ abstract class HttpFixture {
   }
 
   void start(String block, String rest) throws IOException {
+    start(block, rest, started -> context = started);
+  }
+
+  void start(String block, String rest, ServerPlugin probe) throws IOException {
     server =
         TestServers.withPlugins(NatsServer.builder().configFile(configure(block, rest)))
             .pluginWhenConfigured("jetstream", new JetStreamPlugin())
             .plugin("http", new HttpPlugin())
-            .plugin("probe", started -> context = started)
+            .plugin("probe", probe)
             .build()
             .start();
   }

@@ -7,8 +7,10 @@ import io.natrium.testkit.Await;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.FutureTask;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class ProtocolTest extends HttpFixture {
   @Test
   void shouldRefuseBadRequestsAndKeepTheConnection() throws Exception {

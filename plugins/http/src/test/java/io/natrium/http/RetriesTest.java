@@ -4,14 +4,20 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.natrium.spi.plugin.Declaration;
+import io.natrium.spi.plugin.PluginContext;
+import io.natrium.spi.plugin.ServerPlugin;
+import io.natrium.spi.store.StateDirectory;
 import io.natrium.testkit.Await;
 import io.nats.client.api.ObjectMeta;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class RetriesTest extends HttpFixture {
   private static final String ID = "Idempotency-Key: one";
   private static final String USERS =
@@ -143,6 +149,34 @@ class RetriesTest extends HttpFixture {
     assertTrue(call("PUT kv/b/k", "after a delete", hour, ID).is(200).json().flag("duplicate"));
     call("PUT kv/b/k", "alone", hour, "Nats-Rollup: sub").is(200);
     call("PUT kv/b/new", "", hour).is(200);
+  }
+
+  @Test
+  void shouldFindTheRecordsOfUploadsInTheStateDirectory() throws Exception {
+    objects("o", "");
+    String killed = "1".repeat(32);
+    call("POST streams/OBJ_o/$O.o.C." + killed, "x").is(200);
+    Path state = folder.resolve("state");
+    Path records = Files.createDirectories(state.resolve("http-uploads"));
+    Files.writeString(
+        records.resolve(killed), "{\"account\":\"$G\",\"domain\":\"\",\"bucket\":\"o\"}\n");
+    server.close();
+    ServerPlugin offering =
+        new ServerPlugin() {
+          @Override
+          public void declare(Declaration declaration) {
+            declaration.provides(StateDirectory.class);
+          }
+
+          @Override
+          public void start(PluginContext started) {
+            context = started;
+            started.publish(StateDirectory.class, () -> state);
+          }
+        };
+    start("", USERS, offering);
+    Await.until("the record is settled", () -> records.toFile().list().length == 0);
+    assertEquals(0, messages("OBJ_o"));
   }
 
   @Test

@@ -27,8 +27,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class RightsTest extends HttpFixture {
   private static final String ANN = HttpPeer.basic("ann:pä:ss");
   private static final String ADMIN = HttpPeer.basic("admin:a");
@@ -209,6 +211,22 @@ class RightsTest extends HttpFixture {
     call("PUT kv/b/ann.x", "secret", ADMIN).is(200);
     assertEquals(403, events.data().number("status"));
     call("GET kv/b/ann.x", "", HttpPeer.basic("bob:b")).is(403);
+  }
+
+  @Test
+  void shouldApplyDenyRulesWithoutAnOption() throws Exception {
+    String ann = "permissions { subscribe: { deny: \"$KV.b.bob.>\" } }";
+    start("", JETSTREAM + users("jetstream: enabled", ann));
+    nats().keyValueManagement().create(KeyValueConfiguration.builder("b").build());
+    nats().objectStoreManagement().create(ObjectStoreConfiguration.builder("o").build());
+    call("PUT kv/b/bob.x", "v", ANN).is(200);
+    call("PUT kv/b/ann.x", "v", ANN).is(200);
+    call("PUT objects/o/n", "v", ANN).is(201);
+
+    assertEquals("v", call("GET kv/b/ann.x", "", ANN).is(200).body());
+    assertEquals("v", call("GET objects/o/n", "", ANN).is(200).body());
+    call("GET kv/b/bob.x", "", ANN).is(403);
+    call("GET streams/KV_b", "", ANN).is(403);
   }
 
   @Test

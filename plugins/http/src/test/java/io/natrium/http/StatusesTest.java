@@ -13,9 +13,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** 2xx means done, 4xx not done, and 5xx possibly done. */
+@Tag("slow")
 class StatusesTest extends HttpFixture {
   private void answer(String subject, String headers, String body) {
     InternalClient client = server.client();

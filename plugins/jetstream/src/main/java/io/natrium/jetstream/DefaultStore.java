@@ -4,11 +4,11 @@ import io.natrium.jetstream.time.Monotonic;
 import io.natrium.shared.log.FailureText;
 import io.natrium.shared.log.files.StoreShards;
 import io.natrium.shared.log.tool.StoreBackup;
+import io.natrium.spi.store.PrivateFiles;
 import io.natrium.spi.store.SegmentFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -91,7 +91,7 @@ record DefaultStore(Path root, StoreClaim claim, boolean isTemporary) {
     DefaultStore store = new DefaultStore(root, claim.get(), isTemporary);
     try {
       if (isTemporary) {
-        Files.createDirectories(root.resolve(IN_USE));
+        PrivateFiles.createDirectories(root.resolve(IN_USE));
       }
     } catch (IOException e) {
       store.release();
@@ -106,13 +106,7 @@ record DefaultStore(Path root, StoreClaim claim, boolean isTemporary) {
       return;
     }
     createPrivate(parent);
-    if (directory.getFileSystem().supportedFileAttributeViews().contains("posix")) {
-      Files.createDirectories(
-          directory,
-          PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
-    } else {
-      Files.createDirectories(directory);
-    }
+    PrivateFiles.createDirectories(directory);
     if (Files.isReadable(parent)) {
       SegmentFiles.forceDirectory(parent);
     }

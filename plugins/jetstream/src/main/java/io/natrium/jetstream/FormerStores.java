@@ -9,6 +9,7 @@ import io.natrium.shared.log.FailureText;
 import io.natrium.shared.log.files.StoreOwner;
 import io.natrium.shared.log.files.StoreShards;
 import io.natrium.shared.log.tool.StoreBackup;
+import io.natrium.spi.store.PrivateFiles;
 import io.natrium.spi.store.SegmentFiles;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -99,7 +100,7 @@ final class FormerStores {
       List<Path> idle = idle(temporary);
       List<Path> stores = idle.stream().filter(DefaultStore::hasStore).toList();
       if (stores.isEmpty()) {
-        Files.createDirectory(target);
+        PrivateFiles.createDirectory(target);
       } else if (idle.size() > 1 || !isClustered && isOfCluster(stores.get(0))) {
         throw new IOException(
             ("An earlier release has left streams in %s, and they may be another server's. Run"
@@ -166,7 +167,7 @@ final class FormerStores {
   /** The streams of nats-server lie beside the store, and stay there. */
   private void move(Path former) throws IOException {
     Path from = DefaultStore.storeIn(former);
-    Path to = Files.createDirectories(staging).resolve("natrium");
+    Path to = PrivateFiles.createDirectories(staging).resolve("natrium");
     LOG.info("Taking over the store that an earlier release has left in {}", former);
     force(Files.writeString(former.resolve(MARK), MOVING + root));
     try {

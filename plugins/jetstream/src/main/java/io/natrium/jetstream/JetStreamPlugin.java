@@ -24,6 +24,7 @@ import io.natrium.spi.session.JetStreamSandbox;
 import io.natrium.spi.store.Archive;
 import io.natrium.spi.store.Archives;
 import io.natrium.spi.store.JournalProvider;
+import io.natrium.spi.store.StateDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -116,6 +117,7 @@ public final class JetStreamPlugin implements ServerPlugin {
     declaration.uses(ClusterGossip.class, false);
     declaration.provides(LeaderHandover.class);
     declaration.provides(JetStreamSandbox.class);
+    declaration.provides(StateDirectory.class);
     KernelServices.declare(declaration);
     declaration.startWithin(LONGEST_START);
     declaration.delaysReloadBy(RunningJetStream.MAX_DELAY);
@@ -400,6 +402,9 @@ public final class JetStreamPlugin implements ServerPlugin {
       standard =
           new StoreChoice(StoreLocation.ofProcess(), options, application, mayTakeOver)
               .claim(context.server(), port, kernel.handover());
+      if (!standard.isTemporary()) {
+        context.publish(StateDirectory.class, standard::root);
+      }
     }
     return DefaultStore.storeIn(standard.root());
   }

@@ -6,7 +6,6 @@ import io.natrium.jetstream.api.StoreDisk;
 import io.natrium.jetstream.backup.BackupWorkers;
 import io.natrium.jetstream.cluster.JetStreamCluster;
 import io.natrium.jetstream.cluster.ReloadTurn;
-import io.natrium.jetstream.config.Feature;
 import io.natrium.jetstream.config.StreamConfig;
 import io.natrium.jetstream.consumer.ConsumerDirectory;
 import io.natrium.jetstream.consumer.HostedConsumers;
@@ -14,7 +13,6 @@ import io.natrium.jetstream.declared.Declarations;
 import io.natrium.jetstream.declared.DeclaredStream;
 import io.natrium.jetstream.heap.CappedHeap;
 import io.natrium.jetstream.host.StreamHost;
-import io.natrium.jetstream.meta.StreamId;
 import io.natrium.jetstream.migration.ForeignStore;
 import io.natrium.jetstream.options.EntitledAccounts;
 import io.natrium.jetstream.options.JetStreamOptions;
@@ -140,14 +138,13 @@ final class RunningJetStream {
                     routes::servers,
                     kernel::isServerReady))
             : Optional.empty();
-    cluster.ifPresent(joined -> connect(consumers, joined));
-    cluster.ifPresent(this::gateFeatures);
+    cluster.ifPresent(joined -> consumers.onDurableChange(joined.durables()::changed));
     services.add(kernel.accounts().observe(streams::onAccountChanged));
     meter.onFailedFsync(new StoppedStore(kernel.handover())::remember);
     meter.onUnwritten(
         new OutOfStorage(context, () -> profile.get().cluster(), options.get().domain()));
     cluster.map(JetStreamCluster::elections).ifPresent(streams::uncleanElections);
-    streams.chunkJournals(meter.around(new ChunkJournals(this::mayAdoptSegments)));
+    streams.chunkJournals(meter.around(new ChunkJournals()));
 
     streams.use(meter.around(journals));
 
@@ -162,6 +159,7 @@ final class RunningJetStream {
             memory,
             backups,
             options,
+            () -> profile.get().maxPayload(),
             accounts,
             consumers.problems(),
             cluster);
@@ -276,12 +274,6 @@ final class RunningJetStream {
     }
   }
 
-  private static void connect(ConsumerDirectory consumers, JetStreamCluster cluster) {
-    consumers.onDurableChange(cluster.durables()::changed);
-    consumers.orderObstacles(
-        (account, stream) -> cluster.obstacle(new StreamId(account, stream), Feature.ORDER_BY));
-  }
-
   private void describeIn(Monitoring monitoring) {
     services.add(monitoring.describe("journal", meter::describe));
     services.add(monitoring.describe("jetstream_heap", streams.heap()::describe));
@@ -292,20 +284,6 @@ final class RunningJetStream {
     services.add(monitoring.health("shards", streams));
     services.add(monitoring.health("losses", streams::loss));
     services.add(monitoring.health("archive", streams.archiving()));
-  }
-
-  private boolean mayAdoptSegments() {
-    return cluster.isEmpty() || cluster.get().isSupportedByAll(Feature.ADOPTED_SEGMENTS);
-  }
-
-  private void gateFeatures(JetStreamCluster joined) {
-    streams
-        .archiving()
-        .replicas((account, name) -> joined.obstacle(new StreamId(account, name), Feature.ARCHIVE));
-    streams.archiving().allowLedgers(() -> joined.isSupportedByAll(Feature.ARCHIVE_LEDGER));
-    streams.gateFeatures(
-        (account, name, feature) ->
-            joined.obstacle(new StreamId(account, name), feature).isEmpty());
   }
 
   /** The streams to which the consumers of an account can send dead letters. */
@@ -339,11 +317,6 @@ final class RunningJetStream {
       return cluster
           .map(JetStreamCluster::openOffer)
           .orElseGet(() -> CompletableFuture.completedFuture(Optional.empty()));
-    }
-
-    @Override
-    public boolean mayClose() {
-      return cluster.isEmpty() || !cluster.get().isLackedByAny(Feature.INCOMPLETE);
     }
 
     @Override

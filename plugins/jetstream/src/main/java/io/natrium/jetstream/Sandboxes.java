@@ -109,6 +109,7 @@ final class Sandboxes implements JetStreamSandbox {
               memory,
               new BackupWorkers(context.executors().pool("sandbox", 1), temporary),
               options,
+              () -> Integer.MAX_VALUE,
               this,
               consumers.problems(),
               Optional.empty());

@@ -3,11 +3,11 @@ package io.natrium.jetstream;
 import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.WRITE;
 
+import io.natrium.spi.store.PrivateFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 
@@ -27,7 +27,7 @@ final class StoreClaim implements AutoCloseable {
 
   /** Makes the directory if there is none. Empty if another server has it. Blocks. */
   static Optional<StoreClaim> take(Path directory) throws IOException {
-    Files.createDirectories(directory);
+    PrivateFiles.createDirectories(directory);
     Path path = directory.toRealPath().resolve("natrium.lock");
     // Closing a second channel of the file would release this process's lock. The properties are
     // shared by all class loaders.
@@ -37,7 +37,7 @@ final class StoreClaim implements AutoCloseable {
     }
     StoreClaim claim;
     try {
-      claim = new StoreClaim(property, FileChannel.open(path, CREATE, WRITE));
+      claim = new StoreClaim(property, PrivateFiles.open(path, CREATE, WRITE));
     } catch (IOException | RuntimeException e) {
       System.getProperties().remove(property);
       throw e;

@@ -35,6 +35,7 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -45,6 +46,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Stores and backups of each format of Natrium and of nats-server. All have the same stream; {@code
  * record_fixture.py} has recorded them. A new format gets a new fixture, and the old ones stay.
  */
+@Tag("slow")
 class FixtureStoresTest {
 
   private static final String STREAM = "jetstream/$G/streams/S/";

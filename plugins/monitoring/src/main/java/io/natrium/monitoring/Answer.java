@@ -27,12 +27,8 @@ record Answer(int status, Map<String, String> headers, byte[] body) {
     return new Answer(status, Map.of(TYPE, type), body);
   }
 
-  /** A JSON document, which pages of other sites may read too. */
   static Answer document(int status, String json) {
-    return new Answer(
-        status,
-        Map.of(TYPE, "application/json", "Access-Control-Allow-Origin", "*"),
-        json.getBytes(UTF_8));
+    return of(status, "application/json", json.getBytes(UTF_8));
   }
 
   Answer with(String header, String value) {

@@ -4,10 +4,12 @@ import io.natrium.monitoring.MonitoringOptions.Clients;
 import io.natrium.spi.config.TlsOptions;
 import io.natrium.spi.config.Url;
 import io.natrium.spi.plugin.ServerProfile;
+import io.natrium.spi.transport.PeerInfo;
 import io.netty.util.NetUtil;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 
@@ -17,17 +19,12 @@ import java.util.function.Supplier;
  *
  * @param options in force
  * @param server tells how the client port treats peers
+ * @param token lets a page connect without credentials
  */
-record ClientAccess(Supplier<MonitoringOptions> options, Supplier<Optional<ServerProfile>> server) {
-
-  private static final List<String> PROXY_HEADERS =
-      List.of(
-          "Forwarded",
-          "X-Forwarded-For",
-          "X-Forwarded-Host",
-          "X-Forwarded-Proto",
-          "X-Real-IP",
-          "Via");
+record ClientAccess(
+    Supplier<MonitoringOptions> options,
+    Supplier<Optional<ServerProfile>> server,
+    LinkToken token) {
 
   /**
    * The two ends of a connection.
@@ -42,9 +39,16 @@ record ClientAccess(Supplier<MonitoringOptions> options, Supplier<Optional<Serve
     }
   }
 
-  /** Whether credentials are judged as on the client port, and not as those of WebSocket. */
-  boolean isAsClientPort() {
-    return options.get().clients() == Clients.AS_CLIENT_PORT;
+  /** What the authenticators are told of a client that was not refused. */
+  Map<String, String> attributes(List<String> subprotocols) {
+    MonitoringOptions now = options.get();
+    if (now.clients() == Clients.ALL) {
+      return Map.of();
+    }
+    // A relay on this machine looks like a local browser, so loopback alone proves nothing.
+    return now.identifiesPeers() || token.isAmong(subprotocols)
+        ? Map.of(PeerInfo.STANDARD_CLIENT, "true")
+        : Map.of(PeerInfo.STANDARD_CLIENT, "true", PeerInfo.NEEDS_SECRET, "true");
   }
 
   /** Why a request for a connection is refused; empty if it is not. May look up a host name. */
@@ -73,14 +77,14 @@ record ClientAccess(Supplier<MonitoringOptions> options, Supplier<Optional<Serve
     if (server.connectUrls().isEmpty() || !listensAt(server.listenHost(), ends.local())) {
       return Optional.of("the server takes no clients at this address");
     }
-    if (PROXY_HEADERS.stream().anyMatch(request.headers()::contains)) {
+    if (request.isProxied()) {
       return Optional.of("the request comes through a proxy, which hides the client's address");
     }
     if (server.tls().filter(TlsOptions::verifyAndMap).isPresent()) {
       return Optional.of("this port does not take the user from the certificate");
     }
     // A firewall may guard the client port alone, and the server cannot see that.
-    return ends.isLoopback() || now.login().isAsked() || now.certificates()
+    return ends.isLoopback() || now.identifiesPeers()
         ? Optional.empty()
         : Optional.of("monitoring has no login, and the request comes from another machine");
   }
@@ -126,11 +130,7 @@ record ClientAccess(Supplier<MonitoringOptions> options, Supplier<Optional<Serve
     if (!isSameOrigin(request.header(needsOrigin ? "Origin" : "Referer"), host)) {
       return Optional.of("the page comes from another site");
     }
-    return now.encrypted() || now.login().isAsked() || isUnambiguous(host)
-        ? Optional.empty()
-        : Optional.of(
-            "the name in the address may be another site's; use the IP address, https_port, or a"
-                + " login for monitoring");
+    return Rebinding.isRuledOut(now, request) ? Optional.empty() : Optional.of(Rebinding.REFUSAL);
   }
 
   private static boolean isSameOrigin(String origin, String host) {
@@ -142,17 +142,5 @@ record ClientAccess(Supplier<MonitoringOptions> options, Supplier<Optional<Serve
     } catch (IllegalArgumentException malformed) {
       return false;
     }
-  }
-
-  /**
-   * Whether no other site can have led the browser here: who owns a domain can let it point to this
-   * server, and its pages would count as those of this server.
-   */
-  private static boolean isUnambiguous(String authority) {
-    String host = authority.replaceFirst(":\\d*$", "");
-    return host.startsWith("[")
-        || NetUtil.isValidIpV4Address(host)
-        || !host.contains(".")
-        || host.endsWith(".localhost");
   }
 }

@@ -18,21 +18,16 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 
 /**
  * Makes the connection of a dashboard one of a client, which speaks the server's own protocol over
  * WebSocket and has the rights of its credentials. Thread: the loop of the connection.
  *
  * @param encrypted whether the listener is
- * @param asClientPort whether {@code allowed_connection_types} sees a standard client
  */
 record ClientUpgrade(
-    Protocols protocols,
-    NettyHost tcp,
-    boolean encrypted,
-    BooleanSupplier asClientPort,
-    KeptLogins logins) {
+    Protocols protocols, NettyHost tcp, boolean encrypted, ClientAccess access, KeptLogins logins) {
 
   private static final String PROTOCOL = "nats";
   private static final int FRAMING = 64 * 1024;
@@ -46,9 +41,12 @@ record ClientUpgrade(
       return;
     }
     int largest = protocol.get().maxMessage() + FRAMING;
+    List<String> offered =
+        Stream.of(request.headers().get("Sec-WebSocket-Protocol", "").split(","))
+            .map(String::strip)
+            .toList();
     Optional<String> ticket =
-        Optional.ofNullable(request.headers().get("Sec-WebSocket-Protocol"))
-            .filter(LoginKeeper.SUBPROTOCOL.asMatchPredicate());
+        offered.stream().filter(LoginKeeper.SUBPROTOCOL.asMatchPredicate()).findFirst();
     WebSocketServerHandshaker handshaker =
         new WebSocketServerHandshakerFactory(null, ticket.orElse(null), false, largest)
             .newHandshaker(request);
@@ -62,7 +60,7 @@ record ClientUpgrade(
         .addListener(
             answered -> {
               if (answered.isSuccess()) {
-                join(context, protocol.get(), loop, peer, ticket);
+                join(context, protocol.get(), loop, peer, ticket, access.attributes(offered));
               } else {
                 context.close();
               }
@@ -74,13 +72,11 @@ record ClientUpgrade(
       ProtocolProvider protocol,
       IoLoop loop,
       PeerInfo peer,
-      Optional<String> ticket) {
+      Optional<String> ticket,
+      Map<String, String> terms) {
     Endpoint endpoint =
         new Endpoint(peer.host(), 0, encrypted, List.of(), Optional.empty(), Optional.empty());
-    Map<String, String> attributes = new HashMap<>();
-    if (asClientPort.getAsBoolean()) {
-      attributes.put(PeerInfo.STANDARD_CLIENT, "true");
-    }
+    Map<String, String> attributes = new HashMap<>(terms);
     if (ticket.isPresent()) {
       Optional<LoginKeeper> keeper = LoginKeeper.of(logins, ticket.get(), context.channel());
       if (keeper.isEmpty()) {

@@ -64,7 +64,6 @@ final class Dashboard {
   private static Answer file(String name, byte[] content) {
     return Answer.of(OK, TYPES.get(name.substring(name.lastIndexOf('.') + 1)), content)
         .with("Content-Security-Policy", POLICY)
-        .with("X-Content-Type-Options", "nosniff")
         .with("Referrer-Policy", "same-origin")
         .with("Cache-Control", "no-cache");
   }

@@ -132,6 +132,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     written.headers().forEach(headers::set);
     headers.set(
         "Date", DateTimeFormatter.RFC_1123_DATE_TIME.format(ZonedDateTime.now(ZoneOffset.UTC)));
+    headers.set("X-Content-Type-Options", "nosniff"); // no page may run a document as a script
     headers.set("Content-Length", written.body().length);
     if (last) {
       headers.set("Connection", "close");

@@ -15,6 +15,7 @@ import io.netty.handler.codec.http.HttpObjectAggregator;
 import io.netty.handler.codec.http.HttpServerCodec;
 import io.netty.handler.flow.FlowControlHandler;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.Optional;
 import java.util.Set;
@@ -113,6 +114,10 @@ final class HttpListener {
     return new HostPort(host, port()).toString();
   }
 
+  InetAddress boundTo() {
+    return ((InetSocketAddress) listener.boundAddress()).getAddress();
+  }
+
   /** The URL for a client on this machine. */
   String localUrl() {
     boolean everywhere = host.isEmpty() || host.equals("0.0.0.0") || host.equals("::");
@@ -141,7 +146,7 @@ final class HttpListener {
                 service.protocols(),
                 tcp,
                 encryption != null,
-                service.site()::takesClientsAsClientPort,
+                service.site().clients(),
                 service.logins())));
     connections.add(channel);
     channel.closeFuture().addListener(closed -> forget(channel));

@@ -12,6 +12,7 @@ import java.util.Objects;
  * @param login who may read
  * @param certificates whether peers show a client certificate, as the block {@code tls} says
  * @param clients who may connect through the dashboard as a client
+ * @param origins the pages of other sites that may read
  */
 record MonitoringOptions(
     String host,
@@ -20,7 +21,8 @@ record MonitoringOptions(
     String basePath,
     Login login,
     boolean certificates,
-    Clients clients) {
+    Clients clients,
+    AllowedOrigins origins) {
 
   /** The values of {@code clients}. */
   enum Clients {
@@ -31,7 +33,8 @@ record MonitoringOptions(
   }
 
   static final MonitoringOptions NONE =
-      new MonitoringOptions("", 0, 0, "", Login.NONE, false, Clients.AS_CLIENT_PORT);
+      new MonitoringOptions(
+          "", 0, 0, "", Login.NONE, false, Clients.AS_CLIENT_PORT, AllowedOrigins.NONE);
 
   MonitoringOptions {
     Objects.requireNonNull(host, "host");
@@ -46,8 +49,20 @@ record MonitoringOptions(
   /** Whether only what may change while it listens is different. */
   boolean listensAs(MonitoringOptions other) {
     return new MonitoringOptions(
-            host, httpPort, httpsPort, basePath, other.login, certificates, other.clients)
+            host,
+            httpPort,
+            httpsPort,
+            basePath,
+            other.login,
+            certificates,
+            other.clients,
+            other.origins)
         .equals(other);
+  }
+
+  /** Whether every peer that gets an answer has shown a password, a token or a certificate. */
+  boolean identifiesPeers() {
+    return login.isAsked() || certificates;
   }
 
   boolean encrypted() {

@@ -69,7 +69,7 @@ public final class MonitoringPlugin implements ServerPlugin {
     long maxMetrics = Math.min(512 << 20, heap / 10);
     int maxDocument = (int) Math.max(4 << 20, Math.min(256 << 20, heap / 32));
     Documents documents = new Documents(context.monitoring(), maxDocument);
-    ClientAccess clients = new ClientAccess(options::get, () -> profile);
+    ClientAccess clients = new ClientAccess(options::get, () -> profile, new LinkToken());
     GcPauses counted = new GcPauses();
     pauses = counted;
     Site site =
@@ -108,7 +108,12 @@ public final class MonitoringPlugin implements ServerPlugin {
     describe(context.monitoring(), wanted, host, listener.port(), documents);
     ScheduledExecutorService timer = context.executors().pool("history", 1);
     serveDashboard(context, timer, documents, logins);
-    watchOpenness(context, timer, new OpenDashboard(options::get, server, context.auth()));
+    String page = listener.localUrl() + site.path();
+    watchOpenness(
+        context,
+        timer,
+        new OpenDashboard(
+            options::get, context.auth(), listener, () -> clients.token().link(page)));
     timer.schedule(counted::listen, 1, TimeUnit.SECONDS); // at once, it would slow the start down
 
     LOG.info("Starting {} monitor on {}", listener.scheme(), listener.address());

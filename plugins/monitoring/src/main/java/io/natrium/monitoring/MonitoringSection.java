@@ -10,6 +10,9 @@ import io.natrium.spi.config.Position;
 import io.natrium.spi.config.Problems;
 import io.natrium.spi.config.ReloadPlan;
 import io.natrium.spi.config.TlsOptions;
+import io.natrium.spi.wire.Quoted;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
@@ -67,6 +70,7 @@ final class MonitoringSection implements ConfigSection<MonitoringOptions> {
             .flatMap(block -> block.bool("clients"))
             .map(all -> all ? Clients.ALL : Clients.NONE)
             .orElse(Clients.AS_CLIENT_PORT);
+    AllowedOrigins origins = access.map(MonitoringSection::origins).orElse(AllowedOrigins.NONE);
     access.ifPresent(ConfigFields::finish);
     return new MonitoringOptions(
         http.or(() -> https).map(HostPort::host).orElse(""),
@@ -75,7 +79,22 @@ final class MonitoringSection implements ConfigSection<MonitoringOptions> {
         fields.text("http_base_path").orElse(""),
         login,
         certificates,
-        clients);
+        clients,
+        origins);
+  }
+
+  private static AllowedOrigins origins(ConfigFields block) {
+    Set<String> listed = new HashSet<>();
+    for (String text : block.texts("allowed_origins").orElse(List.of())) {
+      AllowedOrigins.entry(text)
+          .ifPresentOrElse(
+              listed::add,
+              () ->
+                  block.error(
+                      "allowed_origins",
+                      Quoted.of(text) + " is not an origin such as https://app.example.com"));
+    }
+    return new AllowedOrigins(Set.copyOf(listed));
   }
 
   private static Login login(ConfigFields block) {
@@ -115,6 +134,58 @@ final class MonitoringSection implements ConfigSection<MonitoringOptions> {
           all.root().find("monitoring").map(ConfigMap.Entry::keyPosition).orElse(Position.none()),
           "\"verify\" of \"monitoring\" needs \"verify: true\" in the block \"tls\"");
     }
+  }
+
+  @Override
+  public void test(MonitoringOptions own, ConfigView all, Problems problems) {
+    if (!own.listens()) {
+      return;
+    }
+    ConfigMap root = all.root();
+    Position position =
+        root.findLast("http", "http_port", "monitor_port", "https", "https_port")
+            .map(ConfigMap.Entry::keyPosition)
+            .orElse(Position.none());
+    if (root.block("monitoring").flatMap(block -> block.find("allowed_origins")).isEmpty()) {
+      problems.advice(
+          position,
+          "Safer than nats-server: pages of other sites cannot read the monitoring port"
+              + (own.encrypted() || own.login().isAsked()
+                  ? ""
+                  : ", nor can a browser open it by a public DNS name")
+              + ". List their origins in monitoring { allowed_origins }, or \"*\" for nats-server's"
+              + " behavior");
+    }
+    if (own.clients() == Clients.AS_CLIENT_PORT && !own.identifiesPeers() && hasGuests(root)) {
+      problems.advice(
+          position,
+          "Safer than nats-server: the dashboard connects without credentials only from the link"
+              + " in the log. Write monitoring { clients: true } to admit all who reach the port");
+    }
+  }
+
+  /** Whether the file itself admits clients without credentials. */
+  private static boolean hasGuests(ConfigMap root) {
+    boolean hasLogin =
+        root.block("authorization")
+            .flatMap(block -> block.findLast("user", "username", "users", "token", "auth_callout"))
+            .or(() -> root.findLast("operator", "operators", "trusted", "trusted_keys"))
+            .isPresent();
+    return root.findLast("no_auth_user", "default_sentinel").isPresent()
+        || !(hasLogin || hasUsersInAccounts(root));
+  }
+
+  /** Users of the system account alone leave the server open. */
+  private static boolean hasUsersInAccounts(ConfigMap root) {
+    String system =
+        ConfigFields.of(root, new Problems()).text("system_account", "system").orElse("$SYS");
+    return root.block("accounts").stream()
+        .flatMap(accounts -> accounts.entries().stream())
+        .anyMatch(
+            account ->
+                !account.key().equals(system)
+                    && account.value() instanceof ConfigMap block
+                    && block.find("users").isPresent());
   }
 
   private static boolean verifiesClients(ConfigView all) {

@@ -2,8 +2,7 @@ package io.natrium.monitoring;
 
 import io.natrium.monitoring.MonitoringOptions.Clients;
 import io.natrium.spi.auth.AuthRegistry;
-import io.natrium.spi.config.TlsOptions;
-import io.natrium.spi.plugin.ServerProfile;
+import java.net.InetAddress;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
@@ -11,9 +10,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Warns when the dashboard's client begins to work without any login. A proxy on this machine that
- * adds no header looks like a local browser, so it would give that client to all of its users.
- * Thread: any.
+ * Tells the log what the monitoring port offers without a login, whenever that begins. Thread: any.
  */
 @NullMarked
 final class OpenDashboard {
@@ -21,27 +18,47 @@ final class OpenDashboard {
   private static final Logger LOG = LoggerFactory.getLogger(OpenDashboard.class);
 
   private final Supplier<MonitoringOptions> options;
-  private final ServerProfile server;
   private final AuthRegistry auth;
+  private final HttpListener listener;
+  private final Supplier<String> link;
+  private final AtomicBoolean wasReadable = new AtomicBoolean();
   private final AtomicBoolean wasOpen = new AtomicBoolean();
+  private final AtomicBoolean hadLink = new AtomicBoolean();
 
-  OpenDashboard(Supplier<MonitoringOptions> options, ServerProfile server, AuthRegistry auth) {
+  OpenDashboard(
+      Supplier<MonitoringOptions> options,
+      AuthRegistry auth,
+      HttpListener listener,
+      Supplier<String> link) {
     this.options = options;
-    this.server = server;
     this.auth = auth;
+    this.listener = listener;
+    this.link = link;
   }
 
   void check() {
     MonitoringOptions now = options.get();
-    boolean isOpen =
-        now.clients() != Clients.NONE
-            && !now.login().isAsked()
-            && !server.tls().map(TlsOptions::verify).orElse(false)
-            && auth.admitsAnonymous();
-    if (!wasOpen.getAndSet(isOpen) && isOpen) {
+    InetAddress bound = listener.boundTo();
+    if (begins(wasReadable, !now.identifiesPeers() && !bound.isLoopbackAddress())) {
       LOG.warn(
-          "The dashboard can publish and subscribe without a login, also for the users of a proxy"
-              + " on this machine; configure users, or set \"clients: false\" in \"monitoring\"");
+          "Everyone who reaches {} may read user names and subjects; set a login in"
+              + " \"monitoring\", or listen on 127.0.0.1",
+          listener.address());
     }
+    boolean hasGuests = !now.identifiesPeers() && auth.admitsAnonymous();
+    if (begins(wasOpen, hasGuests && now.clients() == Clients.ALL)) {
+      LOG.warn(
+          "Everyone who reaches {} may publish and subscribe through the dashboard; configure"
+              + " users, or remove \"clients: true\" from \"monitoring\"",
+          listener.address());
+    }
+    boolean isLocal = bound.isLoopbackAddress() || bound.isAnyLocalAddress();
+    if (begins(hadLink, hasGuests && isLocal && now.clients() == Clients.AS_CLIENT_PORT)) {
+      LOG.info("To publish and subscribe in the dashboard, open {}", link.get());
+    }
+  }
+
+  private static boolean begins(AtomicBoolean held, boolean holds) {
+    return !held.getAndSet(holds) && holds;
   }
 }

@@ -6,6 +6,7 @@ import io.netty.handler.codec.http.QueryStringDecoder;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -24,6 +25,15 @@ record Request(String uri, String path, Map<String, String> query, HttpHeaders h
 
   /** Includes the backslash, because a browser takes what follows {@code /\} for a host. */
   private static final Pattern UNSAFE = Pattern.compile("[^!-~]|[\\\\#]");
+
+  private static final List<String> PROXY_HEADERS =
+      List.of(
+          "Forwarded",
+          "X-Forwarded-For",
+          "X-Forwarded-Host",
+          "X-Forwarded-Proto",
+          "X-Real-IP",
+          "Via");
 
   /**
    * Reads a request.
@@ -84,6 +94,10 @@ record Request(String uri, String path, Map<String, String> query, HttpHeaders h
   /** A header, empty where there is none. */
   String header(String name) {
     return headers.get(name, "");
+  }
+
+  boolean isProxied() {
+    return PROXY_HEADERS.stream().anyMatch(headers::contains);
   }
 
   boolean asksForWebsocket() {

@@ -57,7 +57,8 @@ final class RuntimeDocument implements MonitorEndpoint {
               for (StackTraceElement frame : frames) {
                 text.append("\n\tat ").append(frame);
               }
-              stacks.put(thread.getName() + ' ' + thread.getId(), text.append("\n\n").toString());
+              stacks.put(
+                  thread.getName() + ' ' + thread.threadId(), text.append("\n\n").toString());
             });
     return String.join("", stacks.values());
   }

@@ -87,6 +87,19 @@ final class Site {
     } catch (IllegalArgumentException malformed) {
       return CompletableFuture.completedStage(Answer.text(BAD_REQUEST, "400 Bad Request"));
     }
+    MonitoringOptions now = clients.options().get();
+    return route(now, request, ends, waits)
+        .thenApply(answer -> now.origins().share(request, answer));
+  }
+
+  private CompletionStage<Answer> route(
+      MonitoringOptions now, Request request, ClientAccess.Ends ends, BooleanSupplier waits) {
+    if (!Rebinding.mayRead(now, request)) {
+      return CompletableFuture.completedStage(Answer.text(FORBIDDEN, Rebinding.REFUSAL + '\n'));
+    }
+    if (now.origins().isPreflight(request)) {
+      return CompletableFuture.completedStage(Answer.text(OK, ""));
+    }
     // Serving it here would get around the rules that a proxy has for the clean path.
     Optional<String> clean = request.cleanLocation();
     if (clean.isPresent()) {
@@ -114,9 +127,13 @@ final class Site {
     return Documents.isHealth(page) ? forHealth : forDocuments;
   }
 
-  /** Whether a dashboard's credentials are judged as on the client port. */
-  boolean takesClientsAsClientPort() {
-    return clients.isAsClientPort();
+  ClientAccess clients() {
+    return clients;
+  }
+
+  /** The path of the root page, with a slash at its end. */
+  String path() {
+    return below;
   }
 
   private Answer answer(Request request, String page, ClientAccess.Ends ends, Result checked) {

@@ -36,8 +36,10 @@ class ClientAccessTest {
                 new Class<?>[] {ServerProfile.class},
                 (self, method, arguments) -> answers.get(method.getName()));
     return new ClientAccess(
-            () -> new MonitoringOptions("", 8222, 0, "", login, false, clients),
-            () -> Optional.of(server))
+            () ->
+                new MonitoringOptions("", 8222, 0, "", login, false, clients, AllowedOrigins.NONE),
+            () -> Optional.of(server),
+            new LinkToken())
         .refusal(
             new Request("", "", Map.of(), headers),
             new ClientAccess.Ends(

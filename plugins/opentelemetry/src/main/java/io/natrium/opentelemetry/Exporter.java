@@ -7,6 +7,7 @@ import io.natrium.spi.json.JsonOut;
 import io.natrium.spi.memory.HeapMeter;
 import io.natrium.spi.memory.MemoryBudget;
 import io.natrium.spi.plugin.ServerIdentity;
+import io.natrium.spi.time.Backoff;
 import io.natrium.spi.wire.Quoted;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
@@ -56,7 +57,8 @@ final class Exporter implements TraceObserver {
   private boolean unavailable;
 
   private boolean rejecting;
-  private long backoffMillis;
+  private boolean isFailing;
+  private int retryableFailures;
   private long resumeAt = System.nanoTime();
   private int retries;
 
@@ -218,15 +220,17 @@ final class Exporter implements TraceObserver {
     }
     rejecting = partial;
     endBatch(rejected);
-    if (backoffMillis > 0) {
-      backoffMillis = 0;
+    if (isFailing) {
+      isFailing = false;
+      retryableFailures = 0;
       LOG.info("OpenTelemetry: {} takes spans again", to.options().endpoint());
     }
   }
 
   private void failed(Collector to, String reason, boolean retryable, Duration retryAfter) {
     failedRequests.increment();
-    if (backoffMillis == 0) {
+    if (!isFailing) {
+      isFailing = true;
       LOG.warn("OpenTelemetry: {} takes no spans: {}", to.options().endpoint(), reason);
     }
     int maxRetries = to.options().maxRetries();
@@ -236,14 +240,13 @@ final class Exporter implements TraceObserver {
       endBatch(batch.size());
     }
     // A collector that refuses one batch may take the next, so that pause does not grow.
-    backoffMillis =
+    retryableFailures = retryable ? retryableFailures + 1 : 0;
+    long delay =
         retryable
-            ? Math.max(FIRST_BACKOFF_MILLIS, Math.min(MAX_BACKOFF_MILLIS, 2 * backoffMillis))
+            ? Backoff.delay(FIRST_BACKOFF_MILLIS, MAX_BACKOFF_MILLIS, retryableFailures)
             : TICK_MILLIS;
     // With jitter, so that the servers of a cluster do not come back together.
-    long pause =
-        retryAfter.toMillis()
-            + ThreadLocalRandom.current().nextLong(backoffMillis / 2, backoffMillis);
+    long pause = retryAfter.toMillis() + Backoff.jitter(delay, ThreadLocalRandom.current());
     resumeAt = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(pause);
   }
 

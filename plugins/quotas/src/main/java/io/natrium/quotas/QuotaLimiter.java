@@ -82,7 +82,18 @@ final class QuotaLimiter implements PublishLimiter {
   /** A message that one tenant refuses costs the others nothing. */
   private Verdict judge(Publisher publisher, Message message, long now) {
     int size = message.headerLength() + message.payloadLength();
+    Recovery kind = Recovery.of(message);
+    boolean isExempt = true;
     for (Tenant tenant : publisher.tenants) {
+      isExempt &= tenant.exempts(kind, message, size, now);
+    }
+    if (isExempt) {
+      return Verdict.PASS;
+    }
+    for (Tenant tenant : publisher.tenants) {
+      if (kind == Recovery.NONE && tenant.storage().awaitsRestored(now)) {
+        return UNMEASURED;
+      }
       if (tenant.storage().refuses(message)) {
         if (publisher.deletes == null) {
           publisher.deletes = tenant.storage().deletes(message);

@@ -7,6 +7,7 @@ import io.natrium.spi.config.ConfigList;
 import io.natrium.spi.config.ConfigMap;
 import io.natrium.spi.config.ConfigSection;
 import io.natrium.spi.config.ConfigValue;
+import io.natrium.spi.config.LookAlikes;
 import io.natrium.spi.config.Problems;
 import io.natrium.spi.config.ReloadPlan;
 import io.natrium.spi.subject.Subjects;
@@ -66,6 +67,8 @@ record QuotaSection(Consumer<QuotaOptions> onChange) implements ConfigSection<Qu
       fields.account("account");
     }
     Optional<String> user = fields.text("user");
+    user.ifPresent(
+        name -> LookAlikes.refuseInRule(name, fields.positionOf("user"), fields.problems()));
     Optional<String> address = fields.text("address").map(text -> network(text, fields));
     if (user.isPresent() && address.isPresent()) {
       fields.error("address", "a limit is for a user or for an address; write two limits");
@@ -81,6 +84,9 @@ record QuotaSection(Consumer<QuotaOptions> onChange) implements ConfigSection<Qu
             amount(fields, "messages_per_second", "bytes_per_second"),
             amount(fields, "stored_messages", "stored_bytes"),
             fields.texts("streams").orElse(List.of()));
+    for (String stream : quota.streams()) {
+      LookAlikes.refuseInRule(stream, fields.positionOf("streams"), fields.problems());
+    }
     checkStorage(quota, fields);
     fields.finish();
     return quota;

@@ -28,8 +28,16 @@ final class Storage {
   /** How long the estimate is kept, and publishers wait, while JetStream does not answer. */
   private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
+  /** What a stored record takes beside its subject, headers and payload, at most. */
+  private static final int RECORD_OVERHEAD = 64;
+
+  /**
+   * The sums are without the free part of a migration's ledger.
+   *
+   * @param allowance the bytes that the ledger may still grow by for free; 0 without a ledger
+   */
   private record Measured(
-      long messages, long bytes, SubjectSet subjects, Map<String, Usage> streams) {}
+      long messages, long bytes, long allowance, SubjectSet subjects, Map<String, Usage> streams) {}
 
   private final String account;
   private final Quota.Amount limit;
@@ -38,6 +46,16 @@ final class Storage {
   private final AtomicBoolean measuring = new AtomicBoolean();
   private final AtomicLong newMessages = new AtomicLong();
   private final AtomicLong newBytes = new AtomicLong();
+
+  private final AtomicLong newRecordBytes = new AtomicLong();
+
+  /** Whether a restore has ended, and nobody has asked for a measurement since. */
+  private final AtomicBoolean isRestored = new AtomicBoolean();
+
+  /** How many measurements have ended, and how many must before a publish is judged. */
+  private final AtomicLong measurements = new AtomicLong();
+
+  private volatile long requiredMeasurements;
 
   /** Null before the first measurement. */
   private volatile Measured measured;
@@ -59,6 +77,47 @@ final class Storage {
     return last != null
         && reaches(last.messages(), last.bytes())
         && last.subjects().matches(message);
+  }
+
+  /** True if one of the streams is known to store the message. */
+  boolean covers(Message message) {
+    Measured last = measured;
+    return last != null && last.subjects().matches(message);
+  }
+
+  /** True if a record of a migration fits into the free part of its ledger, which it then takes. */
+  boolean takesForFree(Message record, int size) {
+    Measured last = measured;
+    long bytes = (long) size + record.subjectLength() + RECORD_OVERHEAD;
+    if (last == null || newRecordBytes.get() + bytes > last.allowance()) {
+      return false;
+    }
+    newRecordBytes.addAndGet(bytes);
+    return true;
+  }
+
+  /** Adds a batch of a copy to the estimate. */
+  void noteCopied(int size) {
+    if (limit.isSet()) {
+      newBytes.addAndGet(size);
+    }
+  }
+
+  /** A restored stream is hidden until its end, and then has all its bytes at once. */
+  void noteRestored() {
+    isRestored.set(limit.isSet());
+  }
+
+  /** True until a measurement has ended that began after the first publish behind a restore. */
+  boolean awaitsRestored(long now) {
+    if (isRestored.get() && isRestored.compareAndSet(true, false)) {
+      requiredMeasurements = (measuring.get() ? 2 : 1) + measurements.get();
+    }
+    if (measurements.get() >= requiredMeasurements) {
+      return false;
+    }
+    measure(now);
+    return true;
   }
 
   /** Gives whether a message that it {@link #refuses} only deletes something that is stored. */
@@ -116,6 +175,7 @@ final class Storage {
     }
     long messages = newMessages.get();
     long bytes = newBytes.get();
+    long recordBytes = newRecordBytes.get();
     long since = askedAt.orElse(now);
     askedAt = OptionalLong.of(since);
     lists.list(
@@ -129,10 +189,12 @@ final class Storage {
           if (isComplete || now - since >= PATIENCE_NANOS) {
             newMessages.addAndGet(-messages);
             newBytes.addAndGet(-bytes);
+            newRecordBytes.addAndGet(-recordBytes);
           }
           if (isComplete) {
             askedAt = OptionalLong.empty();
           }
+          measurements.incrementAndGet();
           measuring.set(false);
         });
   }
@@ -149,9 +211,14 @@ final class Storage {
   }
 
   private static Measured sum(List<Usage> own) {
+    Optional<Usage> ledger = own.stream().filter(Recovery::isLedger).findAny();
+    long freeBytes = Math.min(Recovery.ALLOWANCE, ledger.map(Usage::bytes).orElse(0L));
+    long freeMessages =
+        ledger.filter(it -> it.bytes() <= Recovery.ALLOWANCE).map(Usage::messages).orElse(0L);
     return new Measured(
-        own.stream().mapToLong(Usage::messages).sum(),
-        own.stream().mapToLong(Usage::bytes).sum(),
+        own.stream().mapToLong(Usage::messages).sum() - freeMessages,
+        own.stream().mapToLong(Usage::bytes).sum() - freeBytes,
+        ledger.isPresent() ? Recovery.ALLOWANCE - freeBytes : 0,
         new SubjectSet(own.stream().flatMap(stream -> stream.subjects().stream()).toList()),
         own.stream()
             .collect(Collectors.toMap(Usage::name, stream -> stream, (older, newer) -> newer)));

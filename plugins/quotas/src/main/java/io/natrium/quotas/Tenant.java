@@ -17,14 +17,18 @@ final class Tenant {
   /** Who has the budget; the account is {@link Quota#ANY} for a budget across accounts. */
   record Id(Quota.Kind kind, String account, String name) {}
 
+  /** What a record of a migration counts at least, which bounds their number. */
+  private static final int MIN_RECORD_BYTES = 1024;
+
   private final Id id;
   private final Quota quota;
 
   /** One of its clients, by which other options find its quota. */
   private final Client member;
 
-  private final TokenBucket messageRate;
-  private final TokenBucket byteRate;
+  private final Rate messageRate;
+  private final Rate byteRate;
+  private final Rate recordRate;
   private final Storage storage;
   private final Verdict tooManyMessages;
   private final Verdict tooManyBytes;
@@ -40,8 +44,9 @@ final class Tenant {
     this.quota = quota;
     this.member = member;
     this.storage = storage;
-    this.messageRate = new TokenBucket(quota.perSecond().messages(), now);
-    this.byteRate = new TokenBucket(quota.perSecond().bytes(), now);
+    this.messageRate = new Rate(quota.perSecond().messages(), now);
+    this.byteRate = new Rate(quota.perSecond().bytes(), now);
+    this.recordRate = new Rate(Recovery.ALLOWANCE, now);
     this.tooManyMessages = exceeded("messages_per_second");
     this.tooManyBytes = exceeded("bytes_per_second");
     this.full = exceeded("storage");
@@ -54,6 +59,31 @@ final class Tenant {
 
   Storage storage() {
     return storage;
+  }
+
+  /** Whether a message of a restore or migration passes beside the budget. */
+  boolean exempts(Recovery kind, Message message, int size, long now) {
+    return switch (kind) {
+      case NONE -> false;
+      case RECORD -> {
+        int tokens = Math.max(size, MIN_RECORD_BYTES);
+        boolean isFree =
+            recordRate.delay(tokens, now) == 0
+                && (!storage.covers(message) || storage.takesForFree(message, size));
+        if (isFree) {
+          recordRate.take(tokens, now);
+        }
+        yield isFree;
+      }
+      // An ordinary stream may have been given these subjects.
+      case HISTORY, END_OF_RESTORE -> {
+        if (kind == Recovery.END_OF_RESTORE) {
+          storage.noteRestored();
+        }
+        storage.noteCopied(size);
+        yield !storage.covers(message);
+      }
+    };
   }
 
   /** Nanoseconds until the rates allow a message. */

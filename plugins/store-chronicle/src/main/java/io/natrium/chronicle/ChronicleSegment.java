@@ -1,6 +1,7 @@
 package io.natrium.chronicle;
 
 import io.natrium.spi.store.FileIdentity;
+import io.natrium.spi.store.PrivateFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -97,10 +98,10 @@ final class ChronicleSegment {
 
     Folders.clear(directory);
     if (!Files.isDirectory(directory.getParent())) {
-      Files.createDirectory(directory.getParent()); // but never the journal's own directory
+      PrivateFiles.createDirectory(directory.getParent()); // but never the journal's own directory
     }
-    Files.createDirectory(directory);
-    Library.reserveMetadata(directory);
+    PrivateFiles.createDirectory(directory);
+    Library.reserveMetadata(directory, false);
     long block = BLOCK;
     while (block / 4 - OWN < largest) {
       block *= 2;
@@ -122,7 +123,7 @@ final class ChronicleSegment {
       appender.singleThreadedCheckDisabled(true); // it is handed over, never shared
       queue = opened;
       // Only now, because an appender waits for the header of a file that it finds.
-      created = FileChannel.open(file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
+      created = PrivateFiles.open(file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
       own = created;
       writes = new BatchWrites(own::write);
       identity = FileIdentity.of(file);

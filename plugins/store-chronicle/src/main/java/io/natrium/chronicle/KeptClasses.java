@@ -4,9 +4,6 @@ import io.natrium.spi.json.JsonObject;
 import io.natrium.spi.plugin.PluginContext;
 import io.natrium.spi.store.JournalProvider;
 import java.io.IOException;
-import java.lang.invoke.MethodHandle;
-import java.lang.invoke.MethodHandleProxies;
-import java.lang.invoke.MethodHandles;
 import java.net.JarURLConnection;
 import java.net.URL;
 import java.net.URLClassLoader;
@@ -14,11 +11,9 @@ import java.net.URLConnection;
 import java.nio.ByteBuffer;
 import java.util.Collections;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import java.util.jar.JarEntry;
 import java.util.jar.JarFile;
 import java.util.zip.CRC32;
@@ -48,7 +43,7 @@ final class KeptClasses {
     }
     URL jar = KeptClasses.class.getProtectionDomain().getCodeSource().getLocation();
     try {
-      ClassLoader kept = kept(jar, own.getParent(), background);
+      ClassLoader kept = kept(jar, own.getParent());
       return (JournalProvider)
           kept.loadClass(ChronicleJournals.class.getName())
               .getConstructor(Executor.class, Executor.class, boolean.class)
@@ -75,8 +70,7 @@ final class KeptClasses {
     }
   }
 
-  private static ClassLoader kept(URL jar, ClassLoader parent, Executor background)
-      throws IOException, ReflectiveOperationException {
+  private static ClassLoader kept(URL jar, ClassLoader parent) throws IOException {
     String key = "natrium.chronicle:" + checksum(jar);
     synchronized (JournalProvider.class) {
       // the properties are the one thing that outlives a plugin
@@ -84,28 +78,10 @@ final class KeptClasses {
           && loader.getParent() == parent) {
         return loader;
       }
-      ClassLoader loader = newLoader(jar, parent, background);
+      ClassLoader loader = new URLClassLoader("chronicle", new URL[] {jar}, parent);
       System.getProperties().put(key, loader);
       return loader;
     }
-  }
-
-  /**
-   * Makes the loader on a thread that has no class of the plugin on its stack, not even a lambda.
-   * Up to Java 23 a loader keeps the access control context of its maker, and so the plugin's
-   * loader.
-   */
-  private static ClassLoader newLoader(URL jar, ClassLoader parent, Executor background)
-      throws ReflectiveOperationException {
-    MethodHandle constructor =
-        MethodHandles.publicLookup()
-            .unreflectConstructor(
-                URLClassLoader.class.getConstructor(String.class, URL[].class, ClassLoader.class));
-    Supplier<?> maker =
-        MethodHandleProxies.asInterfaceInstance(
-            Supplier.class,
-            MethodHandles.insertArguments(constructor, 0, "chronicle", new URL[] {jar}, parent));
-    return (ClassLoader) CompletableFuture.supplyAsync(maker, background).join();
   }
 
   /** Asks the plugin's loader for the jar, because its file may be deleted by now. */

@@ -1,5 +1,6 @@
 package io.natrium.chronicle;
 
+import io.natrium.spi.store.PrivateFiles;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
@@ -50,7 +51,7 @@ final class Library {
    * Gives a queue a metadata file of zeros, unless it has one. The library would create it sparse
    * and write it through a mapping, which crashes the JVM on a full disk.
    */
-  static void reserveMetadata(Path directory) throws IOException {
+  static void reserveMetadata(Path directory, boolean isForTailers) throws IOException {
     Path metadata = directory.resolve(SingleChronicleQueue.QUEUE_METADATA_FILE);
     if (Files.exists(metadata)) {
       return;
@@ -58,7 +59,12 @@ final class Library {
     // Under another name, because a tailer may write to the file as soon as it sees it.
     Path draft = directory.resolve("metadata.tmp");
     try {
-      try (OutputStream file = Files.newOutputStream(draft)) {
+      Files.deleteIfExists(draft);
+      Path empty =
+          isForTailers
+              ? PrivateFiles.createGroupFile(draft)
+              : PrivateFiles.write(draft, new byte[0]);
+      try (OutputStream file = Files.newOutputStream(empty)) {
         for (int written = 0; written < METADATA_BYTES; written += EMPTY_PAGE.length) {
           file.write(EMPTY_PAGE); // in pages, for the reason that ZerosAhead gives
         }

@@ -1,5 +1,6 @@
 package io.natrium.chronicle;
 
+import io.natrium.spi.store.PrivateFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -19,7 +20,7 @@ final class PlainSegment {
 
   /** Creates the file. Whoever takes the {@link #channel} closes it. */
   PlainSegment(Path file) throws IOException {
-    channel = FileChannel.open(file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
+    channel = PrivateFiles.open(file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
     writes = new BatchWrites(channel::write);
   }
 

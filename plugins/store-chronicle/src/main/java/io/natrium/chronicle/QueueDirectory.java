@@ -1,6 +1,7 @@
 package io.natrium.chronicle;
 
 import io.natrium.chronicle.Document.Origin;
+import io.natrium.spi.store.PrivateFiles;
 import io.natrium.spi.store.SegmentFiles;
 import java.io.Closeable;
 import java.io.IOException;
@@ -43,8 +44,9 @@ final class QueueDirectory implements Closeable {
         Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("rwxr-x---"));
       }
     }
+    PrivateFiles.restrict(path, name -> name.contains(".cq4") || name.startsWith("natrium."));
     lock =
-        FileChannel.open(
+        PrivateFiles.open(
             path.resolve("natrium.lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
     try {
       if (lock.tryLock() == null) {

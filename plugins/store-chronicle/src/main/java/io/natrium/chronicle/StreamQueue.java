@@ -3,6 +3,7 @@ package io.natrium.chronicle;
 import io.natrium.chronicle.Document.Origin;
 import io.natrium.chronicle.DocumentScan.Ending;
 import io.natrium.spi.store.FileIdentity;
+import io.natrium.spi.store.PrivateFiles;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -174,7 +175,7 @@ final class StreamQueue implements Closeable {
     if (Files.exists(directory.metadata()) && QueueDirectory.headerEnd(directory.metadata()) == 0) {
       Files.delete(directory.metadata());
     }
-    Library.reserveMetadata(options.directory());
+    Library.reserveMetadata(options.directory(), true);
     SingleChronicleQueue opened = builder.clone().build();
     queue = opened;
     if (opened.rollCycle() != RollCycles.FAST_DAILY || opened.metaStore().readOnly()) {
@@ -192,7 +193,8 @@ final class StreamQueue implements Closeable {
       file.channel().close();
     }
     Path path = directory.file(cycle);
-    FileIdentity identity = FileIdentity.of(Files.exists(path) ? path : Files.createFile(path));
+    FileIdentity identity =
+        FileIdentity.of(Files.exists(path) ? path : PrivateFiles.createGroupFile(path));
     FileChannel channel = FileChannel.open(path, StandardOpenOption.WRITE);
     OpenFile opened =
         new OpenFile(

@@ -36,7 +36,7 @@ final class StreamReader implements AutoCloseable {
   /** Answers beyond so many bytes are dropped, and asked for again. */
   private static final long MAX_BYTES = 4 << 20;
 
-  private record Info(long created, long last) {}
+  private record StreamInfo(long created, long last) {}
 
   /** What follows a cursor, of the stream that was created at a time and has reached a sequence. */
   record Batch(List<Document> documents, long created, long last) {}
@@ -48,7 +48,7 @@ final class StreamReader implements AutoCloseable {
   private int window = 1;
 
   /** What has confirmed the last batch, and serves the next one. */
-  private @Nullable Info latest;
+  private @Nullable StreamInfo latest;
 
   /**
    * Makes a reader whose waits end with a CancellationException once {@code stopped} is complete.
@@ -60,7 +60,7 @@ final class StreamReader implements AutoCloseable {
   }
 
   Batch read(Cursor cursor) throws IOException {
-    Info before = latest == null ? info() : latest;
+    StreamInfo before = latest == null ? info() : latest;
     latest = null;
     if (before.created() == cursor.created() && before.last() == cursor.sequence()) {
       return new Batch(List.of(), before.created(), before.last());
@@ -69,7 +69,7 @@ final class StreamReader implements AutoCloseable {
     if (!continues(cursor, before)) {
       documents = List.of(new Document.Reset(before.created()));
     }
-    Info after = info();
+    StreamInfo after = info();
     if (after.created() != before.created() || after.last() < before.last()) {
       throw new IOException("the stream was replaced while it was read");
     }
@@ -80,7 +80,7 @@ final class StreamReader implements AutoCloseable {
   /** How many sequences of the stream are behind a cursor; all of them if it has gone back. */
   long lag(Cursor cursor) throws IOException {
     latest = null;
-    Info now = info();
+    StreamInfo now = info();
     return continues(cursor, now) ? now.last() - cursor.sequence() : now.last();
   }
 
@@ -88,7 +88,7 @@ final class StreamReader implements AutoCloseable {
    * Whether the stream still has the history that was copied. A restore or an unclean election may
    * change it.
    */
-  private boolean continues(Cursor cursor, Info info) throws IOException {
+  private boolean continues(Cursor cursor, StreamInfo info) throws IOException {
     if (cursor.sequence() == 0 || info.last() < cursor.sequence()) {
       return cursor.sequence() == 0;
     }
@@ -136,12 +136,12 @@ final class StreamReader implements AutoCloseable {
     return documents;
   }
 
-  private Info info() throws IOException {
+  private StreamInfo info() throws IOException {
     JsonObject info = checked(parse(await(ask("INFO", ""))));
     if (Leadership.isLeaderless(info)) {
       throw new IOException("the stream has no leader");
     }
-    return new Info(nanos(info.text("created")), info.object("state").number("last_seq"));
+    return new StreamInfo(nanos(info.text("created")), info.object("state").number("last_seq"));
   }
 
   /** Null if the stream has no such message. */

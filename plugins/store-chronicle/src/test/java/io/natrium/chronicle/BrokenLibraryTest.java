@@ -6,8 +6,10 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.concurrent.Executor;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
 
 /** A class of the library that fails to initialize stays broken, but the journal must work. */
+@Tag("slow")
 class BrokenLibraryTest {
 
   /** Has its own copies of the plugin's classes, and none of the library. */

@@ -3,6 +3,7 @@ package io.natrium.s3;
 import io.natrium.spi.plugin.Handover;
 import io.natrium.spi.store.ArchiveStore;
 import io.natrium.spi.store.FileIdentity;
+import io.natrium.spi.store.PrivateFiles;
 import io.natrium.spi.store.SegmentFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -54,6 +55,15 @@ final class DirectoryStore implements ArchiveStore {
   DirectoryStore(Path root, Requests requests) {
     this.root = root.toAbsolutePath();
     this.requests = requests;
+  }
+
+  /** Closes the accounts' folders to others, in the background, since a mount may hang. */
+  CompletionStage<Path> restrict() {
+    return requests.run(
+        () -> {
+          PrivateFiles.restrict(root, name -> name.matches("[0-9a-f]{24}"));
+          return root;
+        });
   }
 
   /** Goes on with the directory that this server has used before a reload. */
@@ -119,7 +129,7 @@ final class DirectoryStore implements ArchiveStore {
     } else {
       makeFolder(folderOf(folder));
       try {
-        Files.createDirectory(folder);
+        PrivateFiles.createDirectory(folder);
       } catch (FileAlreadyExistsException known) {
         // whoever has made it may not have synced its parent yet
       }
@@ -131,7 +141,7 @@ final class DirectoryStore implements ArchiveStore {
     Path draft = file.resolveSibling(DRAFT + UUID.randomUUID());
     try {
       try (FileChannel channel =
-          FileChannel.open(draft, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
+          PrivateFiles.open(draft, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
         for (int at = 0; at < content.length; ) {
           at += channel.write(ByteBuffer.wrap(content, at, Math.min(PIECE, content.length - at)));
         }

@@ -70,6 +70,7 @@ public final class S3Plugin implements ServerPlugin {
     for (Archive archive : opened.values()) {
       if (archive.store() instanceof DirectoryStore directory) {
         handover.ifPresent(directory::continueFrom);
+        directory.restrict();
       }
     }
     archives = Map.copyOf(opened);

@@ -28,12 +28,14 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import javax.net.ServerSocketFactory;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Slow, stalled and untrusted connections. The sleeps of the server set the rate of its link. */
 @Timeout(60)
+@Tag("slow")
 class ConnectionTest {
   private static final int PIECE = 32 << 10;
 

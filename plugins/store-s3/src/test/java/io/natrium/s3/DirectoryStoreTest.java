@@ -11,6 +11,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
 import org.junit.jupiter.api.AfterEach;
@@ -36,6 +38,24 @@ class DirectoryStoreTest extends ArchiveStoreContract {
   @Override
   protected ArchiveStore absentStore() throws IOException {
     return stores.open("directory=" + root.resolve("unmounted"));
+  }
+
+  @Test
+  @DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs POSIX modes")
+  void keepsOthersFromItsOwnFoldersOnly() throws Exception {
+    Path former = Files.createDirectory(root.resolve("0".repeat(24)));
+    Path foreign = Files.createDirectory(root.resolve("photos"));
+    for (Path folder : List.of(root, former, foreign)) {
+      Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwxr-xr-x"));
+    }
+    DirectoryStore store = (DirectoryStore) store();
+    store.restrict().toCompletableFuture().get();
+    store.put("a/b", new byte[1]).toCompletableFuture().get();
+    List<String> modes = new ArrayList<>();
+    for (Path path : List.of(root, foreign, former, root.resolve("a"), root.resolve("a/b"))) {
+      modes.add(PosixFilePermissions.toString(Files.getPosixFilePermissions(path)));
+    }
+    assertEquals(List.of("rwxr-xr-x", "rwxr-xr-x", "rwxr-x---", "rwx------", "rw-------"), modes);
   }
 
   @Test

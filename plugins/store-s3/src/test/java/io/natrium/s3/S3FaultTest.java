@@ -39,12 +39,14 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The client against a server that gives prepared answers. */
 @Timeout(60)
+@Tag("slow")
 class S3FaultTest {
   private static final byte[] ABC = "abc".getBytes(UTF_8);
   private static final String ETAG_OF_ABC = "\"900150983cd24fb0d6963f7d28e17f72\"";

@@ -23,6 +23,7 @@ import io.natrium.tcp.ocsp.Stapling;
 import io.natrium.tcp.ocsp.StaplingOptions;
 import io.natrium.tcp.proxy.ForwardedPeer;
 import java.io.IOException;
+import java.net.SocketAddress;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -148,6 +149,11 @@ final class TcpTransport implements NettyTransport {
                 pipeline.addLast(NettyStream.straight(loop, peer, contexts, taken)));
     listeners.add(listener);
     return listener;
+  }
+
+  @Override
+  public List<SocketAddress> boundAddresses() {
+    return loops.boundAddresses();
   }
 
   @Override

@@ -12,6 +12,7 @@ import java.lang.management.ManagementFactory;
 import java.net.Socket;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -19,6 +20,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** The budget of the design: 64 B per read and 64 B per flush when nothing is batched. */
 @Timeout(60)
+@Tag("slow")
 class AllocationTest {
 
   private static final int WARM_UP = 30_000;
@@ -65,7 +67,8 @@ class AllocationTest {
 
   private long allocated(RecordingHandler handler) throws Exception {
     AtomicLong sum = new AtomicLong();
-    handler.onLoop(() -> sum.set(threads.getThreadAllocatedBytes(Thread.currentThread().getId())));
+    handler.onLoop(
+        () -> sum.set(threads.getThreadAllocatedBytes(Thread.currentThread().threadId())));
     return sum.get();
   }
 
@@ -82,7 +85,7 @@ class AllocationTest {
         handler.send(one, 0, 1);
         assertEquals(1, in.read());
       }
-      long me = Thread.currentThread().getId();
+      long me = Thread.currentThread().threadId();
       long sum = 0;
       for (int i = 0; i < ROUNDS; i++) {
         handler.out.append(one, 0, 1);

@@ -10,6 +10,7 @@ import java.net.Socket;
 import java.util.Arrays;
 import java.util.Optional;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -19,6 +20,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** A full socket is not reported as writable when its peer reads only a little. */
 @Timeout(60)
 @EnabledOnOs(value = OS.LINUX, disabledReason = "the sizes are those of Linux's socket buffers")
+@Tag("slow")
 class SlowReaderTest {
 
   /** More than a receive window needs to open, and less than a third of the send buffer. */

@@ -3,6 +3,7 @@ package io.natrium.websocket;
 import io.netty.handler.codec.http.HttpHeaders;
 import java.util.HashSet;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** Which pages of browsers may connect. Immutable. Thread: any. */
 final class OriginPolicy {
@@ -29,11 +30,8 @@ final class OriginPolicy {
     if (!sameOrigin && allowed.isEmpty()) {
       return null;
     }
-    String header = headers.get("Origin");
-    if (header == null || header.isEmpty()) {
-      header = headers.get("Sec-WebSocket-Origin");
-    }
-    if (header == null || header.isEmpty()) {
+    String header = originOf(headers);
+    if (header.isEmpty()) {
       return null;
     }
     try {
@@ -45,5 +43,30 @@ final class OriginPolicy {
     } catch (IllegalArgumentException wrong) {
       return wrong.getMessage();
     }
+  }
+
+  /**
+   * Whether a request that was not refused may log in with what a browser adds by itself: cookies
+   * and a client certificate. Cookies belong to a host whatever the port, so its pages all may.
+   */
+  boolean isTrusted(HttpHeaders headers) {
+    String header = originOf(headers);
+    if (header.isEmpty() || sameOrigin || !allowed.isEmpty()) {
+      return true;
+    }
+    try {
+      String page = Origin.ofHeader(header).host();
+      // A page cannot add a header to its handshake, so only a proxy sets the second one.
+      return Stream.of("Host", "X-Forwarded-Host")
+          .map(name -> Origin.ofHost(false, headers.get(name, "")).host())
+          .anyMatch(host -> !host.isEmpty() && host.equals(page));
+    } catch (IllegalArgumentException opaque) {
+      return false;
+    }
+  }
+
+  private static String originOf(HttpHeaders headers) {
+    String header = headers.get("Origin", "");
+    return header.isEmpty() ? headers.get("Sec-WebSocket-Origin", "") : header;
   }
 }

@@ -83,7 +83,7 @@ record Upgrade(
     return new Upgrade(
         protocol,
         new FrameSettings(compress, masked, browser, compress && safari),
-        attributes(headers, terms.options().cookies()),
+        attributes(headers, terms),
         answer.toString());
   }
 
@@ -177,8 +177,7 @@ record Upgrade(
         && Headers.contains(headers, SUBPROTOCOL, protocol.name());
   }
 
-  private static Map<String, String> attributes(
-      HttpHeaders headers, WebsocketOptions.Cookies names) {
+  private static Map<String, String> attributes(HttpHeaders headers, ListenerTerms terms) {
     Map<String, String> attributes = new HashMap<>();
     String forwarded = headers.get("X-Forwarded-For", "");
     // Netty takes any text for the zone of an IPv6 address, and the value goes into the log.
@@ -186,7 +185,12 @@ record Upgrade(
         && (NetUtil.isValidIpV4Address(forwarded) || NetUtil.isValidIpV6Address(forwarded))) {
       attributes.put(PeerInfo.FORWARDED_FOR, forwarded);
     }
-    if (headers.contains("Cookie")) {
+    if (!terms.origins().isTrusted(headers)) {
+      if (terms.options().verifiesClients()) {
+        attributes.put(PeerInfo.NEEDS_SECRET, "true");
+      }
+    } else if (headers.contains("Cookie")) {
+      WebsocketOptions.Cookies names = terms.options().cookies();
       Map<String, String> cookies = Headers.cookies(headers);
       put(attributes, PeerInfo.JWT, cookies, names.jwt());
       put(attributes, PeerInfo.USER, cookies, names.user());

@@ -78,6 +78,11 @@ record WebsocketOptions(
     return port != 0;
   }
 
+  /** Whether peers have to show a certificate. */
+  boolean verifiesClients() {
+    return tls.filter(own -> own.verify() || own.verifyAndMap()).isPresent();
+  }
+
   /** The same options with other certificates. */
   WebsocketOptions with(int otherPort, Optional<TlsOptions> other) {
     return new WebsocketOptions(

@@ -46,19 +46,7 @@ final class WebsocketRules {
               + jwtCookie
               + '"');
     }
-    checkCookieOrigins();
     options.headers().forEach(this::checkHeader);
-  }
-
-  private void checkCookieOrigins() {
-    if (options.cookies().carryCredentials()
-        && !options.sameOrigin()
-        && options.allowedOrigins().isEmpty()) {
-      problems.advice(
-          position,
-          "websocket takes credentials from cookies, so a page of another site may connect as its"
-              + " visitor; set allowed_origins or same_origin");
-    }
   }
 
   private void error(String text) {

@@ -140,6 +140,14 @@ final class WebsocketSection implements ConfigSection<WebsocketOptions> {
     Optional<ConfigMap.Entry> entry = all.root().findLast(KEYS);
     Position position = entry.map(ConfigMap.Entry::keyPosition).orElse(Position.none());
     own.tls().ifPresent(tls -> ServerTls.test(tls, position, problems));
+    if ((own.cookies().carryCredentials() || own.verifiesClients())
+        && !own.sameOrigin()
+        && own.allowedOrigins().isEmpty()) {
+      problems.advice(
+          position,
+          "Safer than nats-server: only pages of the listener's own host log in by a cookie or a"
+              + " client certificate alone. List the origins of your pages in allowed_origins");
+    }
     HostPort clients = clients(ConfigFields.of(all.root(), new Problems()));
     if (own.port() == clients.port() && own.port() > 0 && overlap(own.host(), clients.host())) {
       problems.error(position, "port " + own.port() + " is taken by the listener of clients");

@@ -12,6 +12,7 @@ import io.natrium.spi.config.ConfigList;
 import io.natrium.spi.config.ConfigMap;
 import io.natrium.spi.config.ConfigText;
 import io.natrium.spi.config.ConfigValue;
+import io.natrium.spi.config.LookAlikes;
 import io.natrium.spi.config.Problems;
 import io.natrium.spi.subject.Subjects;
 import io.natrium.spi.wire.Quoted;
@@ -20,10 +21,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.regex.Pattern;
 
 /** Reads blocks of permissions. Thread: whoever reads the configuration. */
 @Stable
 public final class PermissionsReader {
+
+  /** A comma behind a wildcard or before a blank, which was meant to separate subjects. */
+  private static final Pattern JOINED = Pattern.compile("(^|\\.)[*>],|,\\s");
 
   private final Problems problems;
 
@@ -49,9 +54,9 @@ public final class PermissionsReader {
     // With it an empty list of what may be published is one: nothing but answers.
     boolean open = responses.isEmpty();
     Optional<SubjectRules> publish =
-        fields.value("pub", "publish", "import").flatMap(rules -> rules(rules, false, open));
+        once(fields, "pub", "publish", "import").flatMap(rules -> rules(rules, false, open));
     Optional<SubjectRules> subscribe =
-        fields.value("sub", "subscribe", "export").flatMap(rules -> rules(rules, true, true));
+        once(fields, "sub", "subscribe", "export").flatMap(rules -> rules(rules, true, true));
     if (responses.isPresent()) {
       SubjectRules written = publish.orElse(new SubjectRules(Optional.empty(), List.of()));
       publish =
@@ -62,12 +67,27 @@ public final class PermissionsReader {
     return Optional.of(new Permissions(publish, subscribe, responses));
   }
 
-  /** An empty list is taken as if it were left out. */
+  /** Reads a field that has several spellings, of which the last would replace the others. */
+  private Optional<ConfigValue> once(ConfigFields fields, String... names) {
+    if (fields.map().retain(List.of(names)).entries().stream()
+            .filter(entry -> !entry.usedAsVariable())
+            .count()
+        > 1) {
+      problems.error(
+          fields.positionOf(names),
+          "these rules would replace those under another spelling of the key; join the two");
+    }
+    return fields.value(names);
+  }
+
+  /** An empty list could mean everything or nothing, unless other rules allow nothing anyway. */
   private Optional<List<String>> allowed(ConfigValue value, boolean queues, boolean open) {
     Optional<List<String>> allow = subjects(value, queues);
     if (allow.filter(List::isEmpty).isPresent()) {
       if (open) {
-        problems.advice(value.position(), "an empty list of what is allowed allows everything");
+        problems.error(
+            value.position(),
+            "an empty allow list would allow everything; write { deny: \">\" } to allow nothing, or \">\" to allow everything");
       }
       return Optional.empty();
     }
@@ -82,9 +102,10 @@ public final class PermissionsReader {
       return Optional.empty();
     }
     ConfigFields fields = ConfigFields.of(map, problems);
+    Optional<List<String>> deny = once(fields, "deny").flatMap(list -> subjects(list, queues));
+    boolean mayAllow = open && !deny.orElse(List.of()).contains(">");
     Optional<List<String>> allow =
-        fields.value("allow").flatMap(list -> allowed(list, queues, open));
-    Optional<List<String>> deny = fields.value("deny").flatMap(list -> subjects(list, queues));
+        once(fields, "allow").flatMap(list -> allowed(list, queues, mayAllow));
     fields.finish(
         field ->
             "Unknown field name "
@@ -117,6 +138,7 @@ public final class PermissionsReader {
   private Optional<List<String>> subjects(ConfigValue value, boolean queues) {
     List<String> subjects = new ArrayList<>();
     if (value instanceof ConfigText text) {
+      LookAlikes.refuseInRule(text.value(), text.position(), problems);
       subjects.add(text.value());
     } else if (value instanceof ConfigList list) {
       for (ConfigValue element : list.values()) {
@@ -125,6 +147,7 @@ public final class PermissionsReader {
               element.position(), "Subject in permissions array cannot be cast to string");
           return Optional.empty();
         }
+        LookAlikes.refuseInRule(text.value(), text.position(), problems);
         subjects.add(text.value());
       }
     } else {
@@ -145,6 +168,10 @@ public final class PermissionsReader {
   }
 
   private static String problemWith(String subject, boolean queues) {
+    if (JOINED.matcher(subject).find()) {
+      return Quoted.of(subject)
+          + " is read as one rule; write several as a list, like [\"a.>\", \"b.>\"]";
+    }
     if (Subjects.isValid(subject)) {
       return null;
     }

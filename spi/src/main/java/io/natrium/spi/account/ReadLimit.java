@@ -11,14 +11,15 @@ import io.natrium.spi.config.Problems;
 import io.natrium.spi.session.HeaderBlock;
 import io.natrium.spi.subject.Subjects;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 
 /**
- * The stored subjects that a requester may read, in an account that checks subscribe permissions.
- * The requester's server writes it into the headers of a request, and the server that has the
- * stream applies it. Each further limit in the header can only take subjects away, so a client
- * gains nothing by writing one. Immutable.
+ * The stored subjects that a requester may read: those that no deny rule names, and in an account
+ * that checks subscribe permissions only the allowed ones. The requester's server writes it into
+ * the headers of a request, and the server that has the stream applies it. Each further limit in
+ * the header can only take subjects away, so a client gains nothing by writing one. Immutable.
  *
  * <p>A plugin that serves stored messages takes the limit from {@link #in}, or from {@link #of} if
  * it knows the user, and asks {@link #covers} or {@link #allows}. The constants keep their values,
@@ -28,7 +29,7 @@ import java.util.Optional;
 @Stable
 public final class ReadLimit {
 
-  /** The key in the {@code jetstream} block of an account that switches the checks on. */
+  /** The key in the {@code jetstream} block of an account that applies allow lists too. */
   public static final String OPTION = "check_subscribe_permissions";
 
   /** The field by which a server tells another that it has limited the request if it had to. */
@@ -47,15 +48,18 @@ public final class ReadLimit {
   public static final String LEVEL = "read-limit ";
 
   /** The limit of a requester whose permissions are unknown. */
-  public static final ReadLimit NOTHING = new ReadLimit("|");
+  public static final ReadLimit NOTHING = new ReadLimit("|", false, Optional.empty());
 
   private static final String HEADER = "Natrium-Read-Limit";
+  private static final String DENY_HEADER = "Natrium-Read-Deny";
   private static final String LEVEL_HEADER = "Nats-Required-Api-Level";
   private static final String TAG = "natrium." + OPTION;
   private static final int MAX_LENGTH = 64 << 10;
 
   /** MQTT stores the messages of all topics under other subjects. */
   private static final String MQTT = "$MQTT.>";
+
+  private static final List<String> MQTT_COPIES = List.of("$MQTT.msgs.", "$MQTT.rmsgs.");
 
   private record Rules(byte[][] allow, byte[][] deny) {}
 
@@ -64,8 +68,14 @@ public final class ReadLimit {
 
   private final List<Rules> all = new ArrayList<>();
 
-  private ReadLimit(String text) {
+  private final List<String> denied = new ArrayList<>();
+  private final boolean isDenyOnly;
+  private final Optional<ReadLimit> denyOnlyPart;
+
+  private ReadLimit(String text, boolean isDenyOnly, Optional<ReadLimit> beside) {
+    denyOnlyPart = isDenyOnly ? Optional.of(this) : beside;
     this.text = text;
+    this.isDenyOnly = isDenyOnly;
     List<byte[]> allow = new ArrayList<>();
     List<byte[]> deny = new ArrayList<>();
     for (String word : text.split(" ")) {
@@ -74,9 +84,22 @@ public final class ReadLimit {
         allow.clear();
         deny.clear();
       } else if (word.length() > 1 && Subjects.isValid(word.substring(1))) {
-        (word.charAt(0) == '+' ? allow : deny).add(word.substring(1).getBytes(UTF_8));
+        if (word.charAt(0) == '+') {
+          allow.add(word.substring(1).getBytes(UTF_8));
+        } else {
+          deny(word.substring(1), deny);
+        }
       }
     }
+  }
+
+  private void deny(String rule, List<byte[]> rules) {
+    int first = denied.size();
+    denied.add(rule);
+    if (denyOnlyPart.isPresent()) {
+      MQTT_COPIES.forEach(prefix -> denied.add(prefix + rule));
+    }
+    denied.subList(first, denied.size()).forEach(each -> rules.add(each.getBytes(UTF_8)));
   }
 
   /** Whether an account has the option, or its JWT the tag {@code natrium.} and the option. */
@@ -99,7 +122,18 @@ public final class ReadLimit {
     StringBuilder words = new StringBuilder();
     allow.forEach(subject -> words.append('+').append(subject).append(' '));
     deny.forEach(subject -> words.append('-').append(subject).append(' '));
-    return Optional.of(new ReadLimit(words + "-" + MQTT + " |"));
+    return Optional.of(new ReadLimit(words + "-" + MQTT + " |", false, Optional.empty()));
+  }
+
+  /**
+   * The limit that the deny rules among these subscribe permissions set in every account; empty if
+   * there are none. Since SPI 1.5.
+   */
+  public static Optional<ReadLimit> ofDenied(SubjectRules subscribe) {
+    List<String> deny = withoutQueues(subscribe.deny());
+    return deny.isEmpty()
+        ? Optional.empty()
+        : Optional.of(denying("+> -" + String.join(" -", deny) + " |"));
   }
 
   private static List<String> withoutQueues(List<String> rules) {
@@ -111,16 +145,54 @@ public final class ReadLimit {
    * cut off or too long.
    */
   public static Optional<ReadLimit> in(String headers) {
-    return Optional.ofNullable(headers.isEmpty() ? null : HeaderBlock.value(headers, HEADER))
-        .map(text -> text.length() > MAX_LENGTH || !isWhole(text) ? NOTHING : new ReadLimit(text));
+    String full = HeaderBlock.value(headers, HEADER);
+    String denies = HeaderBlock.value(headers, DENY_HEADER);
+    if (full == null && denies == null) {
+      return Optional.empty();
+    }
+    if ((full != null && !isWhole(full)) || (denies != null && !isWhole(denies))) {
+      return Optional.of(NOTHING);
+    }
+    Optional<ReadLimit> rules = Optional.ofNullable(denies).map(ReadLimit::denying);
+    return full == null
+        ? rules
+        : Optional.of(new ReadLimit(denies == null ? full : full + ' ' + denies, false, rules));
+  }
+
+  private static ReadLimit denying(String text) {
+    return new ReadLimit(text, true, Optional.empty());
   }
 
   private static boolean isWhole(String text) {
-    return text.equals("|") || text.endsWith(" |");
+    return text.length() <= MAX_LENGTH && (text.equals("|") || text.endsWith(" |"));
+  }
+
+  /**
+   * Whether it has only deny rules. It then holds only against streams that can hold a denied
+   * subject, and a server that does not know such a limit ignores it. Since SPI 1.5.
+   */
+  public boolean isDenyOnly() {
+    return isDenyOnly;
+  }
+
+  /** The deny-only limit that it is, or that came with it in one request. Since SPI 1.5. */
+  public Optional<ReadLimit> denyOnlyPart() {
+    return denyOnlyPart;
+  }
+
+  /** The denied subjects, with wildcards. Since SPI 1.5. */
+  public List<String> denied() {
+    return Collections.unmodifiableList(denied);
   }
 
   /** A header block with this limit in addition to any that it has. */
   public String addTo(String headers) {
+    if (isDenyOnly) {
+      String former = HeaderBlock.value(headers, DENY_HEADER);
+      return text.equals(former)
+          ? headers
+          : with(headers, DENY_HEADER, former == null ? text : text + ' ' + former);
+    }
     String former = HeaderBlock.value(headers, HEADER);
     String level = HeaderBlock.value(headers, LEVEL_HEADER);
     String limited = with(headers, HEADER, former == null ? text : text + ' ' + former);

@@ -85,7 +85,7 @@ public final class UserReader {
   private Set<ConnectionType> connectionTypes(ConfigFields fields, String... names) {
     Set<ConnectionType> types = EnumSet.noneOf(ConnectionType.class);
     List<String> unknown = new ArrayList<>();
-    for (String written : fields.texts(names).orElse(List.of())) {
+    for (String written : fields.allowList(names).orElse(List.of())) {
       ConnectionType.named(written)
           .ifPresentOrElse(
               types::add, () -> unknown.add(Quoted.of(written.toUpperCase(Locale.ROOT))));

@@ -3,7 +3,6 @@ package io.natrium.spi.account;
 import io.natrium.spi.Stable;
 import io.natrium.spi.auth.ConnectionType;
 import io.natrium.spi.auth.Permissions;
-import io.natrium.spi.compat.Spi01;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -35,13 +34,7 @@ public record UserSpec(
     Objects.requireNonNull(password, "password");
     Objects.requireNonNull(nkey, "nkey");
     Objects.requireNonNull(permissions, "permissions");
-    connectionTypes = Spi01.connectionTypes(connectionTypes);
-  }
-
-  /** The ways in which it may connect, empty for all. */
-  @Override
-  public Set<ConnectionType> connectionTypes() {
-    return Spi01.typesForCaller(connectionTypes);
+    connectionTypes = Set.copyOf(connectionTypes);
   }
 
   /** The name it is known by: its key, or its user name. */

@@ -32,28 +32,6 @@ public record AuthRequest(
 
   private static final Duration USUAL_PATIENCE = Duration.ofSeconds(2);
 
-  /**
-   * @deprecated SPI 0.1; use the canonical constructor.
-   */
-  @Deprecated
-  public AuthRequest(
-      String protocol,
-      PeerInfo peer,
-      Optional<TlsInfo> tls,
-      Credentials credentials,
-      String nonce,
-      boolean byCertificate) {
-    this(
-        protocol,
-        peer,
-        tls,
-        credentials,
-        nonce,
-        byCertificate,
-        ClientDescription.UNKNOWN,
-        USUAL_PATIENCE);
-  }
-
   /** A request of a client that says nothing of itself. */
   public AuthRequest(
       String protocol,

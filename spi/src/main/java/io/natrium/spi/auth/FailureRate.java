@@ -1,6 +1,7 @@
 package io.natrium.spi.auth;
 
 import io.natrium.spi.Stable;
+import io.natrium.spi.time.TokenBucket;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.HexFormat;
@@ -24,8 +25,8 @@ public final class FailureRate {
   private final IntSupplier perSecond;
   private final LongSupplier nanoTime;
 
-  /** When the failures of each address are paid off; the least recently used first. */
-  private final Map<String, Long> paidOff = new LinkedHashMap<>(16, 0.75f, true);
+  /** By address; the least recently used first. */
+  private final Map<String, TokenBucket> buckets = new LinkedHashMap<>(16, 0.75f, true);
 
   /**
    * Makes one.
@@ -39,8 +40,8 @@ public final class FailureRate {
 
   /** Whether an address has failed too often lately. */
   public synchronized boolean isExceeded(String address) {
-    Long until = paidOff.isEmpty() ? null : paidOff.get(network(address));
-    return until != null && until - nanoTime.getAsLong() > BURST && perSecond.getAsInt() > 0;
+    TokenBucket bucket = buckets.isEmpty() ? null : buckets.get(network(address));
+    return bucket != null && bucket.debt(nanoTime.getAsLong()) > BURST && perSecond.getAsInt() > 0;
   }
 
   /** Counts a failure. */
@@ -50,12 +51,12 @@ public final class FailureRate {
       return;
     }
     long now = nanoTime.getAsLong();
-    String network = network(address);
-    long owed = Math.max(0, paidOff.getOrDefault(network, now) - now) + SECOND / rate;
     // Failures beyond the burst count too, or parallel attempts would pass whenever one may.
-    paidOff.put(network, now + Math.min(owed, BURST + 2 * SECOND));
-    if (paidOff.size() > MAX_ADDRESSES) {
-      paidOff.remove(paidOff.keySet().iterator().next());
+    buckets
+        .computeIfAbsent(network(address), _ -> new TokenBucket(now))
+        .take(TokenBucket.cost(1, rate), BURST + 2 * SECOND, now);
+    if (buckets.size() > MAX_ADDRESSES) {
+      buckets.remove(buckets.keySet().iterator().next());
     }
   }
 

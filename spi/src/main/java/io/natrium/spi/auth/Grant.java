@@ -75,20 +75,6 @@ public record Grant(
     this(account, user, permissions, UserLimits.NONE, Optional.empty());
   }
 
-  /**
-   * @deprecated SPI 0.1; use {@link #through}.
-   */
-  @Deprecated
-  public Grant(
-      String account,
-      String user,
-      Optional<Permissions> permissions,
-      UserLimits limits,
-      Optional<Instant> expires,
-      String proxy) {
-    this(account, user, permissions, limits, expires, proxy, TokenInfo.NONE);
-  }
-
   /** The same grant to a peer that came through a proxy. */
   public Grant through(String newProxy) {
     return new Grant(account, user, permissions, limits, expires, newProxy, token, isAnonymous);

@@ -324,6 +324,34 @@ public final class ConfigFields {
   }
 
   /**
+   * Reads texts that list who or what is allowed. An empty list is an error, because it could mean
+   * all or none. Since SPI 1.5.
+   */
+  public Optional<List<String>> allowList(String... names) {
+    Optional<List<String>> allowed = texts(names);
+    if (allowed.filter(List::isEmpty).isPresent()) {
+      problems.error(
+          positionOf(names),
+          "an empty list of %s would allow all; list what is allowed, or remove the key"
+              .formatted(names[0]));
+    }
+    return allowed;
+  }
+
+  /**
+   * Reads the password of an {@code authorization} block, empty for none. It is an error if the
+   * block names no login, because nobody would be asked for it. Since SPI 1.5.
+   */
+  public String password(boolean hasLogin, String... names) {
+    String password = text(names).orElse("");
+    if (!hasLogin && !password.isEmpty()) {
+      problems.error(
+          positionOf(names), "nobody would be asked for this password; add its user, or remove it");
+    }
+    return password;
+  }
+
+  /**
    * Reads a map whose keys are chosen by the user and whose values are texts, in the order of the
    * file; unmodifiable.
    */

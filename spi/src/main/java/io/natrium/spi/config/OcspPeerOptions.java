@@ -1,7 +1,6 @@
 package io.natrium.spi.config;
 
 import io.natrium.spi.Stable;
-import io.natrium.spi.compat.Spi01;
 import java.time.Duration;
 
 /**
@@ -34,68 +33,4 @@ public record OcspPeerOptions(
           false,
           false,
           false);
-
-  /**
-   * @deprecated SPI 0.1; use {@link #NONE}.
-   */
-  @Deprecated
-  public static OcspPeerOptions defaults() {
-    return NONE;
-  }
-
-  /**
-   * @deprecated SPI 0.1; use the constructor.
-   */
-  @Deprecated
-  public OcspPeerOptions withVerify(boolean verify) {
-    return Spi01.with(this, "verify", verify);
-  }
-
-  /**
-   * @deprecated SPI 0.1; use the constructor.
-   */
-  @Deprecated
-  public OcspPeerOptions withCaTimeout(Duration caTimeout) {
-    return Spi01.with(this, "caTimeout", caTimeout);
-  }
-
-  /**
-   * @deprecated SPI 0.1; use the constructor.
-   */
-  @Deprecated
-  public OcspPeerOptions withAllowedClockSkew(Duration allowedClockSkew) {
-    return Spi01.with(this, "allowedClockSkew", allowedClockSkew);
-  }
-
-  /**
-   * @deprecated SPI 0.1; use the constructor.
-   */
-  @Deprecated
-  public OcspPeerOptions withTtlWithoutNextUpdate(Duration ttlWithoutNextUpdate) {
-    return Spi01.with(this, "ttlWithoutNextUpdate", ttlWithoutNextUpdate);
-  }
-
-  /**
-   * @deprecated SPI 0.1; use the constructor.
-   */
-  @Deprecated
-  public OcspPeerOptions withWarnOnly(boolean warnOnly) {
-    return Spi01.with(this, "warnOnly", warnOnly);
-  }
-
-  /**
-   * @deprecated SPI 0.1; use the constructor.
-   */
-  @Deprecated
-  public OcspPeerOptions withUnknownIsGood(boolean unknownIsGood) {
-    return Spi01.with(this, "unknownIsGood", unknownIsGood);
-  }
-
-  /**
-   * @deprecated SPI 0.1; use the constructor.
-   */
-  @Deprecated
-  public OcspPeerOptions withAllowWhenCaUnreachable(boolean allowWhenCaUnreachable) {
-    return Spi01.with(this, "allowWhenCaUnreachable", allowWhenCaUnreachable);
-  }
 }

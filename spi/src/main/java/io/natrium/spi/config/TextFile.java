@@ -1,13 +1,12 @@
 package io.natrium.spi.config;
 
-import static java.nio.charset.StandardCharsets.UTF_16BE;
-import static java.nio.charset.StandardCharsets.UTF_16LE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.natrium.spi.Stable;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
 import java.nio.charset.Charset;
@@ -21,11 +20,11 @@ import java.util.Collection;
 import java.util.HexFormat;
 import java.util.Optional;
 import java.util.function.Consumer;
+import org.snakeyaml.engine.v2.api.YamlUnicodeReader;
 
 /**
- * The text of a file as editors save it: UTF-8, UTF-16 or UTF-32, with or without a byte order
- * mark. Bytes that are invalid in the encoding become U+FFFD, and {@link #warning} says where.
- * Immutable.
+ * The text of a file: UTF-8, or the UTF-16 or UTF-32 that its byte order mark names. Bytes that are
+ * invalid in the encoding become U+FFFD, and {@link #warning} says where. Immutable.
  */
 @Stable
 public final class TextFile {
@@ -47,29 +46,35 @@ public final class TextFile {
   public static TextFile of(byte[] bytes) {
     Charset charset = charsetOf(bytes);
     String text = new String(bytes, charset);
-    Optional<String> warning =
-        text.indexOf('\uFFFD') < 0 ? Optional.empty() : firstInvalid(bytes, charset);
+    Optional<String> warning = Optional.empty();
+    if (text.indexOf('\0') >= 0) {
+      warning =
+          Optional.of(
+              "line %d has a zero byte; the file may be in UTF-16 without a byte order mark, or mix encodings: save it as UTF-8"
+                  .formatted(lastLine(text.substring(0, text.indexOf('\0')))));
+    } else if (text.indexOf('\uFFFD') >= 0) {
+      warning = firstInvalid(bytes, charset);
+    }
     if (text.contains(MARK)) {
       text = text.replaceAll("(?m)^" + MARK + '+', ""); // concatenated files have several
     }
     return new TextFile(text, warning);
   }
 
-  /** Without a mark, the zero bytes of the first two ASCII characters show the encoding. */
   private static Charset charsetOf(byte[] bytes) {
-    StringBuilder zeros = new StringBuilder();
-    for (int i = 0; i < Math.min(4, bytes.length); i++) {
-      zeros.append(bytes[i] == 0 ? '0' : 'x');
+    // The reader pads with zeros, which would make an empty file in UTF-16LE one in UTF-32LE.
+    byte[] start = {' ', ' ', ' ', ' '};
+    System.arraycopy(bytes, 0, start, 0, Math.min(bytes.length, start.length));
+    try (YamlUnicodeReader reader = new YamlUnicodeReader(new ByteArrayInputStream(start))) {
+      reader.read(new char[0]); // reads only the mark, since its decoder would stop at a bad byte
+      return reader.getEncoding();
+    } catch (IOException impossible) {
+      throw new UncheckedIOException(impossible);
     }
-    String start = HexFormat.of().formatHex(bytes, 0, zeros.length());
-    if (start.equals("fffe0000") || "x000".contentEquals(zeros)) {
-      return Charset.forName("UTF-32LE");
-    } else if (start.equals("0000feff") || "000x".contentEquals(zeros)) {
-      return Charset.forName("UTF-32BE");
-    } else if (start.startsWith("fffe") || "x0x0".contentEquals(zeros)) {
-      return UTF_16LE;
-    }
-    return start.startsWith("feff") || "0x0x".contentEquals(zeros) ? UTF_16BE : UTF_8;
+  }
+
+  private static long lastLine(CharSequence text) {
+    return 1 + text.chars().filter(each -> each == '\n').count();
   }
 
   private static Optional<String> firstInvalid(byte[] bytes, Charset charset) {
@@ -79,14 +84,13 @@ public final class TextFile {
     if (!decoder.decode(in, valid, true).isError()) {
       return Optional.empty();
     }
-    long line = 1 + valid.flip().chars().filter(each -> each == '\n').count();
     String cause =
         charset.equals(UTF_8)
             ? "the file may be in Windows-1252 or ISO 8859-1"
             : "the file may be cut off or mix encodings";
     return Optional.of(
         "line %d is not valid %s, so some characters are misread; %s: save it as UTF-8"
-            .formatted(line, charset.name(), cause));
+            .formatted(lastLine(valid.flip()), charset.name(), cause));
   }
 
   /** The text, without byte order marks. */

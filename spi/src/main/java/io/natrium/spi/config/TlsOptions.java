@@ -1,7 +1,6 @@
 package io.natrium.spi.config;
 
 import io.natrium.spi.Stable;
-import io.natrium.spi.compat.Spi01;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -13,7 +12,8 @@ import java.util.Set;
  * <p>Shared by every part of the server that has such a block, so that all read the same keys.
  *
  * @param certificates the server's certificates, tried in order
- * @param caFile the PEM file of trusted authorities; empty for the platform's
+ * @param caFile the PEM file of trusted authorities; if empty, a listener {@linkplain
+ *     #trustsNoClient() trusts nobody}, and outgoing connections the platform's
  * @param verify true demands and verifies a certificate of the peer
  * @param verifyAndMap true also takes the user from it
  * @param checkKnownUrls true also demands that it names a configured URL (routes, gateways)
@@ -52,7 +52,7 @@ public record TlsOptions(
 
   /** Checks and copies. */
   public TlsOptions {
-    certificates = Spi01.certificates(certificates);
+    certificates = List.copyOf(certificates);
     Objects.requireNonNull(caFile, "caFile");
     cipherSuites = List.copyOf(cipherSuites);
     curvePreferences = List.copyOf(curvePreferences);
@@ -79,6 +79,15 @@ public record TlsOptions(
   /** True if the peer is asked for a certificate, which it may or may not have to show. */
   public boolean asksForCertificate() {
     return verify || verifyAndMap || verifyOptional;
+  }
+
+  /**
+   * True if a listener asks for certificates and accepts none, because it has no {@code ca_file}.
+   * The platform's CAs sell certificates to anybody, so they count only beside pinned keys or known
+   * URLs. Since SPI 1.5.
+   */
+  public boolean trustsNoClient() {
+    return asksForCertificate() && caFile.isEmpty() && !checkKnownUrls && pinnedCerts.isEmpty();
   }
 
   /** The same for connections in which both sides show a certificate. */
@@ -121,172 +130,5 @@ public record TlsOptions(
         connectionRateLimit,
         OcspPeerOptions.NONE,
         false);
-  }
-
-  /**
-   * @deprecated SPI 0.1; use the canonical constructor.
-   */
-  @Deprecated
-  public TlsOptions(
-      List<CertificatePair> certificates,
-      String caFile,
-      boolean verify,
-      boolean verifyAndMap,
-      boolean checkKnownUrls,
-      boolean insecure,
-      List<String> cipherSuites,
-      List<String> curvePreferences,
-      String minVersion,
-      Duration timeout,
-      boolean handshakeFirst,
-      Duration handshakeFirstFallback,
-      Set<String> pinnedCerts,
-      long connectionRateLimit,
-      OcspPeerOptions ocspPeer) {
-    this(
-        certificates,
-        caFile,
-        verify,
-        verifyAndMap,
-        checkKnownUrls,
-        insecure,
-        cipherSuites,
-        curvePreferences,
-        minVersion,
-        timeout,
-        handshakeFirst,
-        handshakeFirstFallback,
-        pinnedCerts,
-        connectionRateLimit,
-        ocspPeer,
-        false);
-  }
-
-  /**
-   * @deprecated SPI 0.1; use {@link #read} or the constructor.
-   */
-  @Deprecated
-  public static TlsOptions defaults() {
-    return Spi01.defaultTls();
-  }
-
-  /**
-   * @deprecated SPI 0.1; use the constructor.
-   */
-  @Deprecated
-  public TlsOptions withCertificates(List<CertificatePair> certificates) {
-    return Spi01.with(this, "certificates", certificates);
-  }
-
-  /**
-   * @deprecated SPI 0.1; use the constructor.
-   */
-  @Deprecated
-  public TlsOptions withCaFile(String caFile) {
-    return Spi01.with(this, "caFile", caFile);
-  }
-
-  /**
-   * @deprecated SPI 0.1; use the constructor.
-   */
-  @Deprecated
-  public TlsOptions withVerify(boolean verify) {
-    return Spi01.with(this, "verify", verify);
-  }
-
-  /**
-   * @deprecated SPI 0.1; use the constructor.
-   */
-  @Deprecated
-  public TlsOptions withVerifyAndMap(boolean verifyAndMap) {
-    return Spi01.with(this, "verifyAndMap", verifyAndMap);
-  }
-
-  /**
-   * @deprecated SPI 0.1; use the constructor.
-   */
-  @Deprecated
-  public TlsOptions withCheckKnownUrls(boolean checkKnownUrls) {
-    return Spi01.with(this, "checkKnownUrls", checkKnownUrls);
-  }
-
-  /**
-   * @deprecated SPI 0.1; use the constructor.
-   */
-  @Deprecated
-  public TlsOptions withInsecure(boolean insecure) {
-    return Spi01.with(this, "insecure", insecure);
-  }
-
-  /**
-   * @deprecated SPI 0.1; use the constructor.
-   */
-  @Deprecated
-  public TlsOptions withCipherSuites(List<String> cipherSuites) {
-    return Spi01.with(this, "cipherSuites", cipherSuites);
-  }
-
-  /**
-   * @deprecated SPI 0.1; use the constructor.
-   */
-  @Deprecated
-  public TlsOptions withCurvePreferences(List<String> curvePreferences) {
-    return Spi01.with(this, "curvePreferences", curvePreferences);
-  }
-
-  /**
-   * @deprecated SPI 0.1; use the constructor.
-   */
-  @Deprecated
-  public TlsOptions withMinVersion(String minVersion) {
-    return Spi01.with(this, "minVersion", minVersion);
-  }
-
-  /**
-   * @deprecated SPI 0.1; use the constructor.
-   */
-  @Deprecated
-  public TlsOptions withTimeout(Duration timeout) {
-    return Spi01.with(this, "timeout", timeout);
-  }
-
-  /**
-   * @deprecated SPI 0.1; use the constructor.
-   */
-  @Deprecated
-  public TlsOptions withHandshakeFirst(boolean handshakeFirst) {
-    return Spi01.with(this, "handshakeFirst", handshakeFirst);
-  }
-
-  /**
-   * @deprecated SPI 0.1; use the constructor.
-   */
-  @Deprecated
-  public TlsOptions withHandshakeFirstFallback(Duration handshakeFirstFallback) {
-    return Spi01.with(this, "handshakeFirstFallback", handshakeFirstFallback);
-  }
-
-  /**
-   * @deprecated SPI 0.1; use the constructor.
-   */
-  @Deprecated
-  public TlsOptions withPinnedCerts(Set<String> pinnedCerts) {
-    return Spi01.with(this, "pinnedCerts", pinnedCerts);
-  }
-
-  /**
-   * @deprecated SPI 0.1; use the constructor.
-   */
-  @Deprecated
-  public TlsOptions withConnectionRateLimit(long connectionRateLimit) {
-    return Spi01.with(this, "connectionRateLimit", connectionRateLimit);
-  }
-
-  /**
-   * @deprecated SPI 0.1; use the constructor.
-   */
-  @Deprecated
-  public TlsOptions withOcspPeer(OcspPeerOptions ocspPeer) {
-    return Spi01.with(this, "ocspPeer", ocspPeer);
   }
 }

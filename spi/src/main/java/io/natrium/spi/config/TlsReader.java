@@ -209,6 +209,9 @@ final class TlsReader {
               + " SubjectPublicKeyInfo");
       return;
     }
+    if (list.values().isEmpty()) {
+      error(entry, PREFIX + "an empty 'pinned_certs' would allow all; list keys, or remove it");
+    }
     Set<String> pinned = new LinkedHashSet<>();
     for (ConfigValue element : list.values()) {
       String key = element instanceof ConfigText text ? text.value().toLowerCase(Locale.ROOT) : "";

@@ -5,7 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.ServiceLoader;
+import java.util.function.Function;
 
 /**
  * The fields of a JSON object. A field that is absent or null reads as empty, zero or false; one of
@@ -18,14 +18,20 @@ public record JsonObject(Map<String, Object> members) {
 
   private static final JsonObject EMPTY = new JsonObject(Map.of());
 
-  /** Found when the first text is read. */
+  /** The kernel's parser, loaded when the first text is read. The SPI has no library of its own. */
   private static final class Parser {
 
-    private static final JsonReader READER =
-        ServiceLoader.load(JsonReader.class, JsonReader.class.getClassLoader())
-            .findFirst()
-            .orElseThrow(
-                () -> new IllegalStateException("reading JSON needs natrium-kernel at run time"));
+    private static final Function<String, Map<String, Object>> READER = load();
+
+    @SuppressWarnings("unchecked")
+    private static Function<String, Map<String, Object>> load() {
+      try {
+        return (Function<String, Map<String, Object>>)
+            Class.forName("io.natrium.kernel.json.JacksonReader").getConstructor().newInstance();
+      } catch (ReflectiveOperationException e) {
+        throw new IllegalStateException("reading JSON needs natrium-kernel at run time", e);
+      }
+    }
   }
 
   /**
@@ -34,7 +40,7 @@ public record JsonObject(Map<String, Object> members) {
    * @throws JsonException if the text is not a JSON object
    */
   public static JsonObject read(String text) {
-    return new JsonObject(Parser.READER.read(text));
+    return new JsonObject(Parser.READER.apply(text));
   }
 
   /** True if the field is present and not null. */

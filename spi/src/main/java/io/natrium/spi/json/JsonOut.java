@@ -13,8 +13,7 @@ import java.util.Map;
  * malformed throws an IllegalStateException. Belongs to one thread.
  */
 @Stable
-@SuppressWarnings("deprecation") // callbacks of SPI 0.1 cast their argument to the interface
-public final class JsonOut implements io.natrium.spi.monitor.JsonOut {
+public final class JsonOut {
 
   /** Between these sizes nats-server writes numbers without an exponent. */
   private static final double SMALLEST_PLAIN = 1e-6;
@@ -84,31 +83,26 @@ public final class JsonOut implements io.natrium.spi.monitor.JsonOut {
   }
 
   /** Opens an object. */
-  @Override
   public JsonOut beginObject() {
     return begin('{');
   }
 
   /** Closes an object. */
-  @Override
   public JsonOut endObject() {
     return end('{', '}');
   }
 
   /** Opens an array. */
-  @Override
   public JsonOut beginArray() {
     return begin('[');
   }
 
   /** Closes an array. */
-  @Override
   public JsonOut endArray() {
     return end('[', ']');
   }
 
   /** Names the value that comes next. */
-  @Override
   public JsonOut name(String name) {
     require(within('{') && !named, "a name belongs in an object, before its value");
     separate();
@@ -119,7 +113,6 @@ public final class JsonOut implements io.natrium.spi.monitor.JsonOut {
   }
 
   /** Writes text, or null. */
-  @Override
   public JsonOut value(String value) {
     next();
     if (value == null) {
@@ -131,14 +124,12 @@ public final class JsonOut implements io.natrium.spi.monitor.JsonOut {
   }
 
   /** Writes a whole number. */
-  @Override
   public JsonOut value(long value) {
     next().append(value);
     return this;
   }
 
   /** Writes a number, without a fraction where it has none. */
-  @Override
   public JsonOut value(double value) {
     require(Double.isFinite(value), value + " is not a JSON number");
     double size = Math.abs(value);
@@ -149,7 +140,6 @@ public final class JsonOut implements io.natrium.spi.monitor.JsonOut {
   }
 
   /** Writes true or false. */
-  @Override
   public JsonOut value(boolean value) {
     next().append(value);
     return this;

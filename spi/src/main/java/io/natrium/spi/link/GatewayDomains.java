@@ -1,7 +1,6 @@
 package io.natrium.spi.link;
 
 import io.natrium.spi.Stable;
-import java.util.List;
 import java.util.Set;
 
 /**
@@ -17,24 +16,4 @@ public interface GatewayDomains {
    * they are unreachable. Does not allocate.
    */
   Set<String> foreignClusters();
-
-  /**
-   * Always empty.
-   *
-   * @deprecated each consumer marks its acknowledgements, whatever the other domains are
-   */
-  @Deprecated
-  default List<String> foreignDomains() {
-    return List.of();
-  }
-
-  /**
-   * Always false.
-   *
-   * @deprecated each consumer marks its acknowledgements, so no stream's name is ambiguous
-   */
-  @Deprecated
-  default boolean isAmbiguous(String account, String stream) {
-    return false;
-  }
 }

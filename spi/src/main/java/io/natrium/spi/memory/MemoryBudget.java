@@ -7,7 +7,6 @@ import io.natrium.spi.json.JsonOut;
 import io.natrium.spi.memory.HeapMeter.Kind;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.regex.Pattern;
@@ -86,12 +85,6 @@ public final class MemoryBudget implements Registration {
       throw new IllegalArgumentException("the share " + name + " has another kind or max already");
     }
     return meter;
-  }
-
-  /** The meter of one of the kernel's shares; the same one each time. */
-  @Preview
-  public HeapMeter meter(HeapShare share) {
-    return meter(share.name().toLowerCase(Locale.ROOT), share.kind, share.of(total()));
   }
 
   /**

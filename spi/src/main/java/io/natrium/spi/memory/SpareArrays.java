@@ -71,7 +71,7 @@ public final class SpareArrays {
   }
 
   private Stripe stripe() {
-    return stripes[(int) Thread.currentThread().getId() & STRIPES - 1];
+    return stripes[(int) Thread.currentThread().threadId() & STRIPES - 1];
   }
 
   /** Frees the arrays that nobody has needed since the last call. */

@@ -1,7 +1,6 @@
 package io.natrium.spi.monitor;
 
 import io.natrium.spi.Stable;
-import io.natrium.spi.compat.Spi01;
 import io.natrium.spi.json.JsonOut;
 import java.util.List;
 
@@ -18,22 +17,12 @@ public interface MonitorEndpoint {
   /**
    * Writes the document, or nothing to leave a request to other servers. Thread: one of the server
    * or of the plugin that asks, never a loop; may block briefly, reads state that others own only
-   * through snapshots. Implement it: the default only serves endpoints of SPI 0.1.
+   * through snapshots.
    *
    * @throws BadMonitorRequest if the request cannot be answered; the message is sent in place of
    *     the document
    */
-  default void answer(MonitorRequest request, JsonOut out) {
-    Spi01.answerByFormer(this, request, out);
-  }
-
-  /**
-   * @deprecated SPI 0.1; use {@link #answer(MonitorRequest, JsonOut)}.
-   */
-  @Deprecated
-  default void answer(MonitorRequest request, io.natrium.spi.monitor.JsonOut out) {
-    Spi01.answerByCurrent(this, request, out);
-  }
+  void answer(MonitorRequest request, JsonOut out);
 
   /** The part's numbers for {@code /metrics} at this moment. Thread: as for {@link #answer}. */
   default List<Metric> metrics() {

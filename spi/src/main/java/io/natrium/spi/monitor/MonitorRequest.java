@@ -1,7 +1,6 @@
 package io.natrium.spi.monitor;
 
 import io.natrium.spi.Stable;
-import io.natrium.spi.compat.Spi01;
 import io.natrium.spi.json.JsonException;
 import java.util.HashMap;
 import java.util.List;
@@ -93,13 +92,5 @@ public record MonitorRequest(Map<String, Object> options) {
     Map<String, Object> changed = new HashMap<>(options);
     changed.put(name, value);
     return new MonitorRequest(changed);
-  }
-
-  /**
-   * @deprecated SPI 0.1; use {@link #options} or {@link #text}.
-   */
-  @Deprecated
-  public Map<String, String> parameters() {
-    return Spi01.parameters(options);
   }
 }

@@ -3,14 +3,11 @@ package io.natrium.spi.monitor;
 import io.natrium.spi.DoNotImplement;
 import io.natrium.spi.Registration;
 import io.natrium.spi.Stable;
-import io.natrium.spi.compat.Spi01;
 import io.natrium.spi.json.JsonOut;
 import java.util.Collection;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 
 /**
  * The documents about the server, by name. Thread: any.
@@ -40,14 +37,6 @@ public interface Monitoring {
    * @throws IllegalStateException if the field is described already
    */
   Registration describe(String field, Consumer<JsonOut> value);
-
-  /**
-   * @deprecated SPI 0.1; use {@link #describe(String, Consumer)}.
-   */
-  @Deprecated
-  default Registration describe(String field, Supplier<Map<String, Object>> content) {
-    return describe(field, Spi01.writer(content));
-  }
 
   /**
    * Describes a part of each account in the document about one, {@code ACCOUNTZ}.

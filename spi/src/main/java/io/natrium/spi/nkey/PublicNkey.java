@@ -160,6 +160,15 @@ public final class PublicNkey {
     int sum = checksum(bytes, DECODED - 2);
     bytes[DECODED - 2] = (byte) sum;
     bytes[DECODED - 1] = (byte) (sum >> 8);
+    return base32(bytes);
+  }
+
+  /**
+   * Base 32 of RFC 4648 without padding, as in keys and in the IDs of claims.
+   *
+   * @since 1.5
+   */
+  public static String base32(byte[] bytes) {
     StringBuilder text = new StringBuilder(CHARACTERS);
     int held = 0;
     int bits = 0;
@@ -171,6 +180,9 @@ public final class PublicNkey {
         text.append(ALPHABET.charAt(held >> bits & 31));
       }
       held &= (1 << bits) - 1;
+    }
+    if (bits > 0) {
+      text.append(ALPHABET.charAt(held << 5 - bits));
     }
     return text.toString();
   }

@@ -65,12 +65,4 @@ public interface PluginContext {
    * several implementations it gets the oldest.
    */
   <T> Registration whenAvailable(Class<T> service, Consumer<Optional<T>> listener);
-
-  /**
-   * @deprecated SPI 0.1; a plugin knows its own id.
-   */
-  @Deprecated
-  default String pluginId() {
-    throw new UnsupportedOperationException("this context is not the server's");
-  }
 }

@@ -29,14 +29,6 @@ public interface ClientSession {
    */
   CompletionStage<AuthOutcome> authenticate(Credentials credentials, ClientDescription client);
 
-  /**
-   * @deprecated SPI 0.1; use {@link #authenticate(Credentials, ClientDescription)}.
-   */
-  @Deprecated
-  default CompletionStage<AuthOutcome> authenticate(Credentials credentials) {
-    return authenticate(credentials, ClientDescription.UNKNOWN);
-  }
-
   /** What the peer may do, once it is let in. Thread: any. */
   PeerRights rights();
 

@@ -43,4 +43,14 @@ public interface PeerInput {
    * empty if a limiter has refused it. Valid until the next publish or flush. Since SPI 1.3.
    */
   String refusal();
+
+  /** Sets who is asked about each publish that has passed all checks. Since SPI 1.5. */
+  void gate(RoutingGate gate);
+
+  /**
+   * Routes a message that the gate has taken over, with no further check. Since SPI 1.5.
+   *
+   * @param message borrowed for the call; it may have got other headers or another reply subject
+   */
+  PublishResult route(Message message);
 }

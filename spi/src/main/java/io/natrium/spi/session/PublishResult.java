@@ -24,5 +24,7 @@ public enum PublishResult {
    * The limiter refused it, or an overloaded stream of this server did not take it. The publisher
    * may try again later; in the second case subscribers then get it twice.
    */
-  OVER_QUOTA
+  OVER_QUOTA,
+  /** The {@link RoutingGate} of the session has taken it over. Since SPI 1.5. */
+  DEFERRED
 }

@@ -52,13 +52,10 @@ public final class EndpointAccessReader {
       return new EndpointAccess("", "", "", noAuthUser, Optional.empty());
     }
     ConfigFields fields = inner.get();
-    EndpointAccess access =
-        new EndpointAccess(
-            fields.text("user", "username").orElse(""),
-            fields.text("pass", "password").orElse(""),
-            fields.text("token").orElse(""),
-            noAuthUser,
-            timeout(fields));
+    String user = fields.text("user", "username").orElse("");
+    String token = fields.text("token").orElse("");
+    String password = fields.password(!user.isEmpty() || !token.isEmpty(), "pass", "password");
+    EndpointAccess access = new EndpointAccess(user, password, token, noAuthUser, timeout(fields));
     fields.finish();
     return access;
   }

@@ -1,7 +1,6 @@
 package io.natrium.spi.transport;
 
 import io.natrium.spi.Stable;
-import io.natrium.spi.compat.Spi01;
 import io.natrium.spi.config.TlsOptions;
 import java.util.Objects;
 import java.util.Optional;
@@ -16,8 +15,7 @@ import java.util.Optional;
  * @param proxied whether load balancers may say by the PROXY protocol whom they forward; a
  *     transport without it refuses such a listener
  * @param tlsOptional whether peers may log in without TLS although the listener has it. Otherwise
- *     the server refuses such a login, or warns of it if the plugin's {@code Plugin-Requires}
- *     allows an SPI before 1.4. Since SPI 1.4
+ *     the server refuses such a login. Since SPI 1.4
  */
 @Stable
 public record ListenSpec(
@@ -25,7 +23,7 @@ public record ListenSpec(
 
   public ListenSpec {
     Objects.requireNonNull(host, "host");
-    tls = Spi01.tlsOptions(Objects.requireNonNull(tls, "tls"));
+    Objects.requireNonNull(tls, "tls");
     if (port < 0 || port > 65_535) {
       throw new IllegalArgumentException("port " + port + " is not in 0..65535");
     }
@@ -48,11 +46,5 @@ public record ListenSpec(
   /** A listener whose peers come by themselves. */
   public ListenSpec(String host, int port, Optional<TlsOptions> tls) {
     this(host, port, tls, false);
-  }
-
-  /** The material that {@link StreamChannel#startTls} may ask for. */
-  @Override
-  public Optional<TlsOptions> tls() {
-    return Spi01.tlsForCaller(tls);
   }
 }

@@ -1,7 +1,6 @@
 package io.natrium.spi.transport;
 
 import io.natrium.spi.Stable;
-import io.natrium.spi.compat.Spi01;
 import io.natrium.spi.config.TlsOptions;
 import java.io.IOException;
 import java.net.SocketAddress;
@@ -22,15 +21,7 @@ public interface Listener {
    * @throws IOException if a file cannot be read or an option cannot be met
    */
   default void prepare(TlsOptions tls) throws IOException {
-    Spi01.prepareByFormer(this, tls);
-  }
-
-  /**
-   * @deprecated SPI 0.1; use {@link #prepare(TlsOptions)}.
-   */
-  @Deprecated
-  default void prepare(TlsSpec spec) throws IOException {
-    Spi01.prepareByCurrent(this, spec);
+    throw new IOException("this transport has no TLS");
   }
 
   /**

@@ -43,9 +43,9 @@ public record PeerInfo(
   public static final String STANDARD_CLIENT = "standard_client";
 
   /**
-   * Attribute of a peer that may get in only by a password, a token or a JWT, for example because
-   * it lacks a certificate that other listeners demand. It is refused if it would be the same user
-   * without that secret.
+   * Attribute of a peer that may get in only by a password, a token, a JWT or the signature of an
+   * NKey, for example because it lacks a certificate that other listeners demand. It is refused if
+   * it would be the same user without that secret.
    */
   public static final String NEEDS_SECRET = "natrium.needs_secret";
 

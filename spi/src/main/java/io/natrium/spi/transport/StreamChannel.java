@@ -1,7 +1,6 @@
 package io.natrium.spi.transport;
 
 import io.natrium.spi.Stable;
-import io.natrium.spi.compat.Spi01;
 import io.natrium.spi.config.TlsOptions;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -48,17 +47,10 @@ public interface StreamChannel {
    *     java.net.SocketTimeoutException} when the handshake overruns {@link TlsOptions#timeout},
    *     with a {@link java.net.ProtocolException} when the peer does not speak TLS, and with other
    *     exceptions when the two sides do not agree or the peer may not come in
+   * @throws IllegalStateException from the default, which suits a transport without TLS
    */
   default CompletionStage<TlsInfo> startTls(TlsOptions tls, boolean asClient, byte[] received) {
-    return Spi01.startTlsByFormer(this, tls, asClient, received);
-  }
-
-  /**
-   * @deprecated SPI 0.1; use {@link #startTls(TlsOptions, boolean, byte[])}.
-   */
-  @Deprecated
-  default CompletionStage<TlsInfo> startTls(TlsSpec spec, boolean asClient, byte[] received) {
-    return Spi01.startTlsByCurrent(this, spec, asClient, received);
+    throw new IllegalStateException("this transport has no TLS");
   }
 
   /**

@@ -1,7 +1,6 @@
 package io.natrium.spi.transport;
 
 import io.natrium.spi.Stable;
-import io.natrium.spi.compat.Spi01;
 import java.util.Optional;
 
 /**
@@ -28,14 +27,6 @@ public interface StreamHandler {
    * @return null where the next bytes are to come by {@link #onBytes}
    */
   default ReadTarget readTarget() {
-    return landing();
-  }
-
-  /**
-   * @deprecated SPI 0.1; use {@link #readTarget}.
-   */
-  @Deprecated
-  default Landing landing() {
     return null;
   }
 
@@ -65,15 +56,7 @@ public interface StreamHandler {
    * Empty where the handler did not close it or has nothing to say.
    */
   default Optional<CloseNotice> closeNotice() {
-    return Spi01.noticeByFormer(this);
-  }
-
-  /**
-   * @deprecated SPI 0.1; use {@link #closeNotice}.
-   */
-  @Deprecated
-  default Optional<Farewell> farewell() {
-    return Spi01.farewellByCurrent(this);
+    return Optional.empty();
   }
 
   /**

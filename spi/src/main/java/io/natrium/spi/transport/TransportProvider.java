@@ -3,7 +3,9 @@ package io.natrium.spi.transport;
 import io.natrium.spi.Stable;
 import io.natrium.spi.config.TlsOptions;
 import java.io.IOException;
+import java.net.SocketAddress;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -37,6 +39,14 @@ public interface TransportProvider {
    * @return completes on the loop after {@link StreamHandler#onOpen}, or fails with an IOException
    */
   CompletionStage<StreamChannel> dial(DialSpec spec, StreamHandler handler);
+
+  /**
+   * Where its open listeners are bound, whoever has opened them, so that the server can tell its
+   * operator who reaches them. Thread: any. Since SPI 1.5.
+   */
+  default List<SocketAddress> boundAddresses() {
+    return List.of();
+  }
 
   /**
    * When the certificate expires that the server presents with these options. Thread: any but a

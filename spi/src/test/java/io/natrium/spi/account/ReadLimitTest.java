@@ -55,6 +55,35 @@ class ReadLimitTest {
   }
 
   @Test
+  void shouldSendDenyRulesInAHeaderThatOtherServersIgnore() {
+    SubjectRules rules = new SubjectRules(Optional.of(List.of("own")), List.of("a.>", "b q"));
+    ReadLimit limit = ReadLimit.ofDenied(rules).orElseThrow();
+    String headers = limit.addTo(limit.addTo(""));
+    ReadLimit sent = ReadLimit.in(headers).orElseThrow();
+
+    assertEquals("NATS/1.0\r\nNatrium-Read-Deny: +> -a.> |\r\n\r\n", headers);
+    assertTrue(sent.isDenyOnly() && sent.covers("b") && sent.covers("$MQTT.msgs.b"));
+    assertFalse(sent.covers("a.x") || sent.covers("$MQTT.msgs.a.x"));
+    assertEquals(
+        Optional.empty(), ReadLimit.ofDenied(new SubjectRules(rules.allow(), List.of("b q"))));
+  }
+
+  @Test
+  void shouldKeepDenyRulesWhateverTheClientWrites() {
+    ReadLimit limit =
+        ReadLimit.ofDenied(new SubjectRules(Optional.empty(), List.of("a"))).orElseThrow();
+    for (String forged : List.of("+> |", "| +> |", "+>", "", "+b ".repeat(30_000) + "|")) {
+      for (String name : List.of("Natrium-Read-Limit", "natrium-read-deny")) {
+        String block = "NATS/1.0\r\n" + name + ": " + forged + "\r\n\r\n";
+        ReadLimit sent = ReadLimit.in(limit.addTo(block)).orElseThrow();
+
+        assertFalse(sent.covers("a") || sent.covers("$MQTT.rmsgs.a"), block);
+        assertTrue(sent.denyOnlyPart().isPresent() || !sent.covers("b"), block);
+      }
+    }
+  }
+
+  @Test
   void shouldAllowOnlyWhatAllLimitsAllow() {
     String first = of(List.of("a", "b")).orElseThrow().addTo("");
     ReadLimit both = ReadLimit.in(of(List.of("b", "c")).orElseThrow().addTo(first)).orElseThrow();

@@ -24,17 +24,23 @@ class TextFileTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE", "UTF-32LE", "UTF-32BE"})
-  void decodesWithAndWithoutAMark(String charset) {
-    for (String mark : List.of("", "\uFEFF")) {
-      TextFile file = TextFile.of((mark + TEXT + mark + TEXT).getBytes(Charset.forName(charset)));
-      assertEquals(TEXT + TEXT, file.text());
-      assertEquals(Optional.empty(), file.warning());
-    }
+  void honoursAMark(String charset) {
+    TextFile file = TextFile.of(('\uFEFF' + TEXT).repeat(2).getBytes(Charset.forName(charset)));
+    assertEquals(TEXT + TEXT, file.text());
+    assertEquals(Optional.empty(), file.warning());
+    assertEquals("", TextFile.of("\uFEFF".getBytes(Charset.forName(charset))).text());
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"", "a", "ab", "abc"})
-  void decodesShortFiles(String text) {
+  @ValueSource(strings = {"UTF-16LE", "UTF-16BE", "UTF-32LE", "UTF-32BE"})
+  void namesAMissingMark(String charset) {
+    String warning = TextFile.of(TEXT.getBytes(Charset.forName(charset))).warning().orElseThrow();
+    assertTrue(warning.matches("line 1 .* without a byte order mark.*"), warning);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "a", "ab", "abc", "é", TEXT})
+  void readsUtf8WithoutAMark(String text) {
     assertEquals(text, TextFile.of(text.getBytes(UTF_8)).text());
   }
 

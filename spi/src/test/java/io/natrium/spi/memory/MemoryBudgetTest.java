@@ -11,14 +11,52 @@ import io.natrium.spi.memory.HeapMeter.Kind;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Locale;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-@SuppressWarnings("deprecation") // Compiled plugins still use those shares.
 class MemoryBudgetTest {
   private static final long MIB = 1 << 20;
+
+  /** The shares of a server with JetStream and MQTT. */
+  private enum Share {
+    CONNECTIONS(Kind.LASTING, 12),
+    SUBSCRIPTIONS(Kind.LASTING, 8),
+    STREAMS(Kind.LASTING, 12),
+    MQTT_PACKETS(Kind.LASTING, 4),
+    MQTT_WILLS(Kind.EACH, 2),
+    SERVICE_REPLIES(Kind.EACH, 2),
+    INPUT(Kind.TRANSIENT, 8),
+    HANDSHAKES(Kind.TRANSIENT, 4),
+    STREAM_QUEUES(Kind.EACH, 2),
+    BATCHES(Kind.TRANSIENT, 4),
+    API_REQUESTS(Kind.TRANSIENT, 1),
+    RESTORES(Kind.TRANSIENT, 4);
+
+    private final Kind kind;
+    private final int thirtySeconds;
+
+    Share(Kind kind, int thirtySeconds) {
+      this.kind = kind;
+      this.thirtySeconds = thirtySeconds;
+    }
+
+    long of(long heap) {
+      long max = heap / 32 * thirtySeconds;
+      return switch (this) {
+        case STREAMS -> Math.max(max, (heap - HeapPool.RESERVED) / 8 * 5);
+        case MQTT_WILLS -> Math.min(128 * MIB, max);
+        case RESTORES -> Math.min(256 * MIB, max);
+        default -> max;
+      };
+    }
+
+    HeapMeter in(MemoryBudget budget) {
+      return budget.meter(name().toLowerCase(Locale.ROOT), kind, of(budget.total()));
+    }
+  }
 
   private final MemoryBudget budget = MemoryBudget.of(256 * MIB);
 
@@ -33,9 +71,8 @@ class MemoryBudgetTest {
   @ParameterizedTest
   @ValueSource(longs = {32, 64, 128, 256, 1024, 32_768})
   void shouldGiveEachShareAloneItsMax(long mib) {
-    for (HeapShare share : HeapShare.values()) {
-      assertEquals(
-          share.of(mib * MIB), fill(MemoryBudget.of(mib * MIB).meter(share)), share.name());
+    for (Share share : Share.values()) {
+      assertEquals(share.of(mib * MIB), fill(share.in(MemoryBudget.of(mib * MIB))), share.name());
     }
   }
 
@@ -43,13 +80,13 @@ class MemoryBudgetTest {
   @ValueSource(longs = {64, 256, 1024, 32_768})
   void shouldLeaveRoomWhenAllSharesAreFilledInAnyOrder(long mib) {
     Random random = new Random(mib);
-    List<HeapShare> shares = new ArrayList<>(List.of(HeapShare.values()));
+    List<Share> shares = new ArrayList<>(List.of(Share.values()));
     for (int i = 0; i < 50; i++) {
       Collections.shuffle(shares, random);
       MemoryBudget all = MemoryBudget.of(mib * MIB);
       long used = 0;
-      for (HeapShare share : shares) {
-        long own = fill(all.meter(share));
+      for (Share share : shares) {
+        long own = fill(share.in(all));
         assertTrue(own >= share.of(all.total()) / 16, share + " of " + shares);
         used += own;
       }
@@ -62,7 +99,7 @@ class MemoryBudgetTest {
     HeapMeter rows = budget.scope().meter("rows", Kind.LASTING, 64 * MIB);
     HeapMeter calls = budget.scope().meter("calls", Kind.TRANSIENT, 64 * MIB);
     assertEquals(64 * MIB, rows.limit());
-    fill(budget.meter(HeapShare.STREAMS));
+    fill(Share.STREAMS.in(budget));
     assertFalse(rows.tryAdd(14 * MIB));
     assertTrue(rows.tryAdd(13 * MIB));
     assertEquals(16 * MIB, calls.limit());
@@ -90,8 +127,8 @@ class MemoryBudgetTest {
     assertEquals(32 * MIB, fill(rows));
     assertEquals(List.of(), budget.dueShrinkers());
 
-    assertEquals(130 * MIB, fill(budget.meter(HeapShare.STREAMS)));
-    assertEquals(29 * MIB, fill(budget.meter(HeapShare.INPUT)));
+    assertEquals(130 * MIB, fill(Share.STREAMS.in(budget)));
+    assertEquals(29 * MIB, fill(Share.INPUT.in(budget)));
     assertEquals(8 * MIB, rows.limit());
     assertEquals(List.of(shrink), budget.dueShrinkers());
     registration.close();
@@ -114,21 +151,21 @@ class MemoryBudgetTest {
     MemoryBudget plugin = budget.scope();
     plugin.close();
     fill(plugin.scope().meter("late", Kind.LASTING, 130 * MIB));
-    assertEquals(64 * MIB, budget.meter(HeapShare.SUBSCRIPTIONS).limit());
+    assertEquals(64 * MIB, Share.SUBSCRIPTIONS.in(budget).limit());
   }
 
   @Test
   void shouldNotTakeFromStreamsForTheirOwnQueues() {
-    fill(budget.meter(HeapShare.STREAM_QUEUES));
-    fill(budget.meter(HeapShare.API_REQUESTS));
-    assertEquals(130 * MIB, fill(budget.meter(HeapShare.STREAMS)));
+    fill(Share.STREAM_QUEUES.in(budget));
+    fill(Share.API_REQUESTS.in(budget));
+    assertEquals(130 * MIB, fill(Share.STREAMS.in(budget)));
   }
 
   @Test
   void shouldGiveBackWhatAClosedScopeHasCounted() {
-    HeapMeter subscriptions = budget.meter(HeapShare.SUBSCRIPTIONS);
+    HeapMeter subscriptions = Share.SUBSCRIPTIONS.in(budget);
     MemoryBudget plugin = budget.scope();
-    HeapMeter streams = plugin.scope().meter(HeapShare.STREAMS);
+    HeapMeter streams = Share.STREAMS.in(plugin.scope());
     fill(streams);
     assertEquals(13 * MIB, subscriptions.limit());
     plugin.close();
@@ -140,8 +177,8 @@ class MemoryBudgetTest {
   void shouldShareTheHeapAmongServersWithoutABudget() {
     try (MemoryBudget one = MemoryBudget.ofJvm();
         MemoryBudget other = MemoryBudget.ofJvm()) {
-      long first = fill(one.meter(HeapShare.STREAMS));
-      assertTrue(fill(other.meter(HeapShare.STREAMS)) < first / 4);
+      long first = fill(Share.STREAMS.in(one));
+      assertTrue(fill(Share.STREAMS.in(other)) < first / 4);
     }
   }
 }

@@ -21,9 +21,6 @@ import java.util.Map;
  */
 public record EmbeddedRun(int jvms, int warm) {
 
-  /** From this release on the JVM warns of native code unless it is told to allow it. */
-  private static final int WARNS_OF_NATIVE_CODE = 24;
-
   public EmbeddedRun {
     if (jvms < 1 || warm < 1) {
       throw new IllegalArgumentException("at least one JVM and one start after the first");
@@ -52,9 +49,7 @@ public record EmbeddedRun(int jvms, int warm) {
   private Map<String, Object> inOwnJvm() throws IOException {
     List<String> words = new ArrayList<>();
     words.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    if (Runtime.version().feature() >= WARNS_OF_NATIVE_CODE) {
-      words.add("--enable-native-access=ALL-UNNAMED");
-    }
+    words.add("--enable-native-access=ALL-UNNAMED");
     words.add("-cp");
     words.add(System.getProperty("java.class.path"));
     words.add(EmbeddedStarts.class.getName());

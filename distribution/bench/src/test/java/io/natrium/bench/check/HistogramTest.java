@@ -2,8 +2,10 @@ package io.natrium.bench.check;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class HistogramTest {
 
   private final Histogram histogram = new Histogram();

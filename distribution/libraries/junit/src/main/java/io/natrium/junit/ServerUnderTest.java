@@ -45,8 +45,6 @@ public final class ServerUnderTest implements AutoCloseable {
   private static final String DIRECTORY_VARIABLE = "${SERVER_DIR}";
   private static final String LOOPBACK = "127.0.0.1";
   private static final int ANY_PORT = -1;
-  private static final List<String> OTHER_LISTENERS =
-      List.of("websocket", "mqtt", "leafnodes", "leaf", "cluster", "gateway");
 
   private final String config;
   private final Map<String, Supplier<? extends ServerPlugin>> plugins = new LinkedHashMap<>();
@@ -177,8 +175,8 @@ public final class ServerUnderTest implements AutoCloseable {
               LOOPBACK,
               port);
     }
-    OTHER_LISTENERS.forEach(name -> root.block(name).ifPresent(block -> warnIfOpen(name, block)));
-    Overlay overlay = Overlay.none().text("host", LOOPBACK, "net").integer("port", port);
+    Overlay overlay =
+        Overlay.none().text("host", LOOPBACK, "net").integer("port", port).loopbackByDefault();
     boolean configured = root.find("jetstream").isPresent();
     if (jetStream && !configured) {
       overlay = overlay.bool("jetstream", true);
@@ -192,18 +190,6 @@ public final class ServerUnderTest implements AutoCloseable {
     return (jetStream || configured) && !namesStore
         ? overlay.text("store_dir", directory().toString())
         : overlay;
-  }
-
-  /** Warns only, because tests may reach such a listener from a container. */
-  private static void warnIfOpen(String name, ConfigMap block) {
-    if (block.findLast("port").isPresent() && block.findLast("listen", "host", "net").isEmpty()) {
-      LoggerFactory.getLogger(ServerUnderTest.class)
-          .warn(
-              "Other machines can reach the {} listener of a server under test; add \"host: {}\""
-                  + " to its block",
-              name,
-              LOOPBACK);
-    }
   }
 
   private String text() {

@@ -32,12 +32,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 
 /** What an application that embeds servers relies on. */
 @Isolated("counts the threads and files of the JVM")
+@Tag("slow")
 class EmbeddedLifeTest {
 
   private static final int SERVERS = 8;

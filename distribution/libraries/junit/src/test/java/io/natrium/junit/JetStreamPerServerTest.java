@@ -13,10 +13,12 @@ import io.nats.client.api.KeyValueConfiguration;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 @NatsServerTest(jetstream = true)
+@Tag("slow")
 class JetStreamPerServerTest {
 
   private static final Duration PATIENCE = Duration.ofSeconds(30);

@@ -9,8 +9,10 @@ import java.net.ServerSocket;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class ReservedPortsTest {
 
   private final InetAddress loopback = InetAddress.getLoopbackAddress();

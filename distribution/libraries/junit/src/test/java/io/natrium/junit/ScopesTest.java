@@ -11,12 +11,14 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.RepeatedTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Each scope gets the server that it asks for, and gives it back. */
 @ExtendWith(NatsServerExtension.class)
+@Tag("slow")
 class ScopesTest {
 
   private static final Set<ServerUnderTest> OWN = ConcurrentHashMap.newKeySet();

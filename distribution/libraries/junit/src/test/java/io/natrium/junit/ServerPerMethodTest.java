@@ -16,11 +16,13 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.RepeatedTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @NatsServerTest(
     lifecycle = NatsServerTest.Lifecycle.PER_METHOD,
     plugins = @UsePlugin(id = "echo", type = ServerPerMethodTest.EchoPlugin.class))
+@Tag("slow")
 class ServerPerMethodTest {
 
   private static final Set<String> SEEN = new HashSet<>();

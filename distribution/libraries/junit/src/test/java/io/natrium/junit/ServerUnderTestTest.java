@@ -18,8 +18,10 @@ import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class ServerUnderTestTest {
 
   @Test
@@ -79,6 +81,14 @@ class ServerUnderTestTest {
     left.removeAll(before);
     assertEquals(Set.of(), left);
     assertDoesNotThrow(server::close);
+  }
+
+  @Test
+  void keepsItsOwnPortBesideAListenWithoutHost() {
+    try (ServerUnderTest server = ServerUnderTest.with("listen: 1").start()) {
+      assertEquals("127.0.0.1", server.uri().getHost());
+      assertNotEquals(1, server.uri().getPort());
+    }
   }
 
   @Test

@@ -19,11 +19,13 @@ import java.net.URLClassLoader;
 import java.nio.file.Path;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** As in an application server, where two applications bring Natrium along, each for itself. */
 @Timeout(60)
+@Tag("slow")
 class TwoClassLoadersTest {
 
   /** A server, with JDK types alone for those who see it through another loader. */

@@ -2,6 +2,7 @@ package io.natrium.spring;
 
 import io.natrium.auth.basic.BasicAuthPlugin;
 import io.natrium.jetstream.JetStreamPlugin;
+import io.natrium.jetstream.TestRun;
 import io.natrium.kernel.NatsServer;
 import io.natrium.kernel.ServerState;
 import io.natrium.kernel.config.Overlay;
@@ -52,15 +53,16 @@ final class EmbeddedServer implements NatsConnectionDetails, AutoCloseable {
                 "jetstream", new JetStreamPlugin(application, properties.configFile() != null))
             .plugin("spring", context -> monitoring = context.monitoring())
             .classPathPlugins();
+    Overlay hosts = TestRun.isActive() ? Overlay.none().loopbackByDefault() : Overlay.none();
     if (properties.configFile() == null) {
       builder
           .configText(properties.config())
-          .overlay(flags(properties, address(properties, environment, url)));
+          .overlay(flags(properties, address(properties, environment, url)).then(hosts));
     } else {
       Assert.state(
           properties.config().isEmpty() && properties.storeDir() == null,
           "natrium.server.config-file stands alone: move config and store-dir into that file");
-      builder.configFile(properties.configFile());
+      builder.configFile(properties.configFile()).overlay(hosts);
       Stream.of("host", "port", "jetstream")
           .filter(name -> isSet(name, environment))
           .forEach(

@@ -46,8 +46,12 @@ public final class NatriumAutoConfiguration {
   @ConditionalOnMissingBean
   @ConditionalOnProperty("natrium.url")
   NatsConnectionDetails natsConnectionDetails(NatriumProperties properties) {
-    Assert.hasText(properties.url(), "natrium.url is empty: name a server, or remove the property");
-    return properties::url;
+    return detailsOf(properties.url());
+  }
+
+  static NatsConnectionDetails detailsOf(String url) {
+    Assert.hasText(url, "natrium.url is empty: name a server, or remove the property");
+    return () -> url;
   }
 
   @Bean(ServerFirst.BEAN)
@@ -96,6 +100,12 @@ public final class NatriumAutoConfiguration {
   static ServerFirst natriumServerFirst(ConfigurableEnvironment environment) {
     ServerUrlProperty.of(environment);
     return new ServerFirst();
+  }
+
+  @Bean
+  @ConditionalOnBean(EmbeddedServer.class)
+  static RuntimeUrlPostProcessor natriumRuntimeUrl(ConfigurableEnvironment environment) {
+    return new RuntimeUrlPostProcessor(environment);
   }
 
   /** Otherwise the application would try a port on which nothing listens. */

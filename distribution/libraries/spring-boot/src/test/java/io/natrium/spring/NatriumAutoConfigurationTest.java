@@ -22,10 +22,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.annotation.Value;
+import org.springframework.beans.factory.support.BeanDefinitionRegistry;
+import org.springframework.beans.factory.support.BeanDefinitionRegistryPostProcessor;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.health.contributor.Health;
@@ -38,9 +42,13 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.boot.testcontainers.service.connection.ServiceConnection;
 import org.springframework.boot.testcontainers.service.connection.ServiceConnectionAutoConfiguration;
 import org.springframework.context.annotation.Bean;
+import org.springframework.core.Ordered;
+import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.core.env.MapPropertySource;
 import org.springframework.core.env.StandardEnvironment;
 import org.springframework.core.env.SystemEnvironmentPropertySource;
 
+@Tag("slow")
 class NatriumAutoConfigurationTest {
   private static final KeyValueConfiguration COLORS =
       KeyValueConfiguration.builder().name("colors").build();
@@ -69,6 +77,40 @@ class NatriumAutoConfigurationTest {
         });
     assertThat(stores.get(0)).doesNotExist();
     assertThat(log).contains("The store of a test's server is temporary");
+  }
+
+  /** Sets the URL once the conditions are evaluated, as after ahead-of-time processing. */
+  private record LateUrl(String url) implements BeanDefinitionRegistryPostProcessor, Ordered {
+    @Override
+    public void postProcessBeanDefinitionRegistry(BeanDefinitionRegistry beans) {
+      assertThat(beans.containsBeanDefinition(ServerFirst.BEAN)).isTrue();
+      ((BeanFactory) beans)
+          .getBean(ConfigurableEnvironment.class)
+          .getPropertySources()
+          .addFirst(new MapPropertySource("late", Map.of("natrium.url", url)));
+    }
+
+    @Override
+    public int getOrder() {
+      return 0;
+    }
+  }
+
+  @Test
+  void shouldUseAUrlThatIsGivenAfterTheConditions() {
+    application.run(
+        production -> {
+          String url = production.getBean(NatsConnectionDetails.class).getUrl();
+          application
+              .withBean(LateUrl.class, () -> new LateUrl(url))
+              .run(
+                  context -> {
+                    assertThat(context).doesNotHaveBean(EmbeddedServer.class);
+                    assertThat(context).doesNotHaveBean(NatsServer.class);
+                    assertThat(context.getBean(Connection.class).getConnectedUrl()).isEqualTo(url);
+                    assertThat(context.getEnvironment().getProperty("natrium.server.url")).isNull();
+                  });
+        });
   }
 
   private ApplicationContextRunner withVariables(Map<String, Object> variables) {
@@ -319,6 +361,17 @@ class NatriumAutoConfigurationTest {
     assertThat(log)
         .contains("override \"host\"", "ignores log_file")
         .doesNotContain("override \"port\"");
+  }
+
+  @Test
+  void shouldKeepAFileWithoutAHostOnLoopbackInATest(@TempDir Path folder) throws IOException {
+    Path file = Files.writeString(folder.resolve("nats.conf"), "port: -1");
+    application
+        .withPropertyValues("natrium.server.config-file=" + file)
+        .run(
+            context ->
+                assertThat(context.getBean(NatsServer.class).options().listener().host())
+                    .isEqualTo("127.0.0.1"));
   }
 
   @Test

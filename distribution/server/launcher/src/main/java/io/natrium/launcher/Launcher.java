@@ -104,7 +104,10 @@ final class Launcher {
                   ? FAILED
                   : new PluginCommand(plugins.changeable(), out, err).run(arguments));
       case "bundle" ->
-          OptionalInt.of(new BundleCommand(home, plugins.all(), out, err).run(arguments));
+          OptionalInt.of(
+              plugins.isIgnoring()
+                  ? FAILED
+                  : new BundleCommand(home, plugins.all(), out, err).run(arguments));
       default ->
           new OfflineCommands(
                   OptionalPlugins.addTo(plugins.all()),
@@ -169,7 +172,7 @@ final class Launcher {
     return FAILED;
   }
 
-  private int serve(String configFile, Map<String, Object> overlay, List<Path> plugins) {
+  private int serve(String configFile, Map<String, Object> overlay, PluginDirectories plugins) {
     ServerProcess process = new ServerProcess(program);
     boolean allSignals = OsSignals.install(process);
     ServerLog log = ServerLog.bind();
@@ -217,7 +220,7 @@ final class Launcher {
    * Has the archive hold what clients and a configuration take. One without that is worth having
    * too, so a failure is only told.
    */
-  private int train(NatsServer server, List<Path> plugins, Logger logger) {
+  private int train(NatsServer server, PluginDirectories plugins, Logger logger) {
     FormerCaches.removeDuringTraining();
     HeapKeeper.beginForCommand();
     try {
@@ -229,9 +232,8 @@ final class Launcher {
     return 0;
   }
 
-  private List<Path> plugins(CommandLine commandLine) throws UsageException {
-    return OptionalPlugins.addTo(
-        PluginDirectories.of(commandLine.pluginsDirectory(), this::warn).all());
+  private PluginDirectories plugins(CommandLine commandLine) throws UsageException {
+    return PluginDirectories.of(commandLine.pluginsDirectory(), this::warn).withOptional();
   }
 
   private void warn(String text) {

@@ -2,7 +2,7 @@ package io.natrium.launcher;
 
 import io.natrium.kernel.plugin.classpath.Libraries;
 import io.natrium.kernel.plugin.pf4j.JarPluginSource;
-import io.natrium.kernel.plugin.source.Strays;
+import io.natrium.kernel.plugin.source.IgnoredPath;
 import io.natrium.launcher.plugins.BuiltInPlugins;
 import io.natrium.launcher.plugins.MonitoredServer;
 import io.natrium.launcher.plugins.PluginCatalog;
@@ -15,6 +15,10 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import org.apache.commons.cli.CommandLine;
+import org.apache.commons.cli.DefaultParser;
+import org.apache.commons.cli.Options;
+import org.apache.commons.cli.ParseException;
 
 /**
  * {@code natrium plugin}: shows, checks and changes the plugin jars. Used once, by the main thread.
@@ -53,19 +57,30 @@ final class PluginCommand {
    */
   int run(List<String> arguments) {
     String verb = arguments.isEmpty() ? "" : arguments.get(0);
-    List<String> names = new ArrayList<>(arguments.stream().skip(1).toList());
     boolean verify = verb.equals("verify");
     boolean isChange = Set.of("install", "reload", "remove").contains(verb);
-    boolean dryRun = isChange && names.remove("--dry-run");
-    boolean changes =
-        isChange && (names.size() == 1 || (names.size() == 3 && names.get(1).equals("--monitor")));
+    Options options = new Options();
+    if (isChange) {
+      options.addOption(null, "dry-run", false, null).addOption(null, "monitor", true, null);
+    }
+    CommandLine line;
+    try {
+      line =
+          new DefaultParser(false)
+              .parse(options, arguments.stream().skip(1).toArray(String[]::new));
+    } catch (ParseException mayQuoteAPassword) {
+      err.print(USAGE);
+      return MISUSED;
+    }
+    List<String> names = line.getArgList();
+    boolean changes = isChange && names.size() == 1;
     if (!verify && !changes && (!verb.equals("list") || names.size() > 1)) {
       err.print(USAGE);
       return MISUSED;
     }
     try {
       if (changes) {
-        change(verb, names, dryRun).lines().forEach(out::println);
+        change(verb, names.getFirst(), line).lines().forEach(out::println);
         return 0;
       }
       return print(inspect(names, verify));
@@ -79,7 +94,7 @@ final class PluginCommand {
     return FAILED;
   }
 
-  private String change(String verb, List<String> arguments, boolean dryRun) throws IOException {
+  private String change(String verb, String name, CommandLine line) throws IOException {
     if (standard == null || !Files.isDirectory(standard)) {
       throw new IOException("there is no plugins directory " + standard);
     }
@@ -87,15 +102,17 @@ final class PluginCommand {
         new PluginChanges(
             standard,
             BuiltInPlugins.beside(standard),
-            arguments.size() > 1 ? new MonitoredServer(arguments.get(2)) : PluginChanges.UNSEEN);
+            line.hasOption("monitor")
+                ? new MonitoredServer(line.getOptionValue("monitor"))
+                : PluginChanges.UNSEEN);
     changes.announcingTo(out::println);
-    if (dryRun) {
+    if (line.hasOption("dry-run")) {
       changes.dryRun();
     }
     return switch (verb) {
-      case "install" -> changes.install(arguments.get(0));
-      case "reload" -> changes.reload(arguments.get(0));
-      default -> changes.remove(arguments.get(0));
+      case "install" -> changes.install(name);
+      case "reload" -> changes.reload(name);
+      default -> changes.remove(name);
     };
   }
 
@@ -124,8 +141,8 @@ final class PluginCommand {
     }
   }
 
-  private List<Strays.Place> ignored(List<String> names) {
-    List<Strays.Place> places = new ArrayList<>();
+  private List<IgnoredPath> ignored(List<String> names) {
+    List<IgnoredPath> places = new ArrayList<>();
     Path directory = names.isEmpty() ? standard : Path.of(names.get(0));
     if (directory != null && Files.isDirectory(directory)) {
       places.addAll(JarPluginSource.ignoredIn(directory));

@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
@@ -16,13 +17,18 @@ import org.jspecify.annotations.Nullable;
  *
  * @param all the directory of the installation, and then the operator's; they need not exist
  * @param changeable the one that {@code natrium plugin} changes
+ * @param skipped the directory beside a single file, with the reason, unless it is loaded
  */
 @NullMarked
-record PluginDirectories(List<Path> all, @Nullable Path changeable) {
+record PluginDirectories(List<Path> all, @Nullable Path changeable, Map<Path, String> skipped) {
 
   private static final int GROUP_WRITE = 0b010_000;
   private static final int OTHERS_WRITE = 0b010;
   private static final int STICKY = 1 << 9;
+
+  private PluginDirectories(List<Path> all, @Nullable Path changeable) {
+    this(all, changeable, Map.of());
+  }
 
   /**
    * Those of this process.
@@ -41,7 +47,11 @@ record PluginDirectories(List<Path> all, @Nullable Path changeable) {
         if (named.isEmpty() || !Files.isDirectory(Path.of(named))) {
           throw UsageException.ofRequest("--plugins_dir: \"" + named + "\" is not a directory");
         }
-        return with(own, Path.of(named));
+        PluginDirectories both = with(own, Path.of(named));
+
+        return file == null
+            ? both
+            : both.skipping(besideOf(Path.of(file)), "--plugins_dir names another");
       }
       return file == null || own == null
           ? new PluginDirectories(own == null ? List.of() : List.of(own), own)
@@ -63,7 +73,8 @@ record PluginDirectories(List<Path> all, @Nullable Path changeable) {
   /** A single file may lie in /tmp, where anybody can make a directory named plugins. */
   static PluginDirectories beside(Path file, Path own, Consumer<String> warnings)
       throws IOException {
-    Path beside = file.toRealPath().resolveSibling("plugins");
+    Path beside = besideOf(file);
+    String reason = "it did not exist at the start; restart the server";
     if (Files.isDirectory(beside)) {
       Path real = beside.toRealPath();
       // The unpacked installation belongs to the user, which the file has checked.
@@ -71,9 +82,28 @@ record PluginDirectories(List<Path> all, @Nullable Path changeable) {
       if (doubt.isEmpty()) {
         return with(own, real);
       }
-      warnings.accept("ignoring " + beside + ": " + doubt.get());
+      reason = doubt.get();
+      warnings.accept("ignoring " + beside + ": " + reason);
     }
-    return new PluginDirectories(List.of(own), beside);
+    return new PluginDirectories(List.of(own), beside).skipping(beside, reason);
+  }
+
+  private static Path besideOf(Path file) throws IOException {
+    return file.toRealPath().resolveSibling("plugins");
+  }
+
+  private PluginDirectories skipping(Path directory, String reason) throws IOException {
+    for (Path loaded : all) {
+      if (Files.exists(loaded) && Files.exists(directory) && Files.isSameFile(loaded, directory)) {
+        return this;
+      }
+    }
+    return new PluginDirectories(all, changeable, Map.of(directory, reason));
+  }
+
+  /** The same, and the optional plugins that the environment asks for. */
+  PluginDirectories withOptional() throws UsageException {
+    return new PluginDirectories(OptionalPlugins.addTo(all), changeable, skipped);
   }
 
   private static Optional<String> doubt(Path link, Path real, int user) throws IOException {

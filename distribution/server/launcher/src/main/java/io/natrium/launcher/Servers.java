@@ -6,7 +6,6 @@ import io.natrium.launcher.memory.HeapBudget;
 import io.natrium.launcher.plugins.BuiltInPlugins;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Map;
 
 /** Describes servers by the command line, the environment and the folders of the distribution. */
@@ -22,7 +21,7 @@ class Servers {
 
   /** The configuration file may be null. */
   final NatsServer.Builder describe(
-      String configFile, Map<String, Object> overlay, List<Path> plugins) {
+      String configFile, Map<String, Object> overlay, PluginDirectories plugins) {
     NatsServer.Builder builder = NatsServer.builder();
     String outbound = System.getenv(OUTBOUND_MIB);
     if (outbound != null && outbound.matches("[1-9][0-9]{0,8}")) {
@@ -36,11 +35,14 @@ class Servers {
     if (configFile != null) {
       builder.configFile(Path.of(configFile));
     }
-    for (Path directory : plugins) {
+    for (Path directory : plugins.all()) {
       if (Files.exists(directory)) {
         builder.pluginsDirectory(directory);
         builder.watchPlugins(!"false".equals(System.getProperty(WATCH)));
       }
+    }
+    for (Map.Entry<Path, String> skipped : plugins.skipped().entrySet()) {
+      builder.skippedPluginsDirectory(skipped.getKey(), skipped.getValue());
     }
     addPlugins(builder);
     return builder.overlay(KernelOverlay.of(overlay));

@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -35,10 +36,14 @@ class PluginDirectoriesTest {
       Files.setPosixFilePermissions(beside, PosixFilePermissions.fromString(mode));
       assertEquals(List.of(own), PluginDirectories.beside(file, own, warnings::add).all());
       assertTrue(warnings.remove(0).contains("chmod go-w"));
+      assertEquals(
+          Map.of(beside, "others can write to it; use chmod go-w"),
+          PluginDirectories.beside(file, own, any -> {}).skipped());
     }
     Files.setPosixFilePermissions(beside, PosixFilePermissions.fromString("rwxr-xr-x"));
     assertEquals(List.of(own, beside), PluginDirectories.beside(link, own, warnings::add).all());
     assertEquals(List.of(), warnings);
+    assertEquals(Map.of(), PluginDirectories.beside(link, own, warnings::add).skipped());
 
     Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwxrwxrwx"));
     assertTrue(PluginDirectories.beside(file, own, warnings::add).isIgnoring());

@@ -3,6 +3,7 @@ package io.natrium.testkit;
 import io.natrium.auth.basic.BasicAuthPlugin;
 import io.natrium.kernel.NatsServer;
 import io.natrium.kernel.ServerStatistics;
+import io.natrium.kernel.config.Overlay;
 import io.natrium.spi.session.InternalClient;
 import io.natrium.tcp.TcpPlugin;
 import io.nats.client.Options;
@@ -44,6 +45,7 @@ public final class EmbeddedServer implements AutoCloseable {
     NatsServer.Builder builder =
         NatsServer.builder()
             .configText(LOOPBACK + config)
+            .overlay(Overlay.none().loopbackByDefault())
             .plugin("tcp", new TcpPlugin())
             .plugin("auth-basic", new BasicAuthPlugin());
     return new EmbeddedServer(more.apply(builder).build());

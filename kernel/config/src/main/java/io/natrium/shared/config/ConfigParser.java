@@ -31,6 +31,8 @@ public final class ConfigParser {
   private static final int MAX_INCLUDE_DEPTH = 64;
   private static final String ENVIRONMENT_KEY = "pk";
   private static final String BCRYPT_PREFIX = "2a$";
+  private static final String UNDECODED =
+      "a key or value has a character that could not be decoded (U+FFFD)";
   private static final String CYCLE = "it is part of a variable reference cycle";
   private static final String NEEDS_QUOTES =
       " (if the value contains a space, put it in double quotes)";
@@ -133,9 +135,13 @@ public final class ConfigParser {
               text,
               (c, line, column) ->
                   pasted.add(c, isVariable ? file : tree.positionAt(line, column).toString()));
+      boolean isMisread = !isVariable && text.indexOf('\uFFFD') >= 0;
       try {
         Token token = lexer.nextToken();
         while (token.kind() != TokenKind.END) {
+          if (isMisread && token.text().indexOf('\uFFFD') >= 0) {
+            throw new ConfigSyntaxException(tree.positionOf(token), UNDECODED);
+          }
           accept(token, tree);
           token = lexer.nextToken();
         }

@@ -65,7 +65,11 @@ public interface ConfigSource {
         if (Files.size(file) > MAX_BYTES) {
           throw unreadable("read", path, "file is larger than 256 MiB", null);
         }
-        return TextFile.of(Files.readAllBytes(file));
+        TextFile decoded = TextFile.of(Files.readAllBytes(file));
+        if (decoded.text().indexOf('\0') >= 0) { // the lexer would take it for the end
+          throw unreadable("read", path, decoded.warning().orElseThrow(), null);
+        }
+        return decoded;
       } catch (InvalidPathException e) {
         boolean ascii = path.chars().allMatch(each -> each < 0x80);
         String reason =

@@ -114,6 +114,9 @@ final class TreeBuilder {
       return;
     }
     ConfigMap.Entry former = map.get(entry.key()).orElse(null);
+    if (former != null && !former.usedAsVariable()) {
+      keepRestrictions(former, entry);
+    }
     // Overriding a value is usual, but whoever repeats one of these lists means to add to it.
     if (former != null
         && !former.usedAsVariable()
@@ -126,6 +129,16 @@ final class TreeBuilder {
               .formatted(entry.keyPosition(), Quoted.of(entry.key()), former.keyPosition()));
     }
     map.put(entry);
+  }
+
+  private static void keepRestrictions(ConfigMap.Entry former, ConfigMap.Entry entry) {
+    Optional<String> dropped = Restrictions.dropped(former, entry);
+    if (dropped.isPresent()) {
+      throw new ConfigSyntaxException(
+          entry.keyPosition(),
+          "%s replaces the one at %s, and would drop %s; join the two, or remove one"
+              .formatted(Quoted.of(entry.key()), former.keyPosition(), dropped.get()));
+    }
   }
 
   /**

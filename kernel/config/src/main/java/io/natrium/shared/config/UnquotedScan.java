@@ -1,5 +1,7 @@
 package io.natrium.shared.config;
 
+import io.natrium.spi.config.LookAlikes;
+
 /**
  * Follows the lexer, which alone knows where strings and comments are, and searches the text
  * between them for {@link PastedCharacters}. Owner: the thread of the lexer.
@@ -34,7 +36,7 @@ final class UnquotedScan {
       int c = text[scanned];
       if (c < ' ' || c > '~' || c == '`') { // no call for most characters, as in the lexer
         c = Character.codePointAt(text, scanned);
-        if (c != previous && PastedCharacters.isSuspect(c)) {
+        if (c != previous && LookAlikes.isSuspect(c)) {
           report(c, scanned);
         }
       }
@@ -50,7 +52,7 @@ final class UnquotedScan {
   void failedAt(int offset) {
     if (offset == scanned + 1 && (text[scanned] == '"' || text[scanned] == '\'')) {
       for (int at = lastSkipStart; at < scanned; at++) {
-        if (PastedCharacters.isQuote(text[at])) {
+        if (LookAlikes.isQuote(text[at])) {
           report(text[at], at);
         }
       }

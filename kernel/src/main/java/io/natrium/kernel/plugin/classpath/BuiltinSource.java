@@ -1,7 +1,7 @@
 package io.natrium.kernel.plugin.classpath;
 
 import io.natrium.kernel.plugin.source.PluginSource;
-import io.natrium.spi.plugin.BuiltinPlugin;
+import io.natrium.shared.system.BuiltinPlugin;
 import java.util.ServiceLoader;
 import java.util.function.Predicate;
 

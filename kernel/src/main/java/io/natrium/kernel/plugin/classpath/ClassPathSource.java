@@ -1,11 +1,10 @@
 package io.natrium.kernel.plugin.classpath;
 
-import io.natrium.kernel.plugin.source.Authenticators;
+import io.natrium.kernel.plugin.source.IgnoredPath;
 import io.natrium.kernel.plugin.source.PluginManifest;
 import io.natrium.kernel.plugin.source.PluginSource;
 import io.natrium.kernel.plugin.source.PluginUnit;
-import io.natrium.kernel.plugin.source.Strays;
-import io.natrium.spi.plugin.BuiltinPlugin;
+import io.natrium.shared.system.BuiltinPlugin;
 import io.natrium.spi.plugin.ServerPlugin;
 import java.net.URI;
 import java.nio.file.Path;
@@ -16,7 +15,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 
 /**
@@ -28,7 +26,7 @@ public final class ClassPathSource implements PluginSource {
   private final List<InstanceUnit> units = new ArrayList<>();
   private final Set<String> bundled = new HashSet<>();
   private ManifestScan search;
-  private volatile List<Strays.Place> libraries = List.of();
+  private volatile List<IgnoredPath> libraries = List.of();
 
   /** Adds a plugin that always starts. */
   public ClassPathSource add(String id, ServerPlugin plugin) {
@@ -54,7 +52,7 @@ public final class ClassPathSource implements PluginSource {
     if (has(manifest.id())) {
       throw new IllegalArgumentException("plugin id " + manifest.id() + " is used twice");
     }
-    units.add(new InstanceUnit(manifest, plugin, new AtomicReference<>()));
+    units.add(new InstanceUnit(manifest, plugin));
     return this;
   }
 
@@ -91,7 +89,6 @@ public final class ClassPathSource implements PluginSource {
     if (search != null) {
       search.addTo(this);
       libraries = search.foreignLibraries();
-      search.warnOfSkipped(List.copyOf(units));
     }
     if (!bundled.isEmpty()) {
       new ManifestScan(ClassPathSource.class.getClassLoader()).addBundled(this, bundled::contains);
@@ -100,8 +97,13 @@ public final class ClassPathSource implements PluginSource {
   }
 
   @Override
-  public List<Strays.Place> ignored() {
+  public List<IgnoredPath> ignored() {
     return libraries;
+  }
+
+  @Override
+  public List<IgnoredPath> leftToApplication() {
+    return search == null ? List.of() : search.foreignPlugins();
   }
 
   @Override
@@ -109,9 +111,7 @@ public final class ClassPathSource implements PluginSource {
     units.clear();
   }
 
-  private record InstanceUnit(
-      PluginManifest manifest, ServerPlugin plugin, AtomicReference<Authenticators> searched)
-      implements PluginUnit {
+  private record InstanceUnit(PluginManifest manifest, ServerPlugin plugin) implements PluginUnit {
 
     @Override
     public Optional<Path> file() {
@@ -127,12 +127,13 @@ public final class ClassPathSource implements PluginSource {
     }
 
     @Override
-    public Authenticators authenticators() {
-      return searched.updateAndGet(
-          known ->
-              known != null
-                  ? known
-                  : file().map(Authenticators::ifReadable).orElse(Authenticators.NONE));
+    public Optional<Path> code() {
+      return file();
+    }
+
+    @Override
+    public String entryClass() {
+      return plugin.getClass().getName();
     }
 
     @Override

@@ -1,7 +1,7 @@
 package io.natrium.kernel.plugin.classpath;
 
 import io.natrium.kernel.ServerStartException;
-import io.natrium.kernel.plugin.source.Strays.Place;
+import io.natrium.kernel.plugin.source.IgnoredPath;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URL;
@@ -25,6 +25,7 @@ public final class Libraries {
   /** How the names of the shipped libraries begin. A search of them would slow each start. */
   private static final List<String> SHIPPED =
       List.of(
+          "commons-cli-",
           "jackson-core-",
           "java-semver-",
           "pf4j-3",
@@ -35,8 +36,8 @@ public final class Libraries {
   private Libraries() {}
 
   /** The jars, zips and folders in an installation's {@code lib} that do not come with Natrium. */
-  public static List<Place> foreignIn(Path lib) {
-    List<Place> places = new ArrayList<>();
+  public static List<IgnoredPath> foreignIn(Path lib) {
+    List<IgnoredPath> places = new ArrayList<>();
     try (DirectoryStream<Path> files = Files.newDirectoryStream(lib)) {
       for (Path file : files) {
         String name = String.valueOf(file.getFileName()).toLowerCase(Locale.ROOT);
@@ -45,7 +46,7 @@ public final class Libraries {
                 || name.endsWith(".zip")
                 || (!name.equals("start") && Files.isDirectory(file));
         if (mayHoldCode && !name.startsWith(".") && !isShipped(name, file)) {
-          places.add(new Place(file, true));
+          places.add(new IgnoredPath(file, true));
         }
       }
     } catch (IOException failure) {
@@ -68,8 +69,8 @@ public final class Libraries {
   }
 
   /** The jars and folders of an application that have these manifests, or a file of PF4J. */
-  static List<Place> pluginsOf(ClassLoader loader, List<URL> manifests) {
-    Set<Place> places = new LinkedHashSet<>();
+  static List<IgnoredPath> pluginsOf(ClassLoader loader, List<URL> manifests) {
+    Set<IgnoredPath> places = new LinkedHashSet<>();
     try {
       List<URL> signs = new ArrayList<>(manifests);
       signs.addAll(Collections.list(loader.getResources("plugin.properties")));
@@ -77,12 +78,12 @@ public final class Libraries {
       for (URL sign : signs) {
         String root = sign.toString().replaceAll("^jar:|!?/(META-INF/)?[^/]+$", "");
         if (root.startsWith("file:") && !root.contains("!/")) {
-          places.add(new Place(Path.of(URI.create(root)), true));
+          places.add(new IgnoredPath(Path.of(URI.create(root)), true));
         }
       }
     } catch (IOException | IllegalArgumentException e) {
       LoggerFactory.getLogger(Libraries.class)
-          .warn("The class path cannot be searched for authenticators: {}", e.toString());
+          .warn("The class path cannot be searched for plugins: {}", e.toString());
     }
     return List.copyOf(places);
   }

@@ -1,12 +1,10 @@
 package io.natrium.kernel.plugin.classpath;
 
 import io.natrium.kernel.ServerStartException;
+import io.natrium.kernel.plugin.source.IgnoredPath;
 import io.natrium.kernel.plugin.source.JdkModules;
 import io.natrium.kernel.plugin.source.PluginManifest;
-import io.natrium.kernel.plugin.source.PluginSource;
-import io.natrium.kernel.plugin.source.PluginUnit;
 import io.natrium.kernel.plugin.source.PreparedJars;
-import io.natrium.kernel.plugin.source.Strays;
 import io.natrium.spi.plugin.ServerPlugin;
 import java.io.IOException;
 import java.io.InputStream;
@@ -48,19 +46,13 @@ public final class ManifestScan {
     this.libraries = libraries;
   }
 
-  List<Strays.Place> foreignLibraries() {
+  List<IgnoredPath> foreignLibraries() {
     return libraries.isEmpty() ? List.of() : Libraries.foreignIn(libraries.get());
   }
 
-  /** An application may register such an authenticator by itself, so nothing is refused. */
-  void warnOfSkipped(List<PluginUnit> plugins) {
-    if (libraries.isEmpty()) {
-      for (PluginSource.Refusal skipped :
-          new Strays().among(Libraries.pluginsOf(loader, foreign), plugins)) {
-        LoggerFactory.getLogger(ManifestScan.class)
-            .warn("Plugin {} in {}: {}", skipped.id(), skipped.source(), skipped.reason());
-      }
-    }
+  /** The plugins of third parties on an application's class path. */
+  List<IgnoredPath> foreignPlugins() {
+    return libraries.isEmpty() ? Libraries.pluginsOf(loader, foreign) : List.of();
   }
 
   /**

@@ -4,6 +4,7 @@ import io.natrium.kernel.auth.Linkage;
 import io.natrium.kernel.auth.Origin;
 import io.natrium.kernel.auth.OwnedAuthenticator;
 import io.natrium.kernel.plugin.context.RegistrationLedger.Kind;
+import io.natrium.kernel.plugin.execution.Failures;
 import io.natrium.spi.Registration;
 import io.natrium.spi.auth.AuthDecision;
 import io.natrium.spi.auth.AuthRegistry;
@@ -94,7 +95,7 @@ record AuthView(AuthRegistry registry, StartScope scope, boolean checksUsers, Ob
 
     @Override
     public String fault() {
-      return scope.meter().logins().fault();
+      return scope.meter().trial().fault();
     }
 
     @Override
@@ -182,9 +183,16 @@ record AuthView(AuthRegistry registry, StartScope scope, boolean checksUsers, Ob
     /** Passing on the verdict of another shows nothing of this build, so that counts as null. */
     private void note(AuthDecision own, Throwable failure) {
       if (own != null) {
-        scope.meter().logins().decided();
+        scope.meter().trial().passed();
       } else if (failure != null && target() != null) { // a closed loader finds no classes either
-        Linkage.errorIn(failure).ifPresent(scope.meter().logins()::failed);
+        Linkage.errorIn(failure)
+            .ifPresent(
+                error ->
+                    scope
+                        .meter()
+                        .trial()
+                        .failed(
+                            "its authenticator cannot check a login: " + Failures.describe(error)));
       }
     }
 

@@ -3,6 +3,7 @@ package io.natrium.kernel.plugin.context;
 import io.natrium.spi.config.ConfigSection;
 import io.natrium.spi.plugin.ConfigHandle;
 import java.util.List;
+import java.util.Set;
 
 /**
  * The configuration as the plugin host needs it. Thread: the one that runs the host's operations,
@@ -13,6 +14,11 @@ public interface ConfigSections {
   /** The IDs in {@code required_plugins}, as it is in force. */
   default List<String> requiredPlugins() {
     return List.of();
+  }
+
+  /** The values of {@code optional_plugins}, as it is in force. Thread: any. */
+  default Set<String> optionalPlugins() {
+    return Set.of();
   }
 
   /** Where the options of a plugin come from. */

@@ -11,6 +11,7 @@ import io.natrium.spi.session.MessageSink;
 import io.natrium.spi.session.PeerInput;
 import io.natrium.spi.session.PeerRights;
 import io.natrium.spi.session.PublishResult;
+import io.natrium.spi.session.RoutingGate;
 import io.natrium.spi.session.SessionListener;
 import io.natrium.spi.session.SessionSpec;
 import io.natrium.spi.session.Sessions;
@@ -20,6 +21,7 @@ import io.natrium.spi.transport.CloseCause;
 import io.natrium.spi.transport.Outbound;
 import io.natrium.spi.transport.StreamChannel;
 import io.natrium.spi.wire.Quoted;
+import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -36,6 +38,7 @@ final class GuardedSession implements ClientSession {
   private final PluginSession target;
   private final StartScope scope;
   private final StreamChannel channel;
+  private final PeerInput input = new Input();
 
   /** Whether a published message may still wait for the end of its run. */
   private boolean hasOpenRun;
@@ -115,7 +118,7 @@ final class GuardedSession implements ClientSession {
 
   @Override
   public PeerInput input() {
-    return target.input();
+    return input;
   }
 
   @Override
@@ -143,6 +146,46 @@ final class GuardedSession implements ClientSession {
   @Override
   public void ended(CloseCause cause) {
     target.ended(cause);
+  }
+
+  private final class Input implements PeerInput {
+    @Override
+    public void hold(int held, int whole) {
+      target.input().hold(held, whole);
+    }
+
+    @Override
+    public void pause(boolean pause) {
+      target.input().pause(pause);
+    }
+
+    @Override
+    public Duration sincePause() {
+      return target.input().sincePause();
+    }
+
+    @Override
+    public Message routed() {
+      return target.input().routed();
+    }
+
+    @Override
+    public String refusal() {
+      return target.input().refusal();
+    }
+
+    @Override
+    public void gate(RoutingGate gate) {
+      target.input().gate(scope.loader().proxy(RoutingGate.class, gate));
+    }
+
+    @Override
+    public PublishResult route(Message message) {
+      hasOpenRun = false;
+      PublishResult result = target.input().route(message);
+      hasOpenRun = true;
+      return result;
+    }
   }
 
   /** What a sink throws closes the subscriber, and not the publisher on whose thread it runs. */

@@ -3,7 +3,6 @@ package io.natrium.kernel.plugin.context;
 import io.natrium.kernel.interest.MeteredSink;
 import io.natrium.kernel.plugin.context.RegistrationLedger.Kind;
 import io.natrium.kernel.plugin.execution.ControlThread;
-import io.natrium.kernel.session.TlsDemand;
 import io.natrium.spi.Registration;
 import io.natrium.spi.account.AccountSpec;
 import io.natrium.spi.account.Accounts;
@@ -56,14 +55,13 @@ public record HostedContext(
       ControlThread control,
       ServiceRegistry services,
       StartScope scope,
-      Consumer<String> schemeCheck,
-      TlsDemand demand) {
+      Consumer<String> schemeCheck) {
     RegistrationLedger ledger = scope.ledger();
     SessionsView sessions = new SessionsView(kernel.sessionsFor(plugin), scope);
     return new HostedContext(
         kernel.identity(),
         scope.threads(),
-        new TransportsView(kernel.transports(), scope, schemeCheck, demand),
+        new TransportsView(kernel.transports(), scope, schemeCheck),
         new ProtocolsView(kernel.protocols(), scope),
         sessions,
         new LinksView(kernel.links(), ledger, scope.pause(), scope.loader()),
@@ -76,12 +74,6 @@ public record HostedContext(
         control,
         services,
         scope);
-  }
-
-  @Deprecated
-  @Override
-  public String pluginId() {
-    return scope.pluginId();
   }
 
   @Override

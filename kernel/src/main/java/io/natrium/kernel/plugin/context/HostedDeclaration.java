@@ -1,6 +1,7 @@
 package io.natrium.kernel.plugin.context;
 
 import io.natrium.kernel.plugin.execution.ControlThread;
+import io.natrium.shared.system.SystemPort;
 import io.natrium.spi.config.ConfigSection;
 import io.natrium.spi.plugin.ConfigHandle;
 import io.natrium.spi.plugin.Declaration;
@@ -135,7 +136,7 @@ public final class HostedDeclaration implements Declaration {
         service.isInterface()
             && service.getClassLoader() == ServerPlugin.class.getClassLoader()
             && service.getPackageName().startsWith("io.natrium.spi");
-    if (!ofSpi) {
+    if (!ofSpi && service != SystemPort.class) {
       throw new IllegalArgumentException(
           service.getName() + " cannot be a service: only interfaces of the SPI are shared");
     }

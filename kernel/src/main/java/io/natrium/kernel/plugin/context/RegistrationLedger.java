@@ -38,6 +38,10 @@ public final class RegistrationLedger {
     LINK("link"),
     SUBSCRIPTION("subscription");
 
+    /** The kinds through which new work reaches a plugin. */
+    public static final Set<Kind> ENTRANCES =
+        Set.of(TRANSPORT, PROTOCOL, AUTHENTICATOR, INTERCEPTOR, ENDPOINT);
+
     private final String text;
 
     Kind(String text) {

@@ -19,13 +19,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/**
- * The transports as one plugin sees them. Thread: any.
- *
- * @param demand what a listener with TLS means for this plugin's logins
- */
-record TransportsView(
-    Transports target, StartScope scope, Consumer<String> schemeCheck, TlsDemand demand)
+/** The transports as one plugin sees them. Thread: any. */
+record TransportsView(Transports target, StartScope scope, Consumer<String> schemeCheck)
     implements Transports {
 
   @Override
@@ -52,7 +47,7 @@ record TransportsView(
   /** A plugin that builds on the classes of another third party may cast that one's transport. */
   private TransportProvider guard(TransportProvider transport) {
     TransportProvider original = ContextLoader.original(transport);
-    return scope.loader().knowsTypeOf(original) ? original : new Guarded(transport, scope, demand);
+    return scope.loader().knowsTypeOf(original) ? original : new Guarded(transport, scope);
   }
 
   /** Not initialized in a server without third parties. */
@@ -61,8 +56,7 @@ record TransportsView(
         StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE);
   }
 
-  private record Guarded(TransportProvider target, StartScope scope, TlsDemand demand)
-      implements TransportProvider {
+  private record Guarded(TransportProvider target, StartScope scope) implements TransportProvider {
 
     @Override
     public String scheme() {
@@ -78,7 +72,7 @@ record TransportsView(
           peer -> {
             StreamHandler handler = GuardedPeer.accept(scope, accept, peer);
             return handler != null && demandsTls
-                ? GuardedPeer.marked(scope, handler, each -> demand.mark(each, scope.pluginId()))
+                ? GuardedPeer.marked(scope, handler, each -> TlsDemand.mark(each, scope.pluginId()))
                 : handler;
           });
     }

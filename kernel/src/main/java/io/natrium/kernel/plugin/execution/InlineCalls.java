@@ -68,10 +68,10 @@ public final class InlineCalls {
   /** Remembers the answer, because the question takes a lock. */
   private boolean isOwn(int slot) {
     Thread caller = Thread.currentThread();
-    if (ownIds[slot] != caller.getId() && own.test(caller)) {
-      ownIds[slot] = caller.getId();
+    if (ownIds[slot] != caller.threadId() && own.test(caller)) {
+      ownIds[slot] = caller.threadId();
     }
-    return ownIds[slot] == caller.getId();
+    return ownIds[slot] == caller.threadId();
   }
 
   /** A call goes on to its next message. Costs one read unless a call is late. */

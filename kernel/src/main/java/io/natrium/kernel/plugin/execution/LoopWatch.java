@@ -196,14 +196,13 @@ public final class LoopWatch implements AutoCloseable {
     }
   }
 
-  /** Whether a thread sleeps, or waits for anything but a lock or a new thread. */
+  /** Whether a thread sleeps, or waits for anything but a lock. */
   private static boolean waits(Thread thread) {
     Object blocker = LockSupport.getBlocker(thread);
     Thread.State state = thread.getState();
     boolean isAtLock =
         blocker != null && blocker.getClass().getEnclosingClass() == ReentrantLock.class;
     return !isAtLock
-        && !(blocker instanceof ThreadSpawner.Request)
         && blocker == LockSupport.getBlocker(thread)
         && (state == Thread.State.WAITING || state == Thread.State.TIMED_WAITING);
   }

@@ -13,10 +13,15 @@ public final class PluginMeter {
   private final LongAdder loopHolds = new LongAdder();
   private final LongAccumulator longest = new LongAccumulator(Math::max, 0);
   private final CallTimes times = new CallTimes();
-  private final LoginRecord logins = new LoginRecord();
+  private volatile BuildTrial trial = new BuildTrial("", () -> {});
 
-  public LoginRecord logins() {
-    return logins;
+  public BuildTrial trial() {
+    return trial;
+  }
+
+  /** Replaces the trial, before the plugin starts with other classes. */
+  public void begin(BuildTrial next) {
+    trial = next;
   }
 
   /** Notes a call that began at a reading of {@link System#nanoTime} and is over. */

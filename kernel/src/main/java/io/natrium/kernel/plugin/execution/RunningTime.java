@@ -49,6 +49,8 @@ public final class RunningTime {
   /** Nanoseconds; always the same where the JVM does not measure them. */
   static long cpuTime(Thread thread) {
     ThreadMXBean threads = ManagementFactory.getThreadMXBean();
-    return threads.isThreadCpuTimeSupported() ? threads.getThreadCpuTime(thread.getId()) : UNKNOWN;
+    return threads.isThreadCpuTimeSupported()
+        ? threads.getThreadCpuTime(thread.threadId())
+        : UNKNOWN;
   }
 }

@@ -1,10 +1,10 @@
 package io.natrium.kernel.plugin.lifecycle;
 
+import io.natrium.kernel.plugin.source.PluginRefused;
 import io.natrium.kernel.plugin.source.PluginSource;
 import io.natrium.kernel.plugin.source.PluginSource.Refusal;
 import io.natrium.kernel.plugin.source.PluginUnit;
-import io.natrium.kernel.plugin.source.Strays;
-import java.util.ArrayList;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
@@ -13,7 +13,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Enters what the sources hold into the table, as a plugin or as a refusal. Owner: the thread that
- * runs the host's operations; {@link #refuseStrays} may be called from any.
+ * runs the host's operations; {@link #reviewIgnoredFiles} may be called from any.
  */
 @NullMarked
 final class Discovery {
@@ -23,8 +23,6 @@ final class Discovery {
   private final PluginTable table;
   private final HostEnvironment environment;
   private final List<PluginSource> sources;
-  private final Strays strays = new Strays();
-  private List<Refusal> refusedStrays = List.of(); // guarded by this
 
   Discovery(PluginTable table, HostEnvironment environment, List<PluginSource> sources) {
     this.table = table;
@@ -34,7 +32,7 @@ final class Discovery {
 
   void takeAll() {
     sources.forEach(this::take);
-    refuseStrays();
+    reviewIgnoredFiles();
   }
 
   private void take(PluginSource source) {
@@ -44,32 +42,54 @@ final class Discovery {
       LOG.warn("{}", warning);
     }
     for (PluginUnit unit : found.units()) {
-      String id = unit.manifest().id();
-      Optional<HostedPlugin> known = table.find(id);
-      if (known.isEmpty()) {
-        table.add(new HostedPlugin(unit, environment));
-      } else {
-        String reason = "its id is taken by the plugin from " + known.get().unit().source();
-        refuse(new Refusal(id, unit.source(), reason));
-        unit.discard();
+      try {
+        check(unit);
+        add(unit);
+      } catch (PluginRefused e) {
+        refuse(new Refusal(unit.manifest().id(), unit.source(), e.getMessage()));
       }
     }
   }
 
-  /** Refuses the places with authenticators that would not run, and no longer those without. */
-  synchronized void refuseStrays() {
-    List<Strays.Place> places = new ArrayList<>();
+  private void add(PluginUnit unit) throws PluginRefused {
+    Optional<HostedPlugin> known = table.find(unit.manifest().id());
+    if (known.isPresent()) {
+      unit.discard();
+      throw new PluginRefused("its id is taken by the plugin from " + known.get().unit().source());
+    }
+    table.add(new HostedPlugin(unit, environment));
+  }
+
+  /** Reads a jar for a running server. */
+  PluginUnit inspect(Path jar) throws PluginRefused {
     for (PluginSource source : sources) {
-      places.addAll(source.ignored());
+      if (source.directory().isPresent()) {
+        PluginUnit unit = source.inspect(jar);
+        check(unit);
+        return unit;
+      }
     }
-    if (places.isEmpty() && refusedStrays.isEmpty()) {
-      return;
+    throw new PluginRefused("this server takes no plugin jars; start it with a plugins directory");
+  }
+
+  private void check(PluginUnit unit) throws PluginRefused {
+    try {
+      environment.policy().inspect(unit);
+    } catch (PluginRefused e) {
+      unit.discard();
+      throw new PluginRefused(unit.manifest().id(), e.getMessage());
     }
-    List<Refusal> now = strays.among(places, table.all().stream().map(HostedPlugin::unit).toList());
-    refusedStrays.stream().filter(one -> !now.contains(one)).forEach(table.refusals()::remove);
-    List<Refusal> known = table.refusals().all();
-    now.stream().filter(one -> !known.contains(one)).forEach(this::refuse);
-    refusedStrays = now;
+  }
+
+  /** Records the policy's refusals of the files that are not loaded, and logs the new ones. */
+  synchronized void reviewIgnoredFiles() {
+    List<Refusal> now = environment.policy().reviewIgnoredFiles();
+    List<Refusal> former = table.refusals().replaceStrays(now);
+    for (Refusal refusal : now) {
+      if (!former.contains(refusal)) {
+        log(refusal);
+      }
+    }
   }
 
   /** Refuses a plugin that has failed to declare and has extensions, as if its jar were damaged. */
@@ -85,6 +105,10 @@ final class Discovery {
 
   private void refuse(Refusal refusal) {
     table.refusals().add(refusal);
+    log(refusal);
+  }
+
+  private static void log(Refusal refusal) {
     LOG.error(
         "Plugin {} from {} is not taken: {}", refusal.id(), refusal.source(), refusal.reason());
   }

@@ -9,9 +9,8 @@ import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * The former builds of authenticators, back to the last one that has given a verdict. Only a login
- * shows whether an update works, and several updates may come before it. Owner: the thread that
- * runs the host's operations.
+ * The former builds of the plugins whose update is on trial, back to the last proven one. Several
+ * updates may come before a trial is decided. Owner: the thread that runs the host's operations.
  */
 @NullMarked
 final class Fallbacks {
@@ -25,7 +24,7 @@ final class Fallbacks {
     List<PluginUnit> kept = builds.computeIfAbsent(former.manifest().id(), id -> new ArrayList<>());
     kept.add(former);
     if (kept.size() > MAX_BUILDS) {
-      kept.remove(1).discard(); // only the oldest can have given a verdict
+      kept.remove(1).discard(); // only the oldest can be proven
     }
   }
 

@@ -3,7 +3,7 @@ package io.natrium.kernel.plugin.lifecycle;
 import io.natrium.kernel.plugin.PluginHandle;
 import io.natrium.kernel.plugin.PluginResult;
 import io.natrium.kernel.plugin.PluginState;
-import io.natrium.spi.system.PluginControl;
+import io.natrium.shared.system.PluginControl;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -79,8 +79,8 @@ public record HostControl(PluginHost host, List<Path> directories, boolean watch
   }
 
   @Override
-  public Map<String, Duration> absentAuthenticators() {
-    return host.absentAuthenticators();
+  public Map<String, Duration> absences() {
+    return host.absences();
   }
 
   private static Result result(PluginResult result) {

@@ -22,4 +22,5 @@ record HostEnvironment(
     LoopWatch loops,
     PluginTurn turn,
     Pauses pauses,
+    PluginPolicy policy,
     Consumer<String> faulted) {}

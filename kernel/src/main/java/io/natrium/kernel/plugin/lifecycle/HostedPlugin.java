@@ -6,15 +6,14 @@ import io.natrium.kernel.plugin.context.ConfigSections;
 import io.natrium.kernel.plugin.context.HostedDeclaration;
 import io.natrium.kernel.plugin.context.KernelServices;
 import io.natrium.kernel.plugin.context.RegistrationLedger.Kind;
+import io.natrium.kernel.plugin.execution.BuildTrial;
 import io.natrium.kernel.plugin.execution.Failures;
-import io.natrium.kernel.plugin.execution.LoginRecord;
 import io.natrium.kernel.plugin.execution.PluginCallFailed;
 import io.natrium.kernel.plugin.execution.PluginMeter;
 import io.natrium.kernel.plugin.lifecycle.PluginStatus.Cause;
 import io.natrium.kernel.plugin.lifecycle.PluginStatus.Prospect;
 import io.natrium.kernel.plugin.source.PluginRefused;
 import io.natrium.kernel.plugin.source.PluginUnit;
-import io.natrium.spi.compat.Spi01;
 import io.natrium.spi.config.ConfigSection;
 import io.natrium.spi.plugin.DrainReason;
 import java.time.Duration;
@@ -35,7 +34,7 @@ import org.slf4j.LoggerFactory;
  * {@link OpenPlugin} while its classes are loaded, and a {@link PluginRun} from each start to the
  * following stop. Owner: the thread that runs the host's operations; any thread may ask.
  */
-final class HostedPlugin {
+final class HostedPlugin implements InstalledPlugin {
 
   private static final Logger LOG = LoggerFactory.getLogger(HostedPlugin.class);
 
@@ -56,15 +55,18 @@ final class HostedPlugin {
     this.environment = environment;
   }
 
-  String id() {
+  @Override
+  public String id() {
     return id;
   }
 
-  PluginUnit unit() {
+  @Override
+  public PluginUnit unit() {
     return unit;
   }
 
-  boolean is(PluginState expected) {
+  @Override
+  public boolean is(PluginState expected) {
     return status.state() == expected;
   }
 
@@ -90,7 +92,8 @@ final class HostedPlugin {
     return Optional.ofNullable(classes).map(open -> open.loader);
   }
 
-  private Optional<HostedDeclaration> declaration() {
+  @Override
+  public Optional<HostedDeclaration> declaration() {
     return Optional.ofNullable(classes).map(open -> open.declaration);
   }
 
@@ -111,59 +114,33 @@ final class HostedPlugin {
     return !unit.manifest().startWhenConfigured() || isConfigured();
   }
 
-  /** The same where sections are configured in this way. */
-  boolean wouldStart(Predicate<ConfigSection<?>> configured) {
+  @Override
+  public boolean wouldStart(Predicate<ConfigSection<?>> configured) {
     return !unit.manifest().startWhenConfigured()
         || !declares(made -> !made.configuredBy(configured));
   }
 
-  LoginRecord logins() {
-    return meter.logins();
+  BuildTrial trial() {
+    return meter.trial();
   }
 
-  /** Whether it is its keys in the configuration that ask for it, and one is written. */
-  boolean isAskedForByKeys() {
-    return goesByKeys() && isConfigured();
+  /** Has a linkage error of its first calls count against the update of a plugin. */
+  void beginTrial(String updated) {
+    meter.begin(new BuildTrial(updated, () -> environment.faulted().accept(id)));
   }
 
-  boolean isConfigured() {
+  @Override
+  public boolean isDown() {
+    return is(PluginState.FAILED) || isUnresolved();
+  }
+
+  @Override
+  public boolean isConfigured() {
     return declares(HostedDeclaration::configured);
-  }
-
-  private boolean goesByKeys() {
-    return unit.manifest().startWhenConfigured()
-        || declares(HostedDeclaration::authenticatesByKeys);
-  }
-
-  /**
-   * Whether the configuration in force has peers checked by it.
-   *
-   * @param reloaded whether the configuration was read anew, which fails on keys without an owner
-   */
-  boolean isAskedFor(boolean reloaded) {
-    return !goesByKeys() || declaration().map(HostedDeclaration::configured).orElse(!reloaded);
-  }
-
-  /** Whether it has declared that it checks peers. */
-  boolean authenticates() {
-    return declares(made -> made.authenticatesBy(section -> true));
-  }
-
-  /** Whether peers must wait for it where sections are configured in this way. */
-  boolean willAuthenticate(Predicate<ConfigSection<?>> configured) {
-    return !is(PluginState.ACTIVE) && declares(made -> made.authenticatesBy(configured));
   }
 
   boolean drainsFirst() {
     return declares(HostedDeclaration::isDrainedFirst);
-  }
-
-  /** Whether it was built for SPI 0.1, once it has an entry object. */
-  boolean targetsSpi01() {
-    return Optional.ofNullable(classes)
-        .map(open -> open.entry)
-        .filter(entry -> Spi01.isTargetOf(entry.getClass()))
-        .isPresent();
   }
 
   PluginHandle handle() {
@@ -173,7 +150,7 @@ final class HostedPlugin {
         unit.manifest().version(),
         unit.source(),
         now.state(),
-        now.reason().isEmpty() ? logins().fault() : now.reason(),
+        now.reason().isEmpty() ? trial().fault() : now.reason(),
         meter.calls(),
         meter.errors(),
         meter.timeSpent(),
@@ -228,8 +205,8 @@ final class HostedPlugin {
         && (running.usesTransport.get() || carriesPeers() || !registered(Kind.LINK).isEmpty());
   }
 
-  /** The names of its registrations of one kind. */
-  Set<String> registered(Kind kind) {
+  @Override
+  public Set<String> registered(Kind kind) {
     PluginRun running = run;
     return running == null ? Set.of() : running.scope.ledger().names(kind);
   }

@@ -1,7 +1,6 @@
 package io.natrium.kernel.plugin.lifecycle;
 
 import io.natrium.kernel.plugin.PluginState;
-import io.natrium.kernel.plugin.context.RegistrationLedger.Kind;
 import io.natrium.spi.monitor.HealthCheck;
 import io.natrium.spi.monitor.MonitorRequest;
 import java.time.Duration;
@@ -32,9 +31,11 @@ final class PluginHealth implements HealthCheck {
   private final PluginTable table;
   private final RunningReloads reloads;
   private final PluginTurn turn;
+  private final PluginPolicy policy;
   private final Map<String, Expectation> expected = new ConcurrentHashMap<>();
 
-  PluginHealth(PluginTable table, PluginTurn turn, RunningReloads reloads) {
+  PluginHealth(PluginTable table, PluginTurn turn, RunningReloads reloads, PluginPolicy policy) {
+    this.policy = policy;
     this.reloads = reloads;
     this.table = table;
     this.turn = turn;
@@ -60,8 +61,7 @@ final class PluginHealth implements HealthCheck {
   }
 
   private void review(HostedPlugin plugin, boolean reloaded) {
-    // Clients wait for an authenticator that reloads, and another check reports a longer absence.
-    if (plugin.isConfigured() && plugin.registered(Kind.AUTHENTICATOR).isEmpty()) {
+    if (plugin.isConfigured() && !policy.needsTrial(plugin)) {
       expected.put(plugin.id(), Expectation.CONFIGURED);
     } else if (plugin.is(PluginState.FAILED)
         || (plugin.isUnresolved() && !plugin.unit().manifest().startWhenConfigured())) {
@@ -84,8 +84,8 @@ final class PluginHealth implements HealthCheck {
       Optional<String> failure = plugin.failure();
       if (failure.isPresent()) {
         causes.put(plugin.id(), "failed: " + failure.get());
-      } else if (plugin.logins().isBroken()) {
-        causes.put(plugin.id(), "is broken: " + plugin.logins().fault());
+      } else if (plugin.trial().isBroken()) {
+        causes.put(plugin.id(), "is broken: " + plugin.trial().fault());
       } else if (expected.containsKey(plugin.id()) && !plugin.is(PluginState.ACTIVE)) {
         String reason = plugin.reason();
         effects.put(plugin.id(), "is not running" + (reason.isEmpty() ? "" : ": " + reason));

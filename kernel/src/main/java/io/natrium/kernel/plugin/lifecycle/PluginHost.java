@@ -1,6 +1,5 @@
 package io.natrium.kernel.plugin.lifecycle;
 
-import io.natrium.kernel.auth.LoginChain;
 import io.natrium.kernel.plugin.PluginHandle;
 import io.natrium.kernel.plugin.PluginResult;
 import io.natrium.kernel.plugin.PluginState;
@@ -73,7 +72,6 @@ public final class PluginHost implements AutoCloseable {
   private final PluginTable table;
   private final PluginPhases phases;
   private final HotOperations hot;
-  private final DemandedPlugins demanded;
   private final Discovery discovery;
   private final ThreadPoolExecutor operations;
   private final ScheduledExecutorService timer =
@@ -91,11 +89,15 @@ public final class PluginHost implements AutoCloseable {
    *
    * @param sources where plugins come from; an earlier source wins an id
    */
-  public PluginHost(ConfigSections sections, List<PluginSource> sources) {
-    this(sections, sources, CallDeadlines.STANDARD);
+  public PluginHost(ConfigSections sections, List<PluginSource> sources, PluginPolicy policy) {
+    this(sections, sources, policy, CallDeadlines.STANDARD);
   }
 
-  public PluginHost(ConfigSections sections, List<PluginSource> sources, CallDeadlines deadlines) {
+  public PluginHost(
+      ConfigSections sections,
+      List<PluginSource> sources,
+      PluginPolicy policy,
+      CallDeadlines deadlines) {
     this.sources = List.copyOf(sources);
     this.loaders = new LoaderWatch(spawner, COLLECTED_WITHIN, LOOK_EVERY);
     this.environment =
@@ -108,15 +110,16 @@ public final class PluginHost implements AutoCloseable {
             loops,
             turn,
             new Pauses(spawner.timer("natrium-plugin-pauses", Thread.NORM_PRIORITY)),
+            policy,
             this::faulted);
     this.table = new PluginTable(services);
     this.phases = new PluginPhases(table, environment);
-    this.demanded = new DemandedPlugins(table, phases, environment);
+    policy.attach(new InstalledPlugins(table, phases, environment, this.sources));
     this.discovery = new Discovery(table, environment, this.sources);
-    this.hot = new HotOperations(table, phases, environment, demanded, discovery, this.sources);
+    this.hot = new HotOperations(table, phases, environment, discovery);
     this.reloading = new RunningReloads(table);
     offer(PluginReloads.class, reloading);
-    this.health = new PluginHealth(table, turn, reloading);
+    this.health = new PluginHealth(table, turn, reloading, policy);
     this.transportLoss = new TransportLoss(table, this::schedule);
     this.operations =
         new ThreadPoolExecutor(
@@ -146,8 +149,7 @@ public final class PluginHost implements AutoCloseable {
 
   /**
    * Sets, before the start, who is told the reason once failures have left no transport and no
-   * restart. That waits while the file of a required authenticator is missing. The listener must
-   * not block.
+   * restart. That waits while the policy objects to an exit. The listener must not block.
    */
   public void onTransportsLost(Consumer<String> listener) {
     transportLoss.listen(listener);
@@ -183,7 +185,9 @@ public final class PluginHost implements AutoCloseable {
   }
 
   void reviewIgnoredFiles() {
-    discovery.refuseStrays();
+    if (phases.hasKernel()) {
+      discovery.reviewIgnoredFiles();
+    }
   }
 
   /** What was not taken in and is still there. */
@@ -197,21 +201,6 @@ public final class PluginHost implements AutoCloseable {
    */
   public Optional<String> faultOf(String id) {
     return table.faultOf(id);
-  }
-
-  /** The same for a plugin that such a configuration requires, which must also be installed. */
-  public Optional<String> absenceOf(String id, Predicate<ConfigSection<?>> configured) {
-    return demanded.absenceOf(id, configured);
-  }
-
-  /**
-   * The authenticators that such a configuration would start, after {@link #declare}.
-   *
-   * @param hasUsers whether it has users or a token
-   */
-  public List<LoginChain.Entry> expectedChain(
-      Predicate<ConfigSection<?>> configured, boolean hasUsers) {
-    return ExpectedChain.of(table.all(), configured, hasUsers);
   }
 
   /** The ids of the plugins that have declared a service. */
@@ -273,10 +262,10 @@ public final class PluginHost implements AutoCloseable {
     }
   }
 
-  /** Has peers wait for the plugins that will check them once a configuration is in force. */
-  public void expectAuthenticators(Predicate<ConfigSection<?>> configured) {
+  /** Tells the policy of a configuration that is about to be applied. */
+  public void beforeConfiguration(Predicate<ConfigSection<?>> configured) {
     if (phases.hasKernel()) {
-      phase(() -> hot.expectAuthenticators(configured));
+      phase(() -> environment.policy().onConfiguring(configured));
     }
   }
 
@@ -292,6 +281,7 @@ public final class PluginHost implements AutoCloseable {
         () -> {
           reloads++;
           hot.startConfigured();
+          reviewIgnoredFiles();
           hot.settleSlots(true);
           review(true);
           return true;
@@ -373,8 +363,8 @@ public final class PluginHost implements AutoCloseable {
     return sources.stream().flatMap(source -> source.pluginIn(file).stream()).findFirst();
   }
 
-  Map<String, Duration> absentAuthenticators() {
-    return phases.hasKernel() ? phases.authenticators().absences() : Map.of();
+  Map<String, Duration> absences() {
+    return phases.hasKernel() ? environment.policy().absences() : Map.of();
   }
 
   /** Takes a plugin out of service that misbehaved, such as one that held an IO loop. */
@@ -448,6 +438,7 @@ public final class PluginHost implements AutoCloseable {
         hot.startConfigured(); // the reload left out what this operation works on
       }
       hot.bringUpWaiting();
+      reviewIgnoredFiles();
       hot.settleSlots(false);
       review(false);
     }
@@ -458,8 +449,7 @@ public final class PluginHost implements AutoCloseable {
     if (supervisor != null && !turn.isEnding()) {
       onSettled.run();
       supervisor.review();
-      transportLoss.review(
-          phases.authenticators().requiredOwners(), id -> supervisor.isDue(id) || turn.isTaken(id));
+      transportLoss.review(environment.policy(), id -> supervisor.isDue(id) || turn.isTaken(id));
     }
   }
 

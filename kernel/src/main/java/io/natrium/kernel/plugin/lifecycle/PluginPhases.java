@@ -1,6 +1,5 @@
 package io.natrium.kernel.plugin.lifecycle;
 
-import io.natrium.kernel.auth.AuthenticatorSlots;
 import io.natrium.kernel.intercept.InterceptorSlots;
 import io.natrium.kernel.plugin.PluginState;
 import io.natrium.kernel.plugin.context.KernelServices;
@@ -51,8 +50,9 @@ final class PluginPhases {
     return kernel.interceptors();
   }
 
-  AuthenticatorSlots authenticators() {
-    return kernel.auth();
+  /** Null until the plugins start. */
+  KernelServices kernel() {
+    return kernel;
   }
 
   boolean hasKernel() {
@@ -89,10 +89,18 @@ final class PluginPhases {
   private void openAndDeclare(HostedPlugin plugin) {
     Set<String> lenders = // found out now, because classes are looked for on threads of the plugin
         table.all().stream()
-            .filter(this::lendsClasses)
+            .filter(other -> lendsClasses(other) && isInRange(plugin, other))
             .map(HostedPlugin::id)
             .collect(Collectors.toSet());
     plugin.open(id -> lenders.contains(id) ? table.loaderOf(id) : Optional.empty());
+  }
+
+  /** An optional dependency in another version counts as absent. */
+  private static boolean isInRange(HostedPlugin plugin, HostedPlugin other) {
+    return plugin.unit().manifest().dependencies().stream()
+        .filter(dependency -> dependency.id().equals(other.id()))
+        .anyMatch(
+            dependency -> plugin.unit().accepts(dependency, other.unit().manifest().version()));
   }
 
   /** What another operation works on may be closed by it the next moment. */
@@ -213,6 +221,28 @@ final class PluginPhases {
       levels.get(level).add(plugin);
     }
     return levels;
+  }
+
+  /** The plugins that lack another one, unless an operation works on them. */
+  List<HostedPlugin> waiting() {
+    return table.all().stream()
+        .filter(plugin -> plugin.isUnresolved() && !environment.turn().isTaken(plugin.id()))
+        .toList();
+  }
+
+  /**
+   * Drains and stops the affected plugins, and closes the classes that go with one's. Gives the IDs
+   * of the others.
+   */
+  List<String> takeDown(
+      HostedPlugin plugin, Set<HostedPlugin> affected, DrainReason why, Duration grace) {
+    environment.policy().onStopping(affected);
+    drain(affected::contains, why, grace);
+    List<String> stopped = new ArrayList<>(stop(affected::contains));
+    stopped.remove(plugin.id());
+    // dependents before what they depend on
+    List.copyOf(table.closing(affected, plugin)).reversed().forEach(HostedPlugin::close);
+    return stopped;
   }
 
   /** Stops plugins, the latest started first, and waits until the others have noticed. */

@@ -11,7 +11,6 @@ import io.natrium.kernel.plugin.execution.ControlThread;
 import io.natrium.kernel.plugin.execution.PluginCallFailed;
 import io.natrium.kernel.plugin.execution.PluginMeter;
 import io.natrium.kernel.plugin.execution.PluginThreads;
-import io.natrium.kernel.session.TlsDemand;
 import io.natrium.spi.plugin.DrainReason;
 import java.time.Duration;
 import java.util.EnumSet;
@@ -32,13 +31,7 @@ import org.slf4j.LoggerFactory;
 final class PluginRun {
 
   private static final Logger LOG = LoggerFactory.getLogger(HostedPlugin.class);
-  private static final Set<Kind> ENTRANCES =
-      EnumSet.of(
-          Kind.TRANSPORT, Kind.PROTOCOL, Kind.AUTHENTICATOR, Kind.INTERCEPTOR, Kind.ENDPOINT);
   private static final Set<Kind> PEER_ENTRANCES = EnumSet.of(Kind.TRANSPORT, Kind.PROTOCOL);
-
-  /** The last SPI whose servers admitted plain logins on a listener with TLS. */
-  private static final String LENIENT_SPI = "1.3.0";
 
   final StartScope scope;
 
@@ -78,8 +71,7 @@ final class PluginRun {
             plugin.control,
             environment.services(),
             scope,
-            schemeCheck.andThen(scheme -> used.set(true)),
-            plugin.unit.runsOnSpi(LENIENT_SPI) ? TlsDemand.WARNS : TlsDemand.REFUSES);
+            schemeCheck.andThen(scheme -> used.set(true)));
     scope.pause().beforeStart();
     plugin.call(
         "start",
@@ -120,7 +112,7 @@ final class PluginRun {
     RegistrationLedger ledger = scope.ledger();
     Set<String> schemes = ledger.names(Kind.TRANSPORT);
     Set<String> protocols = ledger.names(Kind.PROTOCOL);
-    ledger.close(ENTRANCES, leave);
+    ledger.close(Kind.ENTRANCES, leave);
     if (!schemes.isEmpty() || !protocols.isEmpty()) {
       remainders.add(kernel.departures().leave(schemes, protocols, grace));
     }

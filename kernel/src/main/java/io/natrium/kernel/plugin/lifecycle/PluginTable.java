@@ -255,18 +255,14 @@ final class PluginTable {
 
   /**
    * Refuses a plugin the transport of another that its manifest does not name: it might start
-   * first, and would lose its listeners in a reload of the other. SPI 0.1 had no such rule. Thread:
-   * any.
+   * first, and would lose its listeners in a reload of the other. Thread: any.
    */
   void checkTransport(HostedPlugin user, String scheme) {
     Predicate<HostedPlugin> offers = plugin -> plugin.registered(Kind.TRANSPORT).contains(scheme);
     HostedPlugin owner = // the id finds tcp before its start
         find(scheme).or(() -> all().stream().filter(offers).findFirst()).orElse(user);
     boolean hasManifest = !user.unit().manifest().version().isEmpty();
-    if (owner != user
-        && hasManifest
-        && !usesClassesOf(user, Set.of(owner))
-        && !user.targetsSpi01()) {
+    if (owner != user && hasManifest && !usesClassesOf(user, Set.of(owner))) {
       throw new IllegalStateException(
           "it uses the transport %s; add %s to Plugin-Dependencies in its manifest"
               .formatted(scheme, owner.id()));

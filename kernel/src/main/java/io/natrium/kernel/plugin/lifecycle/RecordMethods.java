@@ -14,9 +14,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Has the JDK forget the records of plugins: for the {@code equals}, {@code hashCode} and {@code
  * toString} of records it remembers the last types that it made them for, which would keep the
- * classes of an unloaded plugin. Newer JDKs remember types of the server and of plugins apart, so
- * what takes their places has a class loader of its own, one for the life of the server. Thread:
- * any.
+ * classes of an unloaded plugin. It remembers types of the server and of plugins apart, so what
+ * takes their places has a class loader of its own, one for the life of the server. Thread: any.
  */
 final class RecordMethods {
 

@@ -15,6 +15,9 @@ final class Refusals {
 
   private final List<Refusal> refusals = new ArrayList<>();
 
+  /** Several may have the same source, such as a zip of plugins. */
+  private List<Refusal> strays = List.of();
+
   /** Notes one, in place of an earlier one of the same source. */
   synchronized void add(Refusal refusal) {
     forget(refusal.source());
@@ -26,14 +29,28 @@ final class Refusals {
     refusals.removeIf(refusal -> refusal.source().equals(source));
   }
 
-  synchronized void remove(Refusal refusal) {
-    refusals.remove(refusal);
+  /** Replaces those of files that the server does not try to load; gives the former ones. */
+  synchronized List<Refusal> replaceStrays(List<Refusal> now) {
+    List<Refusal> former = strays;
+    strays = now;
+    return former;
+  }
+
+  /** Those that the server has tried to load, and whose file is still there. */
+  synchronized List<Refusal> tried() {
+    refusals.removeIf(refusal -> !Files.exists(Path.of(refusal.source())));
+    return List.copyOf(refusals);
   }
 
   /** All whose file is still there. */
   synchronized List<Refusal> all() {
-    refusals.removeIf(refusal -> !Files.exists(Path.of(refusal.source())));
-    return List.copyOf(refusals);
+    List<Refusal> all = new ArrayList<>(tried());
+    for (Refusal stray : strays) {
+      if (Files.exists(Path.of(stray.source()))) {
+        all.add(stray);
+      }
+    }
+    return List.copyOf(all);
   }
 
   /**

@@ -1,5 +1,6 @@
 package io.natrium.kernel.plugin.lifecycle;
 
+import io.natrium.spi.time.Backoff;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -9,7 +10,7 @@ final class Restarts {
   /** A plugin that has run for this long gets all its restarts back. */
   static final Duration STABLE = Duration.ofMinutes(10);
 
-  private static final int MAX_DOUBLINGS = 4;
+  private static final long MAX_DELAY_SECONDS = 16;
 
   /** Where the plugin is between two failures. */
   enum State {
@@ -47,7 +48,7 @@ final class Restarts {
       return Optional.empty();
     }
     moveTo(State.DUE);
-    return Optional.of(Duration.ofSeconds(1L << Math.min(count++, MAX_DOUBLINGS)));
+    return Optional.of(Duration.ofSeconds(Backoff.delay(1, MAX_DELAY_SECONDS, ++count)));
   }
 
   /** Notes that the attempt is over, however it ended. */

@@ -41,7 +41,7 @@ final class RunningReloads implements PluginReloads {
   PluginResult run(String id, Supplier<PluginResult> reload) {
     List<Reload> restarting =
         table.find(id).map(table::affectedBy).orElse(Set.of()).stream()
-            .filter(plugin -> plugin.is(PluginState.ACTIVE) && !plugin.logins().isBroken())
+            .filter(plugin -> plugin.is(PluginState.ACTIVE) && !plugin.trial().isBroken())
             .map(plugin -> new Reload(plugin, plugin.hasConnections(), System.nanoTime()))
             .toList();
     restarting.forEach(each -> running.put(each.plugin().id(), each));

@@ -3,13 +3,8 @@ package io.natrium.kernel.plugin.lifecycle;
 import io.natrium.kernel.plugin.PluginState;
 import io.natrium.kernel.plugin.context.RegistrationLedger.Kind;
 import io.natrium.kernel.plugin.lifecycle.StartOrder.Need;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.HashSet;
-import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -32,10 +27,7 @@ final class TransportLoss {
   /** The plugins that have offered a transport, and those that they require. */
   private final Set<String> carriers = new HashSet<>();
 
-  /** The files of the required authenticators, also of unloaded ones. */
-  private final Map<String, Path> files = new HashMap<>();
-
-  private List<String> reportedMissing = List.of();
+  private String reportedObstacle = "";
   private boolean isLookDue;
   private volatile Consumer<String> listener;
 
@@ -52,25 +44,22 @@ final class TransportLoss {
   /**
    * Looks at what an operation has left.
    *
-   * @param authenticators the plugins without which nobody may log in
    * @param mayReturn whether a restart or another operation is yet to work on a plugin
    */
-  void review(Set<String> authenticators, Predicate<String> mayReturn) {
+  void review(PluginPolicy policy, Predicate<String> mayReturn) {
     if (listener == null) {
       return;
     }
+    Optional<String> obstacle = policy.obstacleToExit();
     boolean hasTransport = false;
     for (HostedPlugin plugin : table.all()) {
       if (!plugin.registered(Kind.TRANSPORT).isEmpty()) {
         hasTransport = true;
         addCarrier(plugin);
       }
-      if (authenticators.contains(plugin.id())) {
-        plugin.unit().file().ifPresent(file -> files.put(plugin.id(), file));
-      }
     }
     if (!hasTransport && carriers.stream().noneMatch(mayReturn)) {
-      failedCarrier().ifPresent(failed -> giveUp(failed, authenticators));
+      failedCarrier().ifPresent(failed -> giveUp(failed, obstacle));
     }
   }
 
@@ -90,29 +79,20 @@ final class TransportLoss {
         .findFirst();
   }
 
-  private void giveUp(HostedPlugin failed, Set<String> authenticators) {
-    List<String> missing = authenticators.stream().filter(this::lacksFile).sorted().toList();
-    if (missing.isEmpty()) {
+  private void giveUp(HostedPlugin failed, Optional<String> obstacle) {
+    if (obstacle.isEmpty()) {
       listener.accept(
           "no transport is left, because plugin " + failed.id() + " failed: " + failed.reason());
       listener = null;
       return;
     }
-    if (!missing.equals(reportedMissing)) {
-      reportedMissing = missing;
-      LOG.error(
-          "No transport is left. The server does not exit while the file of plugin {} is missing,"
-              + " because its next start could admit everybody",
-          String.join(", ", missing));
+    if (!obstacle.get().equals(reportedObstacle)) {
+      reportedObstacle = obstacle.get();
+      LOG.error("No transport is left. The server does not exit while {}", reportedObstacle);
     }
     if (!isLookDue) {
       isLookDue = true;
       scheduler.schedule(failed.id(), LOOK_EVERY, () -> isLookDue = false); // a review follows
     }
-  }
-
-  private boolean lacksFile(String id) {
-    Path file = files.get(id);
-    return file == null ? table.find(id).isEmpty() : !Files.exists(file);
   }
 }

@@ -2,11 +2,11 @@ package io.natrium.kernel.plugin.pf4j;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.natrium.spi.config.TextFile;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.StringReader;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Properties;
 import java.util.jar.Attributes;
@@ -74,9 +74,7 @@ public final class Descriptors {
 
   /** A small text entry; empty if there is none. */
   static String text(ZipFile archive, String name) throws IOException {
-    byte[] bytes = bytes(archive, name);
-    boolean isUtf16 = bytes.length > 1 && (bytes[0] & bytes[1] & 0xFE) == 0xFE;
-    return new String(bytes, isUtf16 ? StandardCharsets.UTF_16 : UTF_8).replace(BOM, "");
+    return TextFile.of(bytes(archive, name)).text();
   }
 
   private static byte[] bytes(ZipFile archive, String name) throws IOException {

@@ -62,14 +62,13 @@ final class HeldJar extends JarFile {
   }
 
   /** A URL of the usual form that reads from the open file. */
-  @SuppressWarnings("deprecation") // URL.of needs Java 20
   Optional<URL> resource(String name) {
     if (isReleased || getJarEntry(name) == null) {
       return Optional.empty();
     }
     try {
       String entry = new URI(null, null, '/' + name, null).getRawPath();
-      return Optional.of(new URL("jar", "", -1, path.toUri() + "!" + entry, new Handler()));
+      return Optional.of(URL.of(new URI("jar:" + path.toUri() + "!" + entry), new Handler()));
     } catch (MalformedURLException | URISyntaxException e) {
       throw new IllegalArgumentException("the resource " + name + " has no URL", e);
     }

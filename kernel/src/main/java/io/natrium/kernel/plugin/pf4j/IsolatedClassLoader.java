@@ -6,34 +6,48 @@ import io.natrium.kernel.plugin.source.PluginManifest;
 import io.natrium.spi.plugin.ServerPlugin;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.lang.reflect.InvocationTargetException;
+import java.net.JarURLConnection;
+import java.net.URI;
 import java.net.URL;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.CodeSigner;
 import java.security.CodeSource;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Enumeration;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.jar.JarEntry;
 import java.util.jar.JarFile;
 import java.util.stream.Stream;
+import org.pf4j.IndexedExtensionFinder;
 import org.pf4j.Plugin;
 import org.pf4j.PluginClassLoader;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The classes of one plugin jar. Looks for a class in the jar, then in what the plugins it depends
- * on export, then in the filtered parent; shared classes come from the parent even if the jar has
- * them. A plugin that uses PF4J shares that too.
+ * The class loader of one plugin. The packages of the JDK, the SPI and slf4j-api come from the
+ * server, even if the jar has them; so does PF4J for a plugin that uses it. Other classes and
+ * resources come from the jar, and then from what its dependencies export.
  */
 final class IsolatedClassLoader extends PluginClassLoader implements OwnCode {
 
   private static final Logger LOG = LoggerFactory.getLogger(IsolatedClassLoader.class);
   private static final String KERNEL = "io.natrium.kernel.";
+  private static final String SERVICES = "META-INF/services/";
+
+  /** They describe one plugin, so no other may take them for its own. */
+  private static final Set<String> DESCRIPTORS =
+      Set.of("plugin.properties", IndexedExtensionFinder.EXTENSIONS_RESOURCE);
+
   private static final ClassLoader PARENT = new FilteringClassLoader();
 
   private final List<HeldJar> jars;
@@ -217,9 +231,17 @@ final class IsolatedClassLoader extends PluginClassLoader implements OwnCode {
 
   @Override
   public Class<?> loadClass(String name) throws ClassNotFoundException {
-    return prepared || (classes.usesPf4j() && isOfPf4j(name))
-        ? IsolatedClassLoader.class.getClassLoader().loadClass(name)
-        : super.loadClass(name);
+    if (prepared || (classes.usesPf4j() && isOfPf4j(name))) {
+      return IsolatedClassLoader.class.getClassLoader().loadClass(name);
+    }
+    if (FilteringClassLoader.isInJdkPackage(name)) {
+      try {
+        return PARENT.loadClass(name);
+      } catch (ClassNotFoundException e) {
+        LOG.debug("Plugin {} adds {} to a package of the JDK", descriptor.manifest().id(), name);
+      }
+    }
+    return super.loadClass(name);
   }
 
   @Override
@@ -305,11 +327,51 @@ final class IsolatedClassLoader extends PluginClassLoader implements OwnCode {
 
   @Override
   protected URL findResourceFromDependencies(String name) {
-    return null;
+    return findResourcesFromDependencies(name).stream().findFirst().orElse(null);
   }
 
   @Override
   protected Collection<URL> findResourcesFromDependencies(String name) {
-    return List.of();
+    Map<String, URL> found = new LinkedHashMap<>(); // two dependencies may share a third
+    for (PluginManifest.Dependency dependency : descriptor.manifest().dependencies()) {
+      ClassLoader peer = peers.apply(dependency.id()).orElse(null);
+      if (peer != null && !DESCRIPTORS.contains(name)) {
+        peer.resources(name)
+            .filter(url -> !url.getProtocol().equals("jrt") && shows(peer, name, url))
+            .forEach(url -> found.putIfAbsent(url.toString(), url));
+      }
+    }
+    return found.values();
+  }
+
+  /** A service file that names a hidden class would fail the whole lookup. */
+  private static boolean shows(ClassLoader peer, String resource, URL url) {
+    if (!resource.startsWith(SERVICES)) {
+      return shows(peer, resource.replace('/', '.'));
+    }
+    try (InputStream in = url.openStream()) {
+      return new String(in.readAllBytes(), StandardCharsets.UTF_8)
+          .lines()
+          .map(line -> line.replaceFirst("#.*", "").strip())
+          .allMatch(provider -> provider.isEmpty() || shows(peer, provider));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** Also closes the files that {@link URL#openStream} has left in the JDK's cache of jars. */
+  @Override
+  public void close() throws IOException {
+    super.close();
+    for (URL jar : getURLs()) {
+      for (String view : List.of("", "#runtime")) { // that of a multi-release jar
+        try {
+          URL root = URI.create("jar:" + jar + "!/" + view).toURL();
+          ((JarURLConnection) root.openConnection()).getJarFile().close();
+        } catch (IOException e) {
+          LOG.debug("{} is neither cached nor readable: {}", jar, e.toString());
+        }
+      }
+    }
   }
 }

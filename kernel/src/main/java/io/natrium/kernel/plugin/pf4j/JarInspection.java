@@ -26,6 +26,7 @@ import java.util.jar.JarFile;
 import java.util.jar.JarInputStream;
 import java.util.jar.Manifest;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.zip.CRC32;
 import java.util.zip.CheckedInputStream;
 import java.util.zip.ZipFile;
@@ -48,6 +49,7 @@ final class JarInspection {
   private static final Pattern CLASS =
       Pattern.compile("[\\p{L}_$][\\p{L}\\p{N}_$]*(\\.[\\p{L}_$][\\p{L}\\p{N}_$]*)*");
   private static final int MAX_ENTRIES = 100_000;
+  private static final int MAX_NAMED = 10;
   private static final int BUFFER = 8192;
   private static final String CLASS_FILE = ".class";
   private static final String VERSIONS = "META-INF/versions/";
@@ -145,7 +147,8 @@ final class JarInspection {
     if (name.startsWith(VERSIONS)) {
       path = name.substring(name.indexOf('/', VERSIONS.length()) + 1);
     }
-    return path.startsWith("io/natrium/spi/") || path.startsWith("org/slf4j/");
+    return FilteringClassLoader.isShared(
+        path.substring(0, path.length() - CLASS_FILE.length()).replace('/', '.'));
   }
 
   /** Copies an entry, and stops soon after the size that it claims. */
@@ -249,6 +252,13 @@ final class JarInspection {
       throw new PluginRefused(
           "it has no Plugin-Class, and no class with @Extension or in META-INF/extensions.idx");
     }
+    if (!classes.missingApi().isEmpty()) {
+      throw new PluginRefused(
+          "it uses %s, which SPI %s does not have; build it against this release, whose release notes name the replacements"
+              .formatted(
+                  classes.missingApi().stream().limit(MAX_NAMED).collect(Collectors.joining(", ")),
+                  Version.SPI));
+    }
     List<String> missing = new ArrayList<>();
     for (String module : classes.modules()) {
       if (JdkModules.isMissing(module)) {
@@ -266,7 +276,7 @@ final class JarInspection {
     }
     boolean fits;
     try {
-      fits = versions.allowsSpi(range, ReleasedVersions.SPI);
+      fits = versions.allowsSpi(range, Version.SPI);
     } catch (IllegalArgumentException e) {
       throw new PluginRefused("Plugin-Requires '" + range + "' is no range of versions");
     }
@@ -276,7 +286,7 @@ final class JarInspection {
               + range.strip()
               + ", this server has "
               + Version.SPI
-              + "; use a build of the plugin for this server");
+              + "; use a build of the plugin for this server, or widen its Plugin-Requires");
     }
     fittingRange = range;
   }

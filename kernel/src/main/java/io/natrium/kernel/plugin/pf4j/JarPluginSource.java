@@ -1,12 +1,11 @@
 package io.natrium.kernel.plugin.pf4j;
 
-import io.natrium.kernel.plugin.source.Authenticators;
+import io.natrium.kernel.plugin.source.IgnoredPath;
 import io.natrium.kernel.plugin.source.PluginManifest;
 import io.natrium.kernel.plugin.source.PluginRefused;
 import io.natrium.kernel.plugin.source.PluginSource;
 import io.natrium.kernel.plugin.source.PluginUnit;
 import io.natrium.kernel.plugin.source.PreparedJars;
-import io.natrium.kernel.plugin.source.Strays;
 import io.natrium.spi.plugin.ServerPlugin;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -22,7 +21,6 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
-import java.util.stream.Stream;
 import java.util.zip.ZipFile;
 import org.pf4j.DefaultVersionManager;
 import org.slf4j.Logger;
@@ -73,18 +71,20 @@ public final class JarPluginSource implements PluginSource {
     return jars;
   }
 
-  /** Hidden files belong to tools, such as the folders of a Kubernetes volume. */
+  /** The folders of a Kubernetes volume hold what it links to, and tools stage hidden files. */
   private static boolean mayHoldCode(Path file) {
     String name = String.valueOf(file.getFileName()).toLowerCase(Locale.ROOT);
-    return !name.startsWith(".")
-        && (name.endsWith(".jar")
-            || name.endsWith(".class")
-            || isZip(file)
-            || Files.isDirectory(file));
+    if (Files.isDirectory(file)) {
+      return !name.startsWith("..");
+    }
+    return name.endsWith(".class")
+        || name.endsWith(".jar")
+        || name.endsWith(".zip")
+        || (!name.startsWith(".") && (name.contains(".jar") || name.contains(".zip")));
   }
 
   /** The files and folders of a plugins directory that are not loaded, and may hold code. */
-  public static List<Strays.Place> ignoredIn(Path directory) {
+  public static List<IgnoredPath> ignoredIn(Path directory) {
     List<Path> ignored = new ArrayList<>();
     try {
       jars(directory, ignored);
@@ -92,11 +92,11 @@ public final class JarPluginSource implements PluginSource {
       LOG.debug(
           "{} cannot be read: {}", directory, e.toString()); // who loads its jars reports that
     }
-    return ignored.stream().sorted().map(file -> new Strays.Place(file, false)).toList();
+    return ignored.stream().sorted().map(file -> new IgnoredPath(file, false)).toList();
   }
 
   @Override
-  public List<Strays.Place> ignored() {
+  public List<IgnoredPath> ignored() {
     return isOneJar ? List.of() : ignoredIn(directory);
   }
 
@@ -104,7 +104,7 @@ public final class JarPluginSource implements PluginSource {
     return file.toString().toLowerCase(Locale.ROOT).endsWith(".zip") && !Files.isDirectory(file);
   }
 
-  /** A zip that cannot be read counts, because it may be the only authenticator. */
+  /** A zip that cannot be read counts, because the server may depend on it. */
   private static boolean isPluginFile(Path file) {
     if (!isZip(file)) {
       return file.toString().endsWith(".jar");
@@ -147,7 +147,7 @@ public final class JarPluginSource implements PluginSource {
   public Found discover() {
     List<PluginUnit> units = new ArrayList<>();
     List<Refusal> refused = new ArrayList<>();
-    if (!isOneJar && !Files.isDirectory(directory)) {
+    if (Files.notExists(directory)) {
       return new Found(units, refused);
     }
     try {
@@ -172,17 +172,7 @@ public final class JarPluginSource implements PluginSource {
   @Override
   public List<String> warnings() {
     List<String> warnings = new ArrayList<>();
-    for (Strays.Place place : ignored()) {
-      String[] inside = place.path().toFile().list();
-      if (inside == null
-          || Stream.of(inside)
-              .anyMatch(name -> name.endsWith(".jar") || name.equals("plugin.properties"))) {
-        warnings.add(
-            place.path()
-                + " is ignored, and no plugin inside it runs: a plugin is a .jar or .zip file in the plugins"
-                + " directory itself, with plugin.properties or a Plugin-Id in its manifest");
-      }
-    }
+
     for (String list : List.of("disabled.txt", "enabled.txt")) {
       if (Files.exists(directory.resolve(list))) {
         warnings.add(
@@ -232,7 +222,7 @@ public final class JarPluginSource implements PluginSource {
             descriptor.isOfNatrium()
                 ? PluginClasses.plain(prepared.get())
                 : classesOf(prepared.get(), descriptor);
-        return new JarUnit(jar, prepared.get(), descriptor, classes, true).checked();
+        return new JarUnit(jar, prepared.get(), descriptor, classes, true);
       }
       copy = copies.copyOrSame(jar);
       JarDescriptor descriptor = inspection.inspect(copy, jar.toString(), deep);
@@ -242,7 +232,7 @@ public final class JarPluginSource implements PluginSource {
       PluginClasses classes = classesOf(copy, descriptor);
       unpacked = classes.jars();
       JarInspection.checkClasses(descriptor, classes);
-      return new JarUnit(jar, copy, descriptor, classes, false).checked();
+      return new JarUnit(jar, copy, descriptor, classes, false);
     } catch (PluginRefused e) {
       unpacked.forEach(copies::remove);
       copies.remove(copy);
@@ -286,7 +276,6 @@ public final class JarPluginSource implements PluginSource {
 
     private final Object build;
     private volatile String checksum;
-    private volatile Authenticators authenticators;
     private volatile List<String> extensions;
     private final List<HeldJar> held = new ArrayList<>();
     private IsolatedClassLoader loader;
@@ -305,30 +294,19 @@ public final class JarPluginSource implements PluginSource {
       this.extensions = List.copyOf(classes.candidates());
     }
 
-    JarUnit checked() throws PluginRefused {
-      try {
-        if (!isOfNatrium()) {
-          authenticators = Authenticators.in(copy);
-          Unregistered.check(jar, descriptor, classes, authenticators);
-        }
-        return this;
-      } catch (IOException e) {
-        throw new PluginRefused(
-            "the jar is damaged or not complete, copy it again: " + e.getMessage());
-      }
-    }
-
     @Override
     public boolean isOfNatrium() {
       return descriptor.isOfNatrium() && !classes.usesPf4j();
     }
 
     @Override
-    public Authenticators authenticators() {
-      if (authenticators == null) {
-        authenticators = Authenticators.ifReadable(copy);
-      }
-      return authenticators;
+    public Optional<Path> code() {
+      return Optional.of(copy);
+    }
+
+    @Override
+    public String entryClass() {
+      return descriptor.entryClass();
     }
 
     @Override
@@ -383,17 +361,10 @@ public final class JarPluginSource implements PluginSource {
         return true; // an instance of the class path was built with this server
       }
       try {
-        return versions.allowsAny(
-            dependency.versions(), ReleasedVersions.ofPlugin(dependency.id(), version));
+        return versions.allows(dependency.versions(), version);
       } catch (IllegalArgumentException e) {
         return false;
       }
-    }
-
-    @Override
-    public boolean runsOnSpi(String version) {
-      String range = descriptor.attributes().getValue("Plugin-Requires");
-      return range == null || versions.allowsSpi(range, ReleasedVersions.spiUpTo(version));
     }
 
     /** The loaders of other plugins are known only at the start, so a dependent one has to wait. */

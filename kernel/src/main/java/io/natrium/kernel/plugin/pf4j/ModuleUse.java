@@ -41,18 +41,16 @@ final class ModuleUse {
 
   private static Set<String> reachedFrom(String entry, List<JarFile> jars) throws IOException {
     Set<String> modules = new HashSet<>();
-    String root = entry.substring(0, entry.lastIndexOf('/') + 1);
     Set<String> seen = new HashSet<>(Set.of(entry));
     for (Deque<String> next = new ArrayDeque<>(seen); !next.isEmpty(); ) {
-      List<String> named = ClassFile.read(jars, next.remove()).named();
-      if (named.contains("java/lang/NoClassDefFoundError")
-          || named.contains("java/lang/LinkageError")) {
-        continue; // it is prepared for what is missing
+      ClassFile type = ClassFile.read(jars, next.remove());
+      if (type.handlesLinkageErrors()) {
+        continue;
       }
-      for (String name : named) {
+      for (String name : type.named()) {
         if (!ClassFile.isIn(jars, name)) {
           JdkModules.of(name).ifPresent(modules::add);
-        } else if (isOwn(name, root) && seen.add(name)) {
+        } else if (isOwn(name, entry) && seen.add(name)) {
           next.add(name);
         }
       }
@@ -60,7 +58,9 @@ final class ModuleUse {
     return modules;
   }
 
-  private static boolean isOwn(String name, String root) {
+  /** Whether a class belongs to the same project as an entry class, and not to a library. */
+  static boolean isOwn(String name, String entry) {
+    String root = entry.substring(0, entry.lastIndexOf('/') + 1);
     return root.isEmpty()
         ? !name.contains("/")
         : name.startsWith(root)

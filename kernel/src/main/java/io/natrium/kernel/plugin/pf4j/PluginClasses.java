@@ -33,13 +33,15 @@ import org.slf4j.LoggerFactory;
  * @param indexed the classes in its {@code extensions.idx}
  * @param candidates those, and the classes that may have {@code @Extension}
  * @param modules the JDK modules that it needs
+ * @param missingApi the types and members that it needs and the SPI lacks
  */
 record PluginClasses(
     List<Path> jars,
     boolean usesPf4j,
     Set<String> indexed,
     Set<String> candidates,
-    Set<String> modules) {
+    Set<String> modules,
+    Set<String> missingApi) {
 
   private static final Logger LOG = LoggerFactory.getLogger(PluginClasses.class);
   private static final String PLUGIN = "org/pf4j/Plugin";
@@ -47,7 +49,7 @@ record PluginClasses(
 
   /** A jar that is known to need no search. */
   static PluginClasses plain(Path jar) {
-    return new PluginClasses(List.of(jar), false, Set.of(), Set.of(), Set.of());
+    return new PluginClasses(List.of(jar), false, Set.of(), Set.of(), Set.of(), Set.of());
   }
 
   static PluginClasses of(List<Path> paths, JarDescriptor descriptor) throws IOException {
@@ -94,7 +96,12 @@ record PluginClasses(
     Set<String> roots = new TreeSet<>(candidates);
     roots.add(entry);
     return new PluginClasses(
-        paths, usesPf4j, indexed, candidates, ModuleUse.of(descriptor.attributes(), jars, roots));
+        paths,
+        usesPf4j,
+        indexed,
+        candidates,
+        ModuleUse.of(descriptor.attributes(), jars, roots),
+        SpiLinkage.missing(jars, roots));
   }
 
   private static Set<String> ancestors(List<JarFile> jars, String className) throws IOException {

@@ -1,17 +1,28 @@
 package io.natrium.kernel.plugin.source;
 
-import java.io.ByteArrayInputStream;
-import java.io.DataInputStream;
-import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.UTFDataFormatException;
+import java.lang.classfile.ClassModel;
+import java.lang.classfile.CodeElement;
+import java.lang.classfile.CodeModel;
+import java.lang.classfile.Instruction;
+import java.lang.classfile.MethodModel;
+import java.lang.classfile.constantpool.ClassEntry;
+import java.lang.classfile.constantpool.MemberRefEntry;
+import java.lang.classfile.constantpool.PoolEntry;
+import java.lang.classfile.constantpool.StringEntry;
+import java.lang.classfile.constantpool.Utf8Entry;
+import java.lang.classfile.instruction.ConstantInstruction;
+import java.lang.reflect.AccessFlag;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.jar.JarFile;
 import java.util.zip.ZipEntry;
 
@@ -20,7 +31,7 @@ import java.util.zip.ZipEntry;
  *
  * @param texts all texts of its constant pool
  * @param named the classes that it names
- * @param called the classes whose methods, constructors or fields it uses
+ * @param used the methods, constructors and fields that it uses
  * @param strings its string literals
  * @param supertypes its superclass and interfaces
  * @param methods by name and descriptor, each with its result if it only returns an int or a
@@ -30,7 +41,7 @@ public record ClassFile(
     String name,
     Collection<String> texts,
     List<String> named,
-    List<String> called,
+    List<Member> used,
     List<String> strings,
     int flags,
     List<String> supertypes,
@@ -40,24 +51,36 @@ public record ClassFile(
   private static final ClassFile NONE =
       new ClassFile("", List.of(), List.of(), List.of(), List.of(), 0, List.of(), Map.of());
 
-  private static final int MAGIC = 0xCAFEBABE;
-  private static final int ACC_ANNOTATION = 0x2000;
+  private static final Set<String> LINKAGE_ERRORS =
+      Set.of(
+          "java/lang/LinkageError",
+          "java/lang/NoClassDefFoundError",
+          "java/lang/NoSuchMethodError");
   private static final int MAX_BYTES = 4 << 20;
+  private static final int MAJOR_VERSION_OFFSET = 6;
 
-  private static final int ICONST_0 = 0x03;
-  private static final int BIPUSH = 0x10;
-  private static final int SIPUSH = 0x11;
-  private static final int IRETURN = 0xAC;
+  /** A reference to a method, a constructor or a field. */
+  public record Member(String owner, String name, String descriptor) {}
 
   public boolean isAnnotation() {
-    return (flags & ACC_ANNOTATION) != 0;
+    return (flags & AccessFlag.ANNOTATION.mask()) != 0;
   }
 
-  /** Whether it seems to call {@code load} or {@code loadLibrary} of the JDK. */
+  /** The classes whose members it uses. */
+  public List<String> called() {
+    return used.stream().map(Member::owner).toList();
+  }
+
+  /** Whether it calls {@code load} or {@code loadLibrary} of the JDK. */
   public boolean loadsNativeLibrary() {
-    return (called.contains("java/lang/System") || called.contains("java/lang/Runtime"))
-        && (texts.contains("load") || texts.contains("loadLibrary"))
-        && texts.contains("(Ljava/lang/String;)V");
+    return used.stream()
+        .filter(member -> member.owner().matches("java/lang/(System|Runtime)"))
+        .anyMatch(member -> member.name().matches("load|loadLibrary"));
+  }
+
+  /** Whether it catches the errors of missing classes or members. */
+  public boolean handlesLinkageErrors() {
+    return named.stream().anyMatch(LINKAGE_ERRORS::contains);
   }
 
   /** Whether one of the jars has a class. */
@@ -78,99 +101,64 @@ public record ClassFile(
     return NONE;
   }
 
-  static ClassFile read(InputStream in) throws IOException {
+  /** Reads the beginning of a stream as a class file. */
+  public static ClassFile read(InputStream in) throws IOException {
+    byte[] bytes = in.readNBytes(MAX_BYTES);
     try {
-      return parse(data(in.readNBytes(MAX_BYTES)));
-    } catch (EOFException | UTFDataFormatException malformed) {
+      // An authenticator for a later Java cannot run, and must still keep the server closed.
+      ByteBuffer.wrap(bytes)
+          .putShort(
+              MAJOR_VERSION_OFFSET, (short) java.lang.classfile.ClassFile.latestMajorVersion());
+      return of(java.lang.classfile.ClassFile.of().parse(bytes));
+    } catch (IllegalArgumentException | IndexOutOfBoundsException malformed) {
       return NONE;
     }
   }
 
-  private static DataInputStream data(byte[] bytes) {
-    return new DataInputStream(new ByteArrayInputStream(bytes));
-  }
-
-  private static ClassFile parse(DataInputStream in) throws IOException {
-    if (in.readInt() != MAGIC) {
-      return NONE;
-    }
-    in.skipNBytes(4); // the version
-    int count = in.readUnsignedShort();
-    Map<Integer, String> texts = new HashMap<>();
-    Map<Integer, Integer> classes = new HashMap<>();
-    List<Integer> strings = new ArrayList<>();
-    List<Integer> owners = new ArrayList<>();
-    for (int at = 1; at < count; at++) {
-      switch (in.readUnsignedByte()) {
-        case 1 -> texts.put(at, in.readUTF());
-        case 7 -> classes.put(at, in.readUnsignedShort());
-        case 8 -> strings.add(in.readUnsignedShort());
-        case 9, 10, 11 -> owners.add(in.readInt() >>> 16); // a member's class, then its name
-        case 16, 19, 20 -> in.skipNBytes(2);
-        case 15 -> in.skipNBytes(3);
-        case 3, 4, 12, 17, 18 -> in.skipNBytes(4);
-        case 5, 6 -> {
-          in.skipNBytes(8);
-          at++; // a long or a double takes two places
-        }
-        default -> {
-          return NONE;
-        }
+  private static ClassFile of(ClassModel model) {
+    Set<String> texts = new HashSet<>();
+    List<String> named = new ArrayList<>();
+    List<Member> used = new ArrayList<>();
+    List<String> strings = new ArrayList<>();
+    for (PoolEntry entry : model.constantPool()) {
+      switch (entry) {
+        case Utf8Entry text -> texts.add(text.stringValue());
+        case ClassEntry type -> named.add(type.asInternalName());
+        case StringEntry literal -> strings.add(literal.stringValue());
+        case MemberRefEntry member ->
+            used.add(
+                new Member(
+                    member.owner().asInternalName(),
+                    member.name().stringValue(),
+                    member.type().stringValue()));
+        default -> {}
       }
     }
-    int flags = in.readUnsignedShort();
-    String name = texts.getOrDefault(classes.get(in.readUnsignedShort()), "");
     List<String> supertypes = new ArrayList<>();
-    supertypes.add(texts.getOrDefault(classes.get(in.readUnsignedShort()), ""));
-    for (int left = in.readUnsignedShort(); left > 0; left--) {
-      supertypes.add(texts.getOrDefault(classes.get(in.readUnsignedShort()), ""));
+    supertypes.add(model.superclass().map(ClassEntry::asInternalName).orElse(""));
+    model.interfaces().forEach(type -> supertypes.add(type.asInternalName()));
+    Map<String, OptionalInt> methods = new HashMap<>();
+    for (MethodModel method : model.methods()) {
+      String key = method.methodName().stringValue() + method.methodType().stringValue();
+      methods.put(
+          key,
+          key.endsWith("()I") || key.endsWith("()Z") ? constantOf(method) : OptionalInt.empty());
     }
-    members(in, texts); // the fields
-    owners.replaceAll(classes::get);
+    String name = model.thisClass().asInternalName();
     return new ClassFile(
-        name,
-        texts.values(),
-        resolve(classes.values(), texts),
-        resolve(owners, texts),
-        resolve(strings, texts),
-        flags,
-        supertypes,
-        members(in, texts));
+        name, texts, named, used, strings, model.flags().flagsMask(), supertypes, methods);
   }
 
-  private static List<String> resolve(Collection<Integer> indexes, Map<Integer, String> texts) {
-    return indexes.stream().map(at -> texts.getOrDefault(at, "")).toList();
-  }
-
-  private static Map<String, OptionalInt> members(DataInputStream in, Map<Integer, String> texts)
-      throws IOException {
-    Map<String, OptionalInt> members = new HashMap<>();
-    for (int left = in.readUnsignedShort(); left > 0; left--) {
-      in.skipNBytes(2); // the flags
-      String member = texts.get(in.readUnsignedShort()) + texts.get(in.readUnsignedShort());
-      members.put(member, OptionalInt.empty());
-      for (int attributes = in.readUnsignedShort(); attributes > 0; attributes--) {
-        boolean isCode = "Code".equals(texts.get(in.readUnsignedShort()));
-        int length = Math.max(0, in.readInt());
-        if (isCode && (member.endsWith("()I") || member.endsWith("()Z"))) {
-          members.put(member, constant(data(in.readNBytes(length))));
-        } else {
-          in.skipNBytes(length);
-        }
-      }
-    }
-    return members;
-  }
-
-  private static OptionalInt constant(DataInputStream code) throws IOException {
-    code.skipNBytes(8); // the sizes of the stack, the locals and the code
-    int opcode = code.readUnsignedByte();
-    boolean isIconst = opcode >= ICONST_0 - 1 && opcode <= ICONST_0 + 5;
-    if (!isIconst && opcode != BIPUSH && opcode != SIPUSH) {
-      return OptionalInt.empty();
-    }
-    int value =
-        isIconst ? opcode - ICONST_0 : opcode == BIPUSH ? code.readByte() : code.readShort();
-    return code.readUnsignedByte() == IRETURN ? OptionalInt.of(value) : OptionalInt.empty();
+  private static OptionalInt constantOf(MethodModel method) {
+    List<CodeElement> code =
+        method.code().stream()
+            .flatMap(CodeModel::elementStream)
+            .filter(Instruction.class::isInstance)
+            .toList();
+    return code.size() == 2
+            && code.getFirst() instanceof ConstantInstruction constant
+            && constant.constantValue() instanceof Integer value
+        ? OptionalInt.of(value)
+        : OptionalInt.empty();
   }
 }

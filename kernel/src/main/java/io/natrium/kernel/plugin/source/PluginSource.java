@@ -1,8 +1,11 @@
 package io.natrium.kernel.plugin.source;
 
+import io.natrium.shared.config.section.OptionalPlugins;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
 
 /** A place that plugins come from. Owner: the thread that runs the host's operations. */
 public interface PluginSource extends AutoCloseable {
@@ -29,7 +32,12 @@ public interface PluginSource extends AutoCloseable {
   }
 
   /** The files and folders that it passes over, although they may hold code. Thread: any. */
-  default List<Strays.Place> ignored() {
+  default List<IgnoredPath> ignored() {
+    return List.of();
+  }
+
+  /** Those of an embedding application, which may use their code by itself. */
+  default List<IgnoredPath> leftToApplication() {
     return List.of();
   }
 
@@ -67,8 +75,26 @@ public interface PluginSource extends AutoCloseable {
    * @param id id where it is known, otherwise the name of the file
    * @param source where it is
    * @param reason what is wrong and what to do
+   * @param aliases further names for {@code optional_plugins}, such as that of its folder
    */
-  record Refusal(String id, String source, String reason) {
+  record Refusal(String id, String source, String reason, List<String> aliases) {
+    public Refusal(String id, String source, String reason) {
+      this(id, source, reason, List.of());
+    }
+
+    /** The same with aliases. */
+    public Refusal alsoNamed(String... names) {
+      return new Refusal(
+          id, source, reason, Stream.of(names).filter(name -> !name.isEmpty()).toList());
+    }
+
+    /** Whether these values of {@code optional_plugins} let a server go without it. */
+    public boolean isOptional(Set<String> names) {
+      return names.contains(OptionalPlugins.ANY)
+          || names.contains(id)
+          || names.contains(String.valueOf(Path.of(source).getFileName()))
+          || aliases.stream().anyMatch(names::contains);
+    }
 
     /** A jar that is refused. */
     public static Refusal of(Path jar, PluginRefused why) {

@@ -32,11 +32,16 @@ public interface PluginUnit {
    */
   Optional<String> checksum();
 
-  /** Whether it comes with Natrium, and so has no extensions and declares if it authenticates. */
+  /** Whether it comes with Natrium, and so has no extensions and declares all that it does. */
   boolean isOfNatrium();
 
-  /** The authenticators among its classes. May read its file. Thread: any. */
-  Authenticators authenticators();
+  /**
+   * The jar, zip or folder that its classes are read from; empty if that is not known. Thread: any.
+   */
+  Optional<Path> code();
+
+  /** The name of its {@code Plugin-Class}; empty for none. */
+  String entryClass();
 
   /**
    * The classes that the server registers as its extensions; before {@link #create}, those that may
@@ -48,11 +53,6 @@ public interface PluginUnit {
 
   /** Whether a version of another plugin is one that the dependency allows. */
   boolean accepts(PluginManifest.Dependency dependency, String version);
-
-  /** Whether its manifest allows a version of the SPI, as one without a range does. */
-  default boolean runsOnSpi(String version) {
-    return true;
-  }
 
   /**
    * Makes the class loader. Loads no class of the plugin.

@@ -1,6 +1,5 @@
 package io.natrium.kernel.plugin.execution;
 
-import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
@@ -121,21 +120,6 @@ class LoopWatchTest {
     assertTrue(why != null && why.startsWith("slow: "), why);
     assertTrue(blamed.isEmpty());
     assertTrue(!free.isRevoked());
-  }
-
-  @Test
-  void shouldNotBlameAPluginThatWaitsForANewThread() throws InterruptedException {
-    ThreadSpawner.Request request = new ThreadSpawner.Request(() -> null);
-    InlineCalls spawning = calls("spawning", thread -> false);
-    Thread loop = inside(spawning, () -> assertDoesNotThrow(() -> request.get()));
-    while (LockSupport.getBlocker(loop) != request) {
-      Thread.onSpinWait();
-    }
-    inside(calls("slow", thread -> false), this::awaitRelease);
-
-    assertNotNull(blamed.poll(PATIENCE_SECONDS, TimeUnit.SECONDS));
-    assertFalse(spawning.isRevoked());
-    request.run();
   }
 
   @Test

@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.natrium.spi.memory.HeapMeter;
-import io.natrium.spi.memory.HeapShare;
 import io.natrium.spi.memory.MemoryBudget;
 import java.net.URL;
 import java.net.URLClassLoader;
@@ -156,7 +155,8 @@ class PluginThreadsTest {
 
   @Test
   void shouldGiveBackTheMemoryOfThePlugin() {
-    HeapMeter subscriptions = memory.meter(HeapShare.SUBSCRIPTIONS);
+    HeapMeter subscriptions =
+        memory.meter("subscriptions", HeapMeter.Kind.LASTING, memory.total() / 4);
     threads.memory().meter("own", HeapMeter.Kind.LASTING, 130 << 20).add(130 << 20);
     assertEquals(13 << 20, subscriptions.limit());
     threads.end(SHORT);

@@ -111,7 +111,7 @@ class AuthSlotTest {
   /** Does what a reload of the configuration does. */
   private void reload(String... keys) {
     Set<String> written = Set.of(keys);
-    kit.host.expectAuthenticators(section -> section.keys().stream().anyMatch(written::contains));
+    kit.host.beforeConfiguration(section -> section.keys().stream().anyMatch(written::contains));
     kit.sections.configured.clear();
     kit.sections.configured.addAll(written);
     kit.host.startConfigured();

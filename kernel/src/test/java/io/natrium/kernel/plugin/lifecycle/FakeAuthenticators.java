@@ -66,6 +66,9 @@ final class FakeAuthenticators implements AuthenticatorSlots {
   }
 
   @Override
+  public void unloaded(List<String> plugins) {}
+
+  @Override
   public void shut(String owner) {
     slots.add("shut without " + owner);
   }

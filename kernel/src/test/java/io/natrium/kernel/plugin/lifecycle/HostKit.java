@@ -1,5 +1,6 @@
 package io.natrium.kernel.plugin.lifecycle;
 
+import io.natrium.kernel.guard.LoginGuard;
 import io.natrium.kernel.plugin.PluginHandle;
 import io.natrium.kernel.plugin.PluginState;
 import io.natrium.kernel.plugin.classpath.ClassPathSource;
@@ -39,7 +40,7 @@ public final class HostKit implements AutoCloseable {
   HostKit discover() {
     CallDeadlines deadlines =
         new CallDeadlines(PATIENCE, PATIENCE, PATIENCE, stopDeadline, threadsDeadline);
-    host = new PluginHost(sections, sources, deadlines);
+    host = new PluginHost(sections, sources, new LoginGuard(), deadlines);
     host.discover();
     return this;
   }

@@ -22,10 +22,12 @@ import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What is taken in from a plugins directory, and how its classes are kept apart. */
+@Tag("slow")
 class JarPluginsTest {
 
   @TempDir Path directory;
@@ -116,7 +118,7 @@ class JarPluginsTest {
     assertEquals(
         "it needs SPI >=2.0.0, this server has "
             + Version.SPI
-            + "; use a build of the plugin for this server",
+            + "; use a build of the plugin for this server, or widen its Plugin-Requires",
         refusalOf(SourceJar.of("alpha", "").manifest("Plugin-Requires", ">=2.0.0")));
   }
 

@@ -152,6 +152,7 @@ class Pf4jPluginsTest {
           public CompletionStage<Interception> onPublish(io.natrium.spi.session.Message message) { return null; }
         }
         @Extension(ordinal = -1) public static class Page implements io.natrium.spi.monitor.MonitorEndpoint {
+          public void answer(io.natrium.spi.monitor.MonitorRequest request, io.natrium.spi.json.JsonOut out) {}
           public Page() { note("page"); }
           public String name() { return "DOORZ"; }
         }
@@ -265,7 +266,7 @@ class Pf4jPluginsTest {
   @Test
   void hasPeersWaitForAnAuthenticatorThatCannotBeConstructed() throws IOException {
     door(LOCK.replace("{}", "{ int i = Integer.parseInt(\"jam\"); }")).write(directory, "door.jar");
-    kit.jars(directory).start().host.expectAuthenticators(section -> false);
+    kit.jars(directory).start().host.beforeConfiguration(section -> false);
     assertEquals(PluginState.FAILED, kit.state("door"));
     assertEquals(Set.of("door"), kit.kernel.auth.absent());
   }
@@ -273,13 +274,14 @@ class Pf4jPluginsTest {
   @Test
   void ignoresOnlyZipsThatAreKnownToBeNoPlugins() throws IOException {
     Files.write(directory.resolve("backup.zip"), zip(Map.of("door.jar", door(LOCK).bytes())));
+    Files.write(directory.resolve("other.zip"), zip(Map.of("door.jar", door("").bytes())));
     Files.write(directory.resolve("cut.zip"), Arrays.copyOf(zip(layout(LOCK)), 100));
     Map<String, byte[]> wrapped = new TreeMap<>();
     layout(LOCK).forEach((name, content) -> wrapped.put("door/" + name, content));
     Files.write(directory.resolve("wrapped.zip"), zip(wrapped));
     kit.jars(directory).start();
     assertEquals(
-        List.of("cut.zip", "wrapped.zip"),
+        List.of("cut.zip", "wrapped.zip", "door"),
         kit.host.refused().stream().map(one -> one.id()).toList());
   }
 }

@@ -11,6 +11,7 @@ import io.natrium.kernel.plugin.PluginResult;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
@@ -88,7 +89,11 @@ class SkippedAuthenticatorTest {
     "plugins/unpacked, unpacked, not packed",
     "plugins/DOOR.JAR, DOOR.JAR, rename it",
     "plugins/bare.zip, bare.zip, no plugin.properties",
-    "plugins/folder/lib/door.jar, folder, not packed",
+    "plugins/door.jar.bak, door.jar.bak, rename it",
+    "plugins/old/door.jar, door.jar, plugins directory itself",
+    "plugins/.off/a/b/c/DOOR.JAR, DOOR.JAR, plugins directory itself",
+    "plugins/old/bare.zip, bare.zip, plugins directory itself",
+    "plugins/folder/lib/door.jar, door.jar, plugins directory itself",
     "lib/door.jar, door.jar, plugins directory",
     "lib/unpacked, unpacked, plugins directory",
     "lib/natrium-door.jar, natrium-door.jar, plugins directory"
@@ -103,18 +108,94 @@ class SkippedAuthenticatorTest {
 
   @ParameterizedTest
   @ValueSource(
-      strings = {"plugins/unpacked", "plugins/DOOR.JAR", "plugins/bare.zip", "lib/door.jar"})
+      strings = {
+        "plugins/unpacked",
+        "plugins/DOOR.JAR",
+        "plugins/bare.zip",
+        "plugins/old/door.jar",
+        "plugins/door.jar.bak",
+        "lib/door.jar"
+      })
   void leavesOtherCodeAlone(String path) throws IOException {
     misplace(path, "");
     assertStarts();
   }
 
   @ParameterizedTest
-  @ValueSource(
-      strings = {"plugins/old/door.jar", "plugins/door.jar.bak", "plugins/..data/lib/door.jar"})
-  void leavesAJarAloneThatWasPutAside(String path) throws IOException {
+  @ValueSource(strings = {"plugins/.door.jar.new", "plugins/..data/lib/door.jar"})
+  void leavesTheFilesOfToolsAlone(String path) throws IOException {
     misplace(path, LOCK);
     assertStarts();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"door", "door.jar", "old"})
+  void startsIfThePluginItsFileOrItsFolderIsOptional(String name) throws IOException {
+    misplace("plugins/old/lib/door.jar", LOCK);
+    server("optional_plugins: ['" + name + "']").build().start().close();
+  }
+
+  @Test
+  void findsEachJarInNestedZips() throws IOException {
+    byte[] door = Pf4jPluginsTest.door(LOCK).bytes();
+    byte[] gate = Pf4jPluginsTest.door(LOCK).manifest("Plugin-Id", "gate").bytes();
+    byte[] inner = Pf4jPluginsTest.zip(Map.of("a/door.jar", door, "gate.jar", gate));
+    put("plugins/all.zip", Pf4jPluginsTest.zip(Map.of("inner.zip", inner)));
+    for (String optional : List.of("door", "gate")) {
+      assertThrows(ServerStartException.class, server("optional_plugins: " + optional)::test);
+    }
+    server("optional_plugins: [door, gate.jar]").test();
+    Pf4jPluginsTest.door(LOCK).write(plugins, "door.jar");
+    assertRefused("all.zip", "in inner.zip!/gate.jar");
+  }
+
+  @Test
+  void findsAJarThatALoadedPluginCarries() throws IOException {
+    SourceJar.of("kit", "")
+        .file("extras/door.jar", Pf4jPluginsTest.door(LOCK).bytes())
+        .write(plugins, "kit.jar");
+    assertRefused("kit.jar", "in extras/door.jar");
+    Pf4jPluginsTest.door(LOCK).write(plugins, "door.jar");
+    assertStarts();
+  }
+
+  @Test
+  void takesNoLoadedPluginForItsNeighbour() throws IOException {
+    Pf4jPluginsTest.door(LOCK).write(plugins, "door.jar");
+    misplace("plugins/old/a", LOCK);
+    put("plugins/old/a/plugin.properties", DESCRIPTOR);
+    assertStarts();
+    misplace("plugins/old/b", LOCK.replace("Lock", "Latch"));
+    put("plugins/old/b/plugin.properties", "plugin.id=gate".getBytes(UTF_8));
+    assertRefused("old", "Door$Latch");
+  }
+
+  @Test
+  void refusesWhatItCannotSearch() throws IOException {
+    byte[] jar = Pf4jPluginsTest.door(LOCK).bytes();
+    put("plugins/old/door.jar.sha256", "0123".getBytes(UTF_8));
+    put("plugins/door.jar.part", Arrays.copyOf(jar, 100));
+    assertStarts();
+    put("plugins/old/door.jar", Arrays.copyOf(jar, 100));
+    assertRefused("door.jar", "may hold an authenticator");
+    for (int level = 0; level < 12; level++) {
+      jar = Pf4jPluginsTest.zip(Map.of("next.zip", jar));
+    }
+    put("plugins/old/door.jar", jar);
+    assertRefused("door.jar", "nested too deeply");
+  }
+
+  @Test
+  void refusesAnyJarOfASkippedDirectoryUnlessItIsLoaded() throws IOException {
+    Path other = Files.createDirectory(home.resolve("other"));
+    server("").skippedPluginsDirectory(other, "it is unsafe").test();
+    SourceJar.of("clock", "").write(other, "clock.jar");
+    NatsServer.Builder skipping = server("").skippedPluginsDirectory(other, "it is unsafe");
+    String message = assertThrows(ServerStartException.class, skipping::test).getMessage();
+    assertTrue(message.contains("clock.jar") && message.contains("it is unsafe"), message);
+    server("optional_plugins: clock").skippedPluginsDirectory(other, "it is unsafe").test();
+    SourceJar.of("clock", "").write(plugins, "clock.jar");
+    server("").skippedPluginsDirectory(other, "it is unsafe").test();
   }
 
   @Test

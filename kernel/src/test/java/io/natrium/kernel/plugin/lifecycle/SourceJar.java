@@ -76,7 +76,7 @@ public final class SourceJar {
   }
 
   /** Classes that the sources may use and that are not put into the jar. */
-  SourceJar against(SourceJar other) {
+  public SourceJar against(SourceJar other) {
     seen.putAll(other.sources);
     return this;
   }

@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.natrium.kernel.Version;
 import io.natrium.spi.plugin.ServerPlugin;
 import java.io.IOException;
-import java.lang.module.ModuleDescriptor;
 import java.lang.reflect.Member;
 import java.lang.reflect.Modifier;
 import java.net.URL;
@@ -15,46 +14,33 @@ import java.nio.file.FileSystem;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** The version of the SPI follows its API, measured against the baselines of the releases. */
+/** The version of the SPI follows its API, measured against the baseline of the last release. */
 class SpiVersionTest {
 
+  private static final String RELEASE = "0.7.0";
   private static final Path BASELINES = Path.of("../spi/src/baseline");
 
   @Test
   void shouldRaiseTheMinorVersionWhenTheSpiGainsApi() throws Exception {
-    String latest = releases().get(0);
-    Set<String> gained =
-        api(
-            Path.of(
-                ServerPlugin.class.getProtectionDomain().getCodeSource().getLocation().toURI()));
-    gained.removeAll(api(baseline(latest)));
-    String released = spiVersionOf(latest);
+    Set<String> gained = gained();
+    String released = spiVersionOf(RELEASE);
     assertEquals(
         gained.isEmpty() ? released : nextMinor(released),
         Version.SPI,
-        "Version.SPI, because since release " + latest + " the SPI has gained " + gained);
+        "Version.SPI, because since release " + RELEASE + " the SPI has gained " + gained);
   }
 
   @Test
   void shouldNoticeNewTypesAndNewMembers() throws Exception {
-    Set<String> gained = api(baseline("0.3.0"));
-    gained.removeAll(api(baseline("0.2.0")));
-    assertTrue(gained.contains("io.natrium.spi.store.ArchiveStore"));
-    assertTrue(gained.stream().anyMatch(member -> member.contains("PluginExecutors.elastic(")));
-  }
-
-  @Test
-  void shouldStandInForTheSpiOfEveryRelease() throws Exception {
-    for (String release : releases()) {
-      assertTrue(ReleasedVersions.SPI.contains(spiVersionOf(release)), release);
-    }
+    Set<String> gained = gained();
+    assertTrue(gained.contains("io.natrium.spi.session.RoutingGate"));
+    assertTrue(gained.stream().anyMatch(member -> member.contains("TlsOptions.trustsNoClient(")));
   }
 
   @Test
@@ -63,13 +49,13 @@ class SpiVersionTest {
     assertTrue(Files.readString(Path.of("../pom.xml")).contains(required), required);
   }
 
-  /** The newest first. */
-  private static List<String> releases() throws IOException {
-    try (Stream<Path> jars = Files.list(BASELINES)) {
-      return jars.map(jar -> jar.getFileName().toString().replaceAll("natrium-spi-|\\.jar", ""))
-          .sorted(Comparator.comparing(ModuleDescriptor.Version::parse).reversed())
-          .toList();
-    }
+  private static Set<String> gained() throws Exception {
+    Set<String> gained =
+        api(
+            Path.of(
+                ServerPlugin.class.getProtectionDomain().getCodeSource().getLocation().toURI()));
+    gained.removeAll(api(baseline(RELEASE)));
+    return gained;
   }
 
   private static Path baseline(String release) {
@@ -82,9 +68,6 @@ class SpiVersionTest {
   }
 
   private static String spiVersionOf(String release) throws Exception {
-    if (release.equals("0.1.0")) {
-      return release; // its SPI had no version of its own
-    }
     try (URLClassLoader loader =
         isolated(Path.of("src/baseline/natrium-kernel-" + release + ".jar"))) {
       return (String) loader.loadClass(Version.class.getName()).getField("SPI").get(null);

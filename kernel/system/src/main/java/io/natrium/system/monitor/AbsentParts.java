@@ -1,10 +1,10 @@
 package io.natrium.system.monitor;
 
+import io.natrium.shared.system.DocumentRegistry;
 import io.natrium.spi.json.JsonOut;
 import io.natrium.spi.monitor.BadMonitorRequest;
 import io.natrium.spi.monitor.MonitorRequest;
 import io.natrium.spi.plugin.ServerIdentity;
-import io.natrium.spi.system.DocumentRegistry;
 import java.time.Instant;
 
 /** Empty documents about parts that only plugins bring, which then replace them. */

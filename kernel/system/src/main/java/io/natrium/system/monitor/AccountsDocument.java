@@ -1,5 +1,8 @@
 package io.natrium.system.monitor;
 
+import io.natrium.shared.system.AccountTable;
+import io.natrium.shared.system.AccountView;
+import io.natrium.shared.system.TrafficSnapshot;
 import io.natrium.spi.account.AccountExport;
 import io.natrium.spi.account.AccountImport;
 import io.natrium.spi.account.SubjectMapping;
@@ -8,9 +11,6 @@ import io.natrium.spi.json.JsonOut;
 import io.natrium.spi.link.LinkRole;
 import io.natrium.spi.monitor.BadMonitorRequest;
 import io.natrium.spi.monitor.MonitorRequest;
-import io.natrium.spi.system.AccountTable;
-import io.natrium.spi.system.AccountView;
-import io.natrium.spi.system.TrafficSnapshot;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;

@@ -1,8 +1,8 @@
 package io.natrium.system.monitor;
 
+import io.natrium.shared.system.ConnectionSnapshot;
 import io.natrium.spi.monitor.BadMonitorRequest;
 import io.natrium.spi.session.CloseReason;
-import io.natrium.spi.system.ConnectionSnapshot;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;

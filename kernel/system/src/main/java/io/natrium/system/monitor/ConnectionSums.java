@@ -1,8 +1,8 @@
 package io.natrium.system.monitor;
 
+import io.natrium.shared.system.ConnectionSnapshot;
+import io.natrium.shared.system.ConnectionView;
 import io.natrium.spi.json.JsonOut;
-import io.natrium.spi.system.ConnectionSnapshot;
-import io.natrium.spi.system.ConnectionView;
 import java.util.Collection;
 
 /** Sums over open connections, which cost far less than their list. Used by one thread. */

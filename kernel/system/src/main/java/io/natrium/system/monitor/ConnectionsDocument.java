@@ -2,6 +2,13 @@ package io.natrium.system.monitor;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.natrium.shared.system.AccountTable;
+import io.natrium.shared.system.AccountView;
+import io.natrium.shared.system.ConnectionSnapshot;
+import io.natrium.shared.system.ConnectionSnapshot.Subscribed;
+import io.natrium.shared.system.ConnectionTable;
+import io.natrium.shared.system.ConnectionView;
+import io.natrium.shared.system.SubscriptionView;
 import io.natrium.spi.auth.Grant;
 import io.natrium.spi.config.GoDuration;
 import io.natrium.spi.json.JsonException;
@@ -10,13 +17,6 @@ import io.natrium.spi.link.LeafPort;
 import io.natrium.spi.monitor.BadMonitorRequest;
 import io.natrium.spi.monitor.MonitorRequest;
 import io.natrium.spi.subject.Subjects;
-import io.natrium.spi.system.AccountTable;
-import io.natrium.spi.system.AccountView;
-import io.natrium.spi.system.ConnectionSnapshot;
-import io.natrium.spi.system.ConnectionSnapshot.Subscribed;
-import io.natrium.spi.system.ConnectionTable;
-import io.natrium.spi.system.ConnectionView;
-import io.natrium.spi.system.SubscriptionView;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.security.cert.X509Certificate;

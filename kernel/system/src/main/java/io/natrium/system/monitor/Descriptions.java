@@ -1,7 +1,7 @@
 package io.natrium.system.monitor;
 
+import io.natrium.shared.system.DocumentRegistry;
 import io.natrium.spi.json.JsonOut;
-import io.natrium.spi.system.DocumentRegistry;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;

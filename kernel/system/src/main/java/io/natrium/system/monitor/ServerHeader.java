@@ -1,10 +1,10 @@
 package io.natrium.system.monitor;
 
+import io.natrium.shared.system.ServerView;
 import io.natrium.spi.json.JsonOut;
 import io.natrium.spi.link.Advertisement;
 import io.natrium.spi.monitor.MonitorRequest;
 import io.natrium.spi.plugin.ServerIdentity;
-import io.natrium.spi.system.ServerView;
 import java.time.Instant;
 import java.time.format.DateTimeFormatter;
 import java.util.Locale;

@@ -1,11 +1,11 @@
 package io.natrium.system.monitor;
 
+import io.natrium.shared.system.AccountTable;
+import io.natrium.shared.system.ConnectionTable;
+import io.natrium.shared.system.ServerView;
+import io.natrium.shared.system.TrafficSnapshot;
 import io.natrium.spi.json.JsonOut;
 import io.natrium.spi.link.LinkRole;
-import io.natrium.spi.system.AccountTable;
-import io.natrium.spi.system.ConnectionTable;
-import io.natrium.spi.system.ServerView;
-import io.natrium.spi.system.TrafficSnapshot;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

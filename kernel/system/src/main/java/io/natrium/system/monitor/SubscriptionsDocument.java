@@ -2,16 +2,16 @@ package io.natrium.system.monitor;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.natrium.shared.system.AccountTable;
+import io.natrium.shared.system.AccountView;
+import io.natrium.shared.system.AccountView.IndexCounts;
+import io.natrium.shared.system.ConnectionSnapshot;
+import io.natrium.shared.system.ConnectionSnapshot.Subscribed;
+import io.natrium.shared.system.SubscriptionView;
 import io.natrium.spi.json.JsonOut;
 import io.natrium.spi.monitor.BadMonitorRequest;
 import io.natrium.spi.monitor.MonitorRequest;
 import io.natrium.spi.subject.Subjects;
-import io.natrium.spi.system.AccountTable;
-import io.natrium.spi.system.AccountView;
-import io.natrium.spi.system.AccountView.IndexCounts;
-import io.natrium.spi.system.ConnectionSnapshot;
-import io.natrium.spi.system.ConnectionSnapshot.Subscribed;
-import io.natrium.spi.system.SubscriptionView;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;

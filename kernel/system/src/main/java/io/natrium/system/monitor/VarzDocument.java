@@ -1,13 +1,13 @@
 package io.natrium.system.monitor;
 
+import io.natrium.shared.system.AccountTable;
+import io.natrium.shared.system.ConnectionTable;
+import io.natrium.shared.system.ServerView;
+import io.natrium.shared.system.TrafficSnapshot;
 import io.natrium.spi.config.GoDuration;
 import io.natrium.spi.config.TlsOptions;
 import io.natrium.spi.json.JsonOut;
 import io.natrium.spi.monitor.MonitorRequest;
-import io.natrium.spi.system.AccountTable;
-import io.natrium.spi.system.ConnectionTable;
-import io.natrium.spi.system.ServerView;
-import io.natrium.spi.system.TrafficSnapshot;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

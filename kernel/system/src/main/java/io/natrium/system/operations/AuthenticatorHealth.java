@@ -1,8 +1,8 @@
 package io.natrium.system.operations;
 
+import io.natrium.shared.system.PluginControl;
 import io.natrium.spi.monitor.HealthCheck;
 import io.natrium.spi.monitor.MonitorRequest;
-import io.natrium.spi.system.PluginControl;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -33,7 +33,7 @@ public record AuthenticatorHealth(PluginControl host) implements HealthCheck {
 
   /** The plugins without which nobody can log in. */
   List<String> gone() {
-    return host.absentAuthenticators().entrySet().stream()
+    return host.absences().entrySet().stream()
         .filter(absence -> absence.getValue().compareTo(BRIEF) >= 0 || !mayReturn(absence.getKey()))
         .map(Map.Entry::getKey)
         .sorted()

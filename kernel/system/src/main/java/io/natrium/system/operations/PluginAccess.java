@@ -1,8 +1,8 @@
 package io.natrium.system.operations;
 
+import io.natrium.shared.system.PluginControl;
+import io.natrium.shared.system.SystemPort;
 import io.natrium.spi.plugin.PluginExecutors;
-import io.natrium.spi.system.PluginControl;
-import io.natrium.spi.system.SystemPort;
 import io.natrium.system.monitor.ServerHeader;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,7 +1,7 @@
 package io.natrium.system.operations;
 
+import io.natrium.shared.system.PluginControl.Result;
 import io.natrium.spi.json.JsonOut;
-import io.natrium.spi.system.PluginControl.Result;
 import io.natrium.system.monitor.ServerHeader;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;

@@ -1,8 +1,9 @@
 package io.natrium.system.operations;
 
-import io.natrium.spi.system.PluginControl;
-import io.natrium.spi.system.PluginControl.Outcome;
-import io.natrium.spi.system.PluginControl.Result;
+import io.natrium.shared.system.PluginControl;
+import io.natrium.shared.system.PluginControl.Outcome;
+import io.natrium.shared.system.PluginControl.Result;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -161,7 +162,7 @@ public final class PluginDirectoryWatcher implements AutoCloseable {
     }
   }
 
-  /** True if only an event can bring anything new. The target of a link changes without one. */
+  /** True if only an event can bring anything new. Subfolders and links change without one. */
   private boolean pollSafely() throws InterruptedException {
     try {
       poll();
@@ -172,7 +173,13 @@ public final class PluginDirectoryWatcher implements AutoCloseable {
     return slow.isEmpty()
         && Files.isDirectory(directory)
         && seen.values().stream().allMatch(Seen::isSettled)
-        && seen.keySet().stream().noneMatch(Files::isSymbolicLink);
+        && seen.keySet().stream().noneMatch(Files::isSymbolicLink)
+        && !hasSubfolder();
+  }
+
+  private boolean hasSubfolder() {
+    File[] folders = directory.toFile().listFiles(File::isDirectory);
+    return folders != null && folders.length > 0;
   }
 
   /** Looks once, and acts on what has settled. */

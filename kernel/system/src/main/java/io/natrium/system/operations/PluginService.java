@@ -1,11 +1,11 @@
 package io.natrium.system.operations;
 
+import io.natrium.shared.system.PluginControl;
+import io.natrium.shared.system.PluginControl.Result;
 import io.natrium.spi.session.InternalClient;
 import io.natrium.spi.session.Message;
 import io.natrium.spi.session.MessageSink;
 import io.natrium.spi.session.PublishResult;
-import io.natrium.spi.system.PluginControl;
-import io.natrium.spi.system.PluginControl.Result;
 import io.natrium.system.monitor.ServerHeader;
 import java.nio.file.Files;
 import java.nio.file.Path;

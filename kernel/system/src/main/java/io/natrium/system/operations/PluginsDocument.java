@@ -1,7 +1,7 @@
 package io.natrium.system.operations;
 
+import io.natrium.shared.system.PluginControl;
 import io.natrium.spi.json.JsonOut;
-import io.natrium.spi.system.PluginControl;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;

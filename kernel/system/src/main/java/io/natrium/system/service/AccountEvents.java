@@ -1,5 +1,12 @@
 package io.natrium.system.service;
 
+import io.natrium.shared.system.AccountTable;
+import io.natrium.shared.system.AccountView;
+import io.natrium.shared.system.CompletedTrace;
+import io.natrium.shared.system.ConnectionSnapshot;
+import io.natrium.shared.system.ConnectionView;
+import io.natrium.shared.system.LoginFailure;
+import io.natrium.shared.system.SystemPort;
 import io.natrium.spi.auth.AuthDecision;
 import io.natrium.spi.auth.ClientDescription;
 import io.natrium.spi.auth.TokenInfo;
@@ -7,13 +14,6 @@ import io.natrium.spi.json.JsonOut;
 import io.natrium.spi.link.LeafPort;
 import io.natrium.spi.session.CloseReason;
 import io.natrium.spi.session.InternalClient;
-import io.natrium.spi.system.AccountTable;
-import io.natrium.spi.system.AccountView;
-import io.natrium.spi.system.CompletedTrace;
-import io.natrium.spi.system.ConnectionSnapshot;
-import io.natrium.spi.system.ConnectionView;
-import io.natrium.spi.system.LoginFailure;
-import io.natrium.spi.system.SystemPort;
 import io.natrium.system.monitor.AccountsDocument;
 import io.natrium.system.monitor.ServerHeader;
 import io.natrium.system.monitor.ServerStatsDocument;

@@ -2,6 +2,8 @@ package io.natrium.system.service;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.natrium.shared.system.AccountTable;
+import io.natrium.shared.system.AccountView;
 import io.natrium.spi.json.JsonException;
 import io.natrium.spi.json.JsonObject;
 import io.natrium.spi.json.JsonOut;
@@ -9,8 +11,6 @@ import io.natrium.spi.session.HeaderBlock;
 import io.natrium.spi.session.InternalClient;
 import io.natrium.spi.session.Message;
 import io.natrium.spi.subject.Subjects;
-import io.natrium.spi.system.AccountTable;
-import io.natrium.spi.system.AccountView;
 import java.util.Base64;
 import java.util.Map;
 import java.util.Optional;

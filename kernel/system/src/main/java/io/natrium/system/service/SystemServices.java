@@ -2,11 +2,13 @@ package io.natrium.system.service;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.natrium.shared.system.ConnectionTable;
+import io.natrium.shared.system.ConnectionView;
+import io.natrium.shared.system.SystemPort;
 import io.natrium.spi.account.UserDirectory;
 import io.natrium.spi.json.JsonException;
 import io.natrium.spi.json.JsonObject;
 import io.natrium.spi.json.JsonOut;
-import io.natrium.spi.memory.HeapCap;
 import io.natrium.spi.monitor.BadMonitorRequest;
 import io.natrium.spi.monitor.MonitorEndpoint;
 import io.natrium.spi.monitor.MonitorRequest;
@@ -15,9 +17,6 @@ import io.natrium.spi.session.HeaderBlock;
 import io.natrium.spi.session.InternalClient;
 import io.natrium.spi.session.Message;
 import io.natrium.spi.session.Subscription;
-import io.natrium.spi.system.ConnectionTable;
-import io.natrium.spi.system.ConnectionView;
-import io.natrium.spi.system.SystemPort;
 import io.natrium.system.monitor.AccountsDocument;
 import io.natrium.system.monitor.ServerHeader;
 import io.natrium.system.monitor.ServerStatsDocument;
@@ -83,7 +82,7 @@ public final class SystemServices implements AutoCloseable {
       SystemThread executor,
       ExecutorService reloads,
       long heap) {
-    maxDocument = (int) HeapCap.DOCUMENT.of(heap);
+    maxDocument = Math.clamp(heap / 32, 4 << 20, 256 << 20);
     this.port = port;
     this.client = port.client();
     this.header = header;

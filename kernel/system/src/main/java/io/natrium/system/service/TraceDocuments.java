@@ -1,8 +1,8 @@
 package io.natrium.system.service;
 
+import io.natrium.shared.system.CompletedTrace;
 import io.natrium.spi.json.JsonOut;
 import io.natrium.spi.session.InternalClient;
-import io.natrium.spi.system.CompletedTrace;
 import io.natrium.system.monitor.ServerHeader;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;

@@ -1,11 +1,11 @@
 package io.natrium.system.service;
 
+import io.natrium.shared.system.ConnectionSnapshot;
+import io.natrium.shared.system.ConnectionView;
 import io.natrium.spi.auth.Grant;
 import io.natrium.spi.auth.Permissions;
 import io.natrium.spi.auth.SubjectRules;
 import io.natrium.spi.json.JsonOut;
-import io.natrium.spi.system.ConnectionSnapshot;
-import io.natrium.spi.system.ConnectionView;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

@@ -1,13 +1,13 @@
 package io.natrium.system.service;
 
+import io.natrium.shared.system.ConnectionSnapshot;
+import io.natrium.shared.system.ConnectionTable;
+import io.natrium.shared.system.ConnectionView;
 import io.natrium.spi.account.UserDirectory;
 import io.natrium.spi.account.UserSpec;
 import io.natrium.spi.auth.Permissions;
 import io.natrium.spi.json.JsonOut;
 import io.natrium.spi.monitor.MonitorRequest;
-import io.natrium.spi.system.ConnectionSnapshot;
-import io.natrium.spi.system.ConnectionTable;
-import io.natrium.spi.system.ConnectionView;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -3,8 +3,8 @@ package io.natrium.system.operations;
 import static java.time.Duration.ZERO;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.natrium.spi.system.PluginControl;
-import io.natrium.spi.system.PluginControl.Status;
+import io.natrium.shared.system.PluginControl;
+import io.natrium.shared.system.PluginControl.Status;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.List;

@@ -1,6 +1,7 @@
 package io.natrium.auth.basic;
 
 import io.natrium.spi.account.UserSpec;
+import io.natrium.spi.auth.Permissions;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -12,17 +13,18 @@ import java.util.Optional;
  * @param user the single user, empty for none
  * @param password its password in clear or as a bcrypt hash
  * @param token the single token, in clear or as a bcrypt hash, empty for none
+ * @param permissions those of the single user and the token, also of a listener's own
  * @param users the users of the list, with the default permissions in place
  * @param timeout time for a peer to be let in
  * @param noAuthUser the user of peers that show nothing, empty for none
- * @param proxyRequired whether the single user, or whoever has the token, has to come through a
- *     trusted proxy
+ * @param proxyRequired whether every user has to come through a trusted proxy
  * @param declared whether the block was written at all
  */
 record AuthorizationOptions(
     String user,
     String password,
     String token,
+    Optional<Permissions> permissions,
     List<UserSpec> users,
     Optional<Duration> timeout,
     String noAuthUser,
@@ -42,10 +44,10 @@ record AuthorizationOptions(
 
   static AuthorizationOptions none(String noAuthUser) {
     return new AuthorizationOptions(
-        "", "", "", List.of(), Optional.empty(), noAuthUser, false, false);
+        "", "", "", Optional.empty(), List.of(), Optional.empty(), noAuthUser, false, false);
   }
 
-  /** Whether the block itself asks for credentials. A password alone asks for nothing. */
+  /** Whether the block itself asks for credentials. */
   boolean required() {
     return !user.isEmpty() || !token.isEmpty() || !users.isEmpty();
   }

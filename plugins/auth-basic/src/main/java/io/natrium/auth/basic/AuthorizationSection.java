@@ -26,6 +26,10 @@ import java.util.Set;
  */
 final class AuthorizationSection implements ConfigSection<AuthorizationOptions> {
 
+  private static final String[] PERMISSIONS = {
+    "default_permission", "default_permissions", "permissions"
+  };
+
   @Override
   public String name() {
     return "authorization";
@@ -53,14 +57,14 @@ final class AuthorizationSection implements ConfigSection<AuthorizationOptions> 
   private static AuthorizationOptions readBlock(ConfigFields block, String noAuthUser) {
     Problems problems = block.problems();
     String user = block.text("user", "username").orElse("");
-    String password = block.text("pass", "password").orElse("");
     String token = block.text("token").orElse("");
+    String password =
+        block.password(
+            !user.isEmpty() || !token.isEmpty() || block.has("users"), "pass", "password");
     Optional<Duration> timeout = block.authorizationTimeout();
     Optional<ConfigValue> list = block.value("users");
     Optional<Permissions> defaults =
-        block
-            .value("default_permission", "default_permissions", "permissions")
-            .flatMap(new PermissionsReader(problems)::read);
+        block.value(PERMISSIONS).flatMap(new PermissionsReader(problems)::read);
     List<UserSpec> users =
         list
             .map(all -> new UserReader(problems).read(all, Grant.GLOBAL_ACCOUNT))
@@ -74,7 +78,7 @@ final class AuthorizationSection implements ConfigSection<AuthorizationOptions> 
       error(block, "Cannot have a user/pass and token");
     }
     return new AuthorizationOptions(
-        user, password, token, users, timeout, noAuthUser, proxyRequired, true);
+        user, password, token, defaults, users, timeout, noAuthUser, proxyRequired, true);
   }
 
   private static void error(ConfigFields block, String text) {
@@ -95,6 +99,9 @@ final class AuthorizationSection implements ConfigSection<AuthorizationOptions> 
     if (own.declared() && listed && !own.token().isEmpty()) {
       problems.error(block, "Can not have a token and a users array");
     }
+    if (!own.required()) {
+      checkUnused(own, !inAccounts.isEmpty(), block(all, problems));
+    }
     Set<String> names = new HashSet<>();
     inAccounts.forEach(user -> names.add(user.id()));
     for (UserSpec user : own.users()) {
@@ -109,6 +116,48 @@ final class AuthorizationSection implements ConfigSection<AuthorizationOptions> 
     if (!own.noAuthUser().isEmpty()) {
       checkNoAuthUser(own.noAuthUser(), names, position(all, "no_auth_user"), problems);
     }
+  }
+
+  /** Refuses the restrictions that would hold for nobody, in a block without a login. */
+  private static void checkUnused(
+      AuthorizationOptions own, boolean hasAccountUsers, ConfigFields block) {
+    if (own.permissions().isPresent()) {
+      block
+          .problems()
+          .error(
+              block.positionOf(PERMISSIONS),
+              "these permissions would hold for nobody; add a user, users or a token to this block, or move them to default_permissions of an account");
+    }
+    if (hasAccountUsers) {
+      return;
+    }
+    if (own.proxyRequired()) {
+      block.error("proxy_required", "proxy_required would hold for nobody; add a user or a token");
+    }
+    for (String key : List.of("user", "username", "token")) {
+      if (block.text(key).isPresent()) {
+        block.error(key, key + " is empty, so it would ask for no login; fill it in, or remove it");
+      }
+    }
+  }
+
+  @Override
+  public void test(AuthorizationOptions own, ConfigView all, Problems problems) {
+    ConfigFields block = block(all, problems);
+    if (own.permissions().isPresent() && own.users().isEmpty()) {
+      problems.advice(
+          block.positionOf(PERMISSIONS),
+          "Safer than nats-server: these permissions hold for the single user or token. Remove them to allow it everything");
+    }
+    if (own.proxyRequired() && own.user().isEmpty() && own.token().isEmpty()) {
+      problems.advice(
+          block.positionOf("proxy_required"),
+          "Safer than nats-server: proxy_required holds for all users. Move it to those that it is meant for");
+    }
+  }
+
+  private static ConfigFields block(ConfigView all, Problems problems) {
+    return ConfigFields.of(all.root().block("authorization").orElse(ConfigMap.empty()), problems);
   }
 
   private static boolean hasUserList(ConfigView all) {

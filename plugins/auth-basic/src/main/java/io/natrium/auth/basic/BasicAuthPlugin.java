@@ -59,7 +59,8 @@ public final class BasicAuthPlugin implements ServerPlugin {
         UserCheck.class,
         users -> {
           AuthorizationOptions own =
-              new AuthorizationOptions("", "", "", users, Optional.empty(), "", false, true);
+              new AuthorizationOptions(
+                  "", "", "", Optional.empty(), users, Optional.empty(), "", false, true);
           return new BasicAuthenticator(
               () -> own, () -> ConfiguredUsers.NONE, proxies, Set::of, hashing);
         });

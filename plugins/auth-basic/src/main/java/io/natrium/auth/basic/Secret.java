@@ -3,10 +3,9 @@ package io.natrium.auth.basic;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.security.MessageDigest;
-import java.util.Arrays;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.bouncycastle.crypto.generators.BCrypt;
+import org.bouncycastle.crypto.generators.OpenBSDBCrypt;
 
 /**
  * A password or token as the configuration holds it: in clear or as a bcrypt hash. Immutable.
@@ -14,47 +13,27 @@ import org.bouncycastle.crypto.generators.BCrypt;
  */
 final class Secret {
 
-  private static final Pattern BCRYPT =
-      Pattern.compile("\\$2[abxy]\\$(\\d\\d)\\$(.*)", Pattern.DOTALL);
-  private static final String ALPHABET =
+  private static final Pattern BCRYPT = Pattern.compile("(?s)\\$2[abxy]\\$\\d\\d\\$.*");
+
+  /** The cost with the salt but for its last digit, that digit, and the hash. */
+  private static final Pattern SOUND =
+      Pattern.compile(
+          "...(\\$(?:0[4-9]|[12]\\d|3[01])\\$[./\\p{Alnum}]{21})([./\\p{Alnum}])([./\\p{Alnum}]{31})");
+
+  private static final String DIGITS =
       "./ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789";
-  private static final int SALT_CHARACTERS = 22;
-  private static final int HASH_CHARACTERS = 31;
-  private static final int SALT_BYTES = 16;
-  private static final int HASH_BYTES = 23;
-  private static final int MOST_PASSWORD_BYTES = 72;
-  private static final int LEAST_COST = 4;
-  private static final int MOST_COST = 31;
 
-  private final byte[] clear;
+  private final String written;
   private final boolean hashed;
-  private final int cost;
-  private final byte[] salt;
-  private final byte[] hash;
 
-  private Secret(byte[] clear, boolean hashed, int cost, byte[] salt, byte[] hash) {
-    this.clear = clear;
-    this.hashed = hashed;
-    this.cost = cost;
-    this.salt = salt;
-    this.hash = hash;
+  private Secret(String written) {
+    this.written = written;
+    this.hashed = BCRYPT.matcher(written).matches();
   }
 
   /** Takes a secret as it was written. A hash that cannot be read matches nothing. */
   static Secret of(String written) {
-    Matcher matcher = BCRYPT.matcher(written);
-    if (!matcher.matches()) {
-      return new Secret(written.getBytes(UTF_8), false, 0, null, null);
-    }
-    int cost = Integer.parseInt(matcher.group(1));
-    String rest = matcher.group(2);
-    boolean sound =
-        cost >= LEAST_COST
-            && cost <= MOST_COST
-            && rest.length() >= SALT_CHARACTERS + HASH_CHARACTERS;
-    byte[] salt = sound ? decode(rest, 0, SALT_CHARACTERS, SALT_BYTES) : null;
-    byte[] hash = sound ? decode(rest, SALT_CHARACTERS, HASH_CHARACTERS, HASH_BYTES) : null;
-    return new Secret(null, true, cost, salt, hash);
+    return new Secret(written);
   }
 
   /** Whether a comparison takes long, so that it must not run on a loop. */
@@ -63,38 +42,20 @@ final class Secret {
   }
 
   /** Whether a guess is right. */
-  @SuppressWarnings("deprecation") // applications may bring a Bouncy Castle without the successor
   boolean matches(String guess) {
     byte[] bytes = guess.getBytes(UTF_8);
     if (!hashed) {
-      return MessageDigest.isEqual(clear, bytes);
+      return MessageDigest.isEqual(written.getBytes(UTF_8), bytes);
     }
-    if (salt == null || hash == null) {
+    Matcher hash = SOUND.matcher(written);
+    if (!hash.lookingAt()) {
       return false;
     }
-    byte[] key = Arrays.copyOf(bytes, Math.min(bytes.length + 1, MOST_PASSWORD_BYTES));
-    byte[] computed = BCrypt.generate(key, salt, cost);
-    return MessageDigest.isEqual(Arrays.copyOf(computed, HASH_BYTES), hash);
-  }
-
-  private static byte[] decode(String text, int from, int characters, int bytes) {
-    byte[] decoded = new byte[bytes];
-    int bits = 0;
-    int held = 0;
-    int at = 0;
-    for (int i = from; i < from + characters && at < bytes; i++) {
-      int value = ALPHABET.indexOf(text.charAt(i));
-      if (value < 0) {
-        return null;
-      }
-      held = held << 6 | value;
-      bits += 6;
-      if (bits >= 8) {
-        bits -= 8;
-        decoded[at++] = (byte) (held >> bits);
-      }
-    }
-    return decoded;
+    // nats-server ignores the version, the four spare bits of the salt, and any trailing text.
+    char last = DIGITS.charAt(DIGITS.indexOf(hash.group(2)) & ~0xf);
+    return OpenBSDBCrypt.checkPassword(
+        "$2a" + hash.group(1) + last + hash.group(3),
+        new String(bytes, UTF_8).toCharArray()); // without lone surrogates, which it rejects
   }
 
   @Override

@@ -110,7 +110,7 @@ final class UserTable {
       return entry == null
           ? null
           : new Claim.ByPassword(entry.grant(), entry.secret(), shown.password())
-              .throughProxy(entry.spec().proxyRequired());
+              .throughProxy(needsProxy(entry));
     }
     if (!byName.isEmpty()) {
       boolean asNoAuthUser = nothingShown && !noAuthUser.isEmpty();
@@ -149,12 +149,12 @@ final class UserTable {
         : request.byCertificate();
   }
 
-  private static Claim claimByName(Entry entry, Credentials shown, boolean proven) {
+  private Claim claimByName(Entry entry, Credentials shown, boolean proven) {
     Claim claim =
         proven
             ? new Claim.Proven(entry.grant().anonymous())
             : new Claim.ByPassword(entry.grant(), entry.secret(), shown.password());
-    return claim.throughProxy(entry.spec().proxyRequired());
+    return claim.throughProxy(needsProxy(entry));
   }
 
   /** What the peer's listener says in place of the single user and token, null for nothing. */
@@ -167,16 +167,15 @@ final class UserTable {
         .orElse(null);
   }
 
-  private static Claim single(Credentials shown, EndpointAccess own) {
+  private Claim single(Credentials shown, EndpointAccess own) {
     if (!own.token().isEmpty()) {
-      return new Claim.ByPassword(
-          new Grant(Grant.GLOBAL_ACCOUNT, TOKEN_SHOWN), Secret.of(own.token()), shown.token());
+      return new Claim.ByPassword(singleGrant(TOKEN_SHOWN), Secret.of(own.token()), shown.token());
     }
     if (own.user().isEmpty() || !own.user().equals(shown.user())) {
       return null;
     }
     return new Claim.ByPassword(
-        new Grant(Grant.GLOBAL_ACCOUNT, own.user()), Secret.of(own.password()), shown.password());
+        singleGrant(own.user()), Secret.of(own.password()), shown.password());
   }
 
   private Entry byCertificate(AuthRequest request) {
@@ -202,17 +201,15 @@ final class UserTable {
 
   private Claim single(Credentials shown) {
     if (!options.token().isEmpty()) {
-      return new Claim.ByPassword(
-          new Grant(Grant.GLOBAL_ACCOUNT, TOKEN_SHOWN), token, shown.token());
+      return new Claim.ByPassword(singleGrant(TOKEN_SHOWN), token, shown.token());
     }
     if (options.user().isEmpty() || !options.user().equals(shown.user())) {
       return null;
     }
-    return new Claim.ByPassword(
-        new Grant(Grant.GLOBAL_ACCOUNT, options.user()), password, shown.password());
+    return new Claim.ByPassword(singleGrant(options.user()), password, shown.password());
   }
 
-  private static Claim claimByKey(Entry entry, AuthRequest request, boolean proven) {
+  private Claim claimByKey(Entry entry, AuthRequest request, boolean proven) {
     Claim claim =
         proven
             ? new Claim.Proven(entry.grant().anonymous())
@@ -221,7 +218,15 @@ final class UserTable {
                 entry.spec().nkey(),
                 request.nonce(),
                 request.credentials().signature());
-    return claim.throughProxy(entry.spec().proxyRequired());
+    return claim.throughProxy(needsProxy(entry));
+  }
+
+  private Grant singleGrant(String user) {
+    return new Grant(Grant.GLOBAL_ACCOUNT, user, options.permissions());
+  }
+
+  private boolean needsProxy(Entry entry) {
+    return options.proxyRequired() || entry.spec().proxyRequired();
   }
 
   private static Entry allowed(Entry entry, AuthRequest request) {

@@ -94,9 +94,9 @@ class AuthorizationSectionTest {
   @Test
   void shouldAskForNothingWithoutUserAndToken() {
     assertFalse(readBlock("timeout", 2).required());
-    assertFalse(readBlock("password", "pw").required());
     assertFalse(readBlock("users", list()).required());
     assertFalse(read().required());
+    assertFalse(problems.hasErrors());
   }
 
   @Test

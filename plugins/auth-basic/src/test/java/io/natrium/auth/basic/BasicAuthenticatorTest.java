@@ -65,16 +65,17 @@ class BasicAuthenticatorTest {
 
   private static AuthorizationOptions user(String name, String password) {
     return new AuthorizationOptions(
-        name, password, "", List.of(), Optional.empty(), "", false, true);
+        name, password, "", Optional.empty(), List.of(), Optional.empty(), "", false, true);
   }
 
   private static AuthorizationOptions token(String token) {
-    return new AuthorizationOptions("", "", token, List.of(), Optional.empty(), "", false, true);
+    return new AuthorizationOptions(
+        "", "", token, Optional.empty(), List.of(), Optional.empty(), "", false, true);
   }
 
   private static AuthorizationOptions users(String noAuthUser, UserSpec... users) {
     return new AuthorizationOptions(
-        "", "", "", List.of(users), Optional.empty(), noAuthUser, false, true);
+        "", "", "", Optional.empty(), List.of(users), Optional.empty(), noAuthUser, false, true);
   }
 
   private static UserSpec named(String name, String password) {
@@ -199,7 +200,15 @@ class BasicAuthenticatorTest {
   void shouldTellTheTimeout() {
     options =
         new AuthorizationOptions(
-            "ann", "a", "", List.of(), Optional.of(Duration.ofMillis(300)), "", false, true);
+            "ann",
+            "a",
+            "",
+            Optional.empty(),
+            List.of(),
+            Optional.of(Duration.ofMillis(300)),
+            "",
+            false,
+            true);
     assertEquals(Optional.of(Duration.ofMillis(300)), authenticator.timeout());
   }
 

@@ -33,13 +33,26 @@ class SecretTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"2a", "2b", "2y"})
-  void shouldMatchHashesMadeByAnotherImplementation(String version) {
+  void shouldMatchHashesOfEachVersion(String version) {
     String hash = OpenBSDBCrypt.generate(version, "pa55 wörd".toCharArray(), SALT, 4);
     Secret secret = Secret.of(hash);
     assertTrue(secret.isHashed());
     assertTrue(secret.matches("pa55 wörd"));
     assertFalse(secret.matches("pa55 word"));
     assertFalse(secret.matches(hash));
+  }
+
+  /** Go's bcrypt accepts each of these. */
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "$2a$10$XajjQvNhvvRt5GSeFk1xFeyqRrsxkhBkUiQeg0dt.wU1qD4aFDcga",
+        "$2a$10$XajjQvNhvvRt5GSeFk1xFfyqRrsxkhBkUiQeg0dt.wU1qD4aFDcga",
+        "$2x$10$XajjQvNhvvRt5GSeFk1xFeyqRrsxkhBkUiQeg0dt.wU1qD4aFDcga \n"
+      })
+  void shouldIgnoreSpareBitsAndTrailingText(String hash) {
+    assertTrue(Secret.of(hash).matches("allmine"));
+    assertFalse(Secret.of(hash).matches("allmine\ud800"));
   }
 
   @Test

@@ -3,6 +3,7 @@ package io.natrium.auth.jwt;
 import io.natrium.shared.jwt.BadTokenException;
 import io.natrium.shared.jwt.ImportClaim;
 import io.natrium.spi.nkey.PublicNkey;
+import io.natrium.spi.time.Backoff;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Instant;
@@ -193,13 +194,14 @@ final class AccountLookup {
   /**
    * Clients and streams that are connected would otherwise lack the import until the next login.
    */
-  private void retryAfterOutage(String exporter, Throwable failure, long seconds) {
+  private void retryAfterOutage(String exporter, Throwable failure, int failures) {
     if (isOutage(failure) && retried.add(exporter)) {
-      timers.accept(() -> retry(exporter, seconds), TimeUnit.SECONDS.toNanos(seconds));
+      long seconds = Backoff.delay(1, MAX_RETRY_SECONDS, failures);
+      timers.accept(() -> retry(exporter, failures), TimeUnit.SECONDS.toNanos(seconds));
     }
   }
 
-  private void retry(String exporter, long waitedSeconds) {
+  private void retry(String exporter, int failures) {
     retried.remove(exporter);
     if (accounts.get(exporter) == null && accounts.isNeeded(exporter)) {
       load(exporter)
@@ -208,7 +210,7 @@ final class AccountLookup {
               failure -> {
                 LOG.debug(
                     "Account {} is not found: {}", exporter, BadTokenException.reason(failure));
-                retryAfterOutage(exporter, failure, Math.min(2 * waitedSeconds, MAX_RETRY_SECONDS));
+                retryAfterOutage(exporter, failure, failures + 1);
                 return null;
               });
     }

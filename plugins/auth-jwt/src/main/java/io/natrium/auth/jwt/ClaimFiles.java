@@ -3,10 +3,12 @@ package io.natrium.auth.jwt;
 import io.natrium.shared.jwt.SignedToken;
 import io.natrium.spi.config.TextFile;
 import io.natrium.spi.nkey.PublicNkey;
+import io.natrium.spi.store.PrivateFiles;
 import io.natrium.spi.store.SegmentFiles;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.AtomicMoveNotSupportedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -33,6 +35,12 @@ record ClaimFiles(Path directory) {
 
   /** Enough to see that a token is too long, at four bytes a character. */
   private static final int MAX_FILE_BYTES = 4 * (SignedToken.LONGEST + 2);
+
+  /** Creates the directory, or takes the rights of others from the files in it. */
+  void prepare() throws IOException {
+    PrivateFiles.createDirectories(directory);
+    PrivateFiles.restrict(directory, name -> name.equals(".deleted") || name.contains(JWT));
+  }
 
   Path jwt(String account) {
     return directory.resolve(account + JWT);
@@ -101,11 +109,11 @@ record ClaimFiles(Path directory) {
    */
   void write(Path file, String token) throws IOException {
     if (!Files.isDirectory(file.getParent())) {
-      Files.createDirectory(file.getParent());
+      PrivateFiles.createDirectory(file.getParent());
       SegmentFiles.forceDirectory(directory);
     }
     Path next = file.resolveSibling(file.getFileName() + ".new");
-    Files.writeString(next, token);
+    PrivateFiles.write(next, token.getBytes(StandardCharsets.UTF_8));
     try (FileChannel channel = FileChannel.open(next, StandardOpenOption.WRITE)) {
       channel.force(false);
     }

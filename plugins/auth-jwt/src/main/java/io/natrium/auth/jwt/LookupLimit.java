@@ -3,6 +3,7 @@ package io.natrium.auth.jwt;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.natrium.spi.auth.FailureRate;
+import io.natrium.spi.time.TokenBucket;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -30,7 +31,7 @@ final class LookupLimit {
   private final ObjLongConsumer<Runnable> timers;
   private final FailureRate misses;
   private final Cache<String, Boolean> missed;
-  private long nextTurn; // guarded by this
+  private final TokenBucket turns;
 
   /**
    * Makes one.
@@ -50,7 +51,7 @@ final class LookupLimit {
             .expireAfterWrite(MISS_HOLDS)
             .maximumSize(MAX_MISSES)
             .build();
-    nextTurn = nanoTime.getAsLong();
+    turns = new TokenBucket(nanoTime.getAsLong());
   }
 
   boolean isExceededBy(String address) {
@@ -79,12 +80,11 @@ final class LookupLimit {
 
   private synchronized long reserve() {
     long now = nanoTime.getAsLong();
-    long wait = Math.max(0, nextTurn - now);
+    long wait = turns.debt(now);
     if (wait > MAX_WAIT_NANOS) {
       return -1;
     }
-    nextTurn =
-        now + wait + TimeUnit.SECONDS.toNanos(1) / SHARES / Math.max(1, perSecond.getAsInt());
+    turns.take(TokenBucket.cost(1, (long) SHARES * Math.max(1, perSecond.getAsInt())), now);
     return wait;
   }
 }

@@ -111,7 +111,7 @@ final class OperatorSection implements ConfigSection<OperatorOptions> {
         keys,
         resolver,
         preload(fields, problems),
-        Set.copyOf(fields.texts("resolver_pinned_accounts").orElse(List.of())),
+        Set.copyOf(fields.allowList("resolver_pinned_accounts").orElse(List.of())),
         fields.text("default_sentinel").orElse(""));
   }
 

@@ -79,7 +79,7 @@ record Packs(
   /** Gives the lines that whoever sent a request may lack. */
   void pack(byte[] request, String reply, Consumer<String> lines) throws IOException {
     boolean differs = !Arrays.equals(request, directory.sum());
-    // Tools send no sum. "nsc pull" fails on a deletion, and Natrium 0.3.0 logs an error for each.
+    // Tools send no sum. "nsc pull" fails on a deletion.
     boolean natsServer = request.length > 0 && !reply.endsWith(ClaimsRequests.INBOX_END);
     if (reply.contains(DELETIONS) ? !reply.endsWith(reply("")) : natsServer && differs) {
       for (String account : wanted(directory.deletedAccounts(), request, reply)) {

@@ -3,33 +3,19 @@ package io.natrium.auth.jwt;
 import io.natrium.shared.http.Authorities;
 import io.natrium.shared.http.ClientTls;
 import io.natrium.spi.config.CertificatePair;
+import io.natrium.spi.config.Pem;
 import io.natrium.spi.config.TextFile;
 import io.natrium.spi.config.TlsOptions;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.KeyFactory;
 import java.security.KeyStore;
 import java.security.PrivateKey;
 import java.security.cert.Certificate;
-import java.security.spec.InvalidKeySpecException;
-import java.security.spec.PKCS8EncodedKeySpec;
-import java.util.Base64;
-import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.KeyManagerFactory;
-import org.bouncycastle.asn1.ASN1Encodable;
-import org.bouncycastle.asn1.ASN1Integer;
-import org.bouncycastle.asn1.ASN1ObjectIdentifier;
-import org.bouncycastle.asn1.ASN1Sequence;
-import org.bouncycastle.asn1.ASN1TaggedObject;
-import org.bouncycastle.asn1.DERNull;
-import org.bouncycastle.asn1.DEROctetString;
-import org.bouncycastle.asn1.DERSequence;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -38,11 +24,6 @@ final class ResolverTls {
 
   private static final Logger LOG = LoggerFactory.getLogger(ResolverTls.class);
   private static final char[] NO_PASSWORD = {};
-
-  private static final Pattern KEY =
-      Pattern.compile("-----BEGIN (RSA |EC |)PRIVATE KEY-----([^-]+)-----END");
-  private static final String RSA = "1.2.840.113549.1.1.1";
-  private static final String EC = "1.2.840.10045.2.1";
 
   private ResolverTls() {}
 
@@ -63,11 +44,6 @@ final class ResolverTls {
     }
   }
 
-  private static Collection<? extends Certificate> certificates(String file)
-      throws IOException, GeneralSecurityException {
-    return TextFile.readCertificates(Path.of(file), LOG::warn);
-  }
-
   private static KeyStore emptyStore() throws IOException, GeneralSecurityException {
     KeyStore store = KeyStore.getInstance("PKCS12");
     store.load(null, NO_PASSWORD);
@@ -81,11 +57,13 @@ final class ResolverTls {
     }
     KeyStore store = emptyStore();
     for (CertificatePair pair : options.certificates()) {
-      store.setKeyEntry(
-          "key" + store.size(),
-          key(pair.keyFile()),
-          NO_PASSWORD,
-          certificates(pair.certFile()).toArray(new Certificate[0]));
+      Certificate[] chain =
+          TextFile.readCertificates(Path.of(pair.certFile()), LOG::warn)
+              .toArray(Certificate[]::new);
+      if (chain.length == 0) {
+        throw new GeneralSecurityException(pair.certFile() + " holds no certificate");
+      }
+      store.setKeyEntry("key" + store.size(), key(pair.keyFile(), chain[0]), NO_PASSWORD, chain);
     }
     KeyManagerFactory factory =
         KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
@@ -93,42 +71,13 @@ final class ResolverTls {
     return List.of(factory.getKeyManagers());
   }
 
-  private static PrivateKey key(String file) throws IOException, GeneralSecurityException {
-    Matcher block = KEY.matcher(TextFile.readKeys(Path.of(file), LOG::warn));
-    if (!block.find()) {
-      throw new GeneralSecurityException(file + " holds no unencrypted private key in PEM form");
+  private static PrivateKey key(String file, Certificate certificate)
+      throws IOException, GeneralSecurityException {
+    try {
+      return Pem.privateKey(
+          TextFile.readKeys(Path.of(file), LOG::warn), certificate.getPublicKey());
+    } catch (GeneralSecurityException e) {
+      throw new GeneralSecurityException(file + " " + e.getMessage(), e);
     }
-    byte[] written = Base64.getMimeDecoder().decode(block.group(2));
-    byte[] der =
-        switch (block.group(1).strip()) {
-          case "RSA" -> pkcs8(RSA, DERNull.INSTANCE, written);
-          case "EC" -> pkcs8(EC, curve(written), written);
-          default -> written;
-        };
-    for (String algorithm : new String[] {"RSA", "EC", "Ed25519"}) {
-      try {
-        return KeyFactory.getInstance(algorithm).generatePrivate(new PKCS8EncodedKeySpec(der));
-      } catch (InvalidKeySpecException another) {
-        continue;
-      }
-    }
-    throw new GeneralSecurityException(file + " holds a key that is neither RSA, EC nor Ed25519");
-  }
-
-  /** Wraps a key of PKCS 1 or SEC 1 into the form that Java reads. */
-  private static byte[] pkcs8(String algorithm, ASN1Encodable parameters, byte[] key)
-      throws IOException {
-    ASN1Encodable[] named = {new ASN1ObjectIdentifier(algorithm), parameters};
-    ASN1Encodable[] whole = {new ASN1Integer(0), new DERSequence(named), new DEROctetString(key)};
-    return new DERSequence(whole).getEncoded();
-  }
-
-  private static ASN1Encodable curve(byte[] sec1) throws GeneralSecurityException {
-    for (ASN1Encodable part : ASN1Sequence.getInstance(sec1)) {
-      if (part instanceof ASN1TaggedObject tagged && tagged.hasContextTag(0)) {
-        return tagged.getExplicitBaseObject();
-      }
-    }
-    throw new GeneralSecurityException("the EC key does not name its curve");
   }
 }

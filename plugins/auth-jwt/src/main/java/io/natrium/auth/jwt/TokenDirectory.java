@@ -48,7 +48,7 @@ final class TokenDirectory implements ClaimStorage {
     this.options = options;
     this.preload = preload;
     this.files = new ClaimFiles(options.directory());
-    Files.createDirectories(options.directory());
+    files.prepare();
     identity = FileIdentity.of(options.directory());
     read();
   }

@@ -32,12 +32,6 @@ record IssuerReader(ConfigFields fields) {
   private static final List<String> ALGORITHMS =
       List.of("RS256", "RS384", "RS512", "PS256", "PS384", "PS512", "ES256", "ES384", "ES512");
 
-  /** Google signs a token with any audience for anybody. */
-  private static final Set<String> GOOGLE =
-      Set.of("https://accounts.google.com", "accounts.google.com");
-
-  private static final Set<String> GOOGLE_IDENTITIES = Set.of("email", "sub", "hd");
-
   private static final Duration MAX_DURATION = Duration.ofDays(7);
 
   /** The maps of a list that needs at least one. */
@@ -170,12 +164,7 @@ record IssuerReader(ConfigFields fields) {
     for (ConfigMap.Entry claim : rule.block("match").map(ConfigMap::entries).orElse(List.of())) {
       match.put(claim.key(), wanted(rule, claim));
     }
-    if (GOOGLE.contains(issuer) && GOOGLE_IDENTITIES.stream().noneMatch(match::containsKey)) {
-      rule.problems()
-          .advice(
-              rule.positionOf("match"),
-              "anybody can get a Google token for any audience; let this rule match email, sub or hd");
-    }
+    PublicIssuers.checkRule(issuer, match.keySet(), rule);
     Set<ConnectionType> types = connectionTypes(rule);
     rule.finish();
     return new Rule(match, account, user, permissions, types);

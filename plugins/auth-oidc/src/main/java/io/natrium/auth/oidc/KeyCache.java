@@ -2,6 +2,7 @@ package io.natrium.auth.oidc;
 
 import com.nimbusds.jwt.SignedJWT;
 import io.natrium.spi.json.JsonOut;
+import io.natrium.spi.time.Backoff;
 import io.natrium.spi.wire.Quoted;
 import java.io.IOException;
 import java.time.Duration;
@@ -26,8 +27,7 @@ import org.slf4j.LoggerFactory;
 final class KeyCache {
 
   private static final Logger LOG = LoggerFactory.getLogger(KeyCache.class);
-  private static final Duration FIRST_RETRY = Duration.ofSeconds(1);
-  private static final Duration MAX_RETRY = Duration.ofMinutes(1);
+  private static final long MAX_RETRY_SECONDS = 60;
 
   /** How long logins wait for a provider after a reload, before the last keys count again. */
   private static final Duration MAX_RELOAD_WAIT = Duration.ofSeconds(1);
@@ -61,7 +61,7 @@ final class KeyCache {
   private long lastGoodFetch;
   private long fetchOfReload;
 
-  private Duration retry = FIRST_RETRY;
+  private int failures;
   private boolean isClosed;
 
   /** {@code recheckClients} runs when clients may be connected with a key that is gone. */
@@ -191,7 +191,7 @@ final class KeyCache {
     keys = current;
     lastGoodFetch = fetches;
     failure = "";
-    retry = FIRST_RETRY;
+    failures = 0;
     endFetch(source.refreshInterval());
     return mayHaveLostKeys && !isClosed;
   }
@@ -215,8 +215,7 @@ final class KeyCache {
           why);
     }
     failure = why;
-    endFetch(retry);
-    retry = retry.compareTo(MAX_RETRY.dividedBy(2)) < 0 ? retry.multipliedBy(2) : MAX_RETRY;
+    endFetch(Duration.ofSeconds(Backoff.delay(1, MAX_RETRY_SECONDS, ++failures)));
   }
 
   private void schedule(Duration delay, Runnable task) {

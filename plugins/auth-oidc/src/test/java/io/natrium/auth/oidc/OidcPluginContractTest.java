@@ -18,7 +18,9 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 
+@Tag("slow")
 class OidcPluginContractTest extends PluginContractTest {
 
   private static final String REQUIRED = "audience: a, algorithms: [RS256], rules: [{}]";

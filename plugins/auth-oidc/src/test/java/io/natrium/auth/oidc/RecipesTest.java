@@ -2,6 +2,7 @@ package io.natrium.auth.oidc;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.nimbusds.jose.JOSEObjectType;
@@ -25,6 +26,7 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -33,6 +35,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Runs the manual's recipes with tokens in the forms of their providers. */
 @Timeout(120)
+@Tag("slow")
 class RecipesTest {
 
   private static final Path MANUAL = Path.of("../../distribution/docs/operations");
@@ -203,9 +206,13 @@ class RecipesTest {
     "https://accounts.google.com, user: anybody, true",
     "accounts.google.com, match { email_verified: true }, true",
     "https://accounts.google.com, match { hd: example.com }, false",
+    "https://accounts.google.com, allow_anyone: true, false",
+    "https://token.actions.githubusercontent.com, match { ref: main }, true",
+    "https://token.actions.githubusercontent.com, match { repository: shop }, false",
+    "https://gitlab.com/, user: anybody, true",
     "https://id.example.com, user: anybody, false"
   })
-  void shouldWarnOfARuleThatAdmitsEveryGoogleUser(String name, String rule, boolean warns) {
+  void shouldRefuseARuleThatAdmitsEverybody(String name, String rule, boolean isRefused) {
     String configuration =
         """
         plugins { auth-oidc { issuers: [{
@@ -214,14 +221,17 @@ class RecipesTest {
         """
             .formatted(name, keys.issuer(), rule);
 
-    List<String> advice =
+    NatsServer.Builder tested =
         NatsServer.builder()
             .configText(configuration)
             .plugin("tcp", new TcpPlugin())
-            .plugin("auth-oidc", new OidcPlugin())
-            .test()
-            .advice();
+            .plugin("auth-oidc", new OidcPlugin());
 
-    assertEquals(warns, advice.toString().contains("email, sub or hd"), advice::toString);
+    if (isRefused) {
+      String message = assertThrows(RuntimeException.class, tested::test).getMessage();
+      assertTrue(message.contains("anybody can get a token"), message);
+    } else {
+      assertEquals(List.of(), tested.test().advice());
+    }
   }
 }

@@ -92,6 +92,11 @@ public final class ClusterSection implements ConfigSection<ClusterOptions> {
     if (permissions.flatMap(Permissions::responses).isPresent()) {
       block.error("permissions", "Cluster permissions do not support dynamic responses");
     }
+    if (permissions.isPresent()
+        && access.permissions().filter(older -> !older.equals(permissions.get())).isPresent()) {
+      block.error(
+          "permissions", "these permissions would replace those in authorization; join the two");
+    }
     permissions.or(access::permissions).ifPresent(rules -> checkExports(block, rules));
     ClusterOptions options =
         new ClusterOptions(
@@ -152,7 +157,7 @@ public final class ClusterSection implements ConfigSection<ClusterOptions> {
         .ifPresent(
             rules -> {
               invalid("allow", rules.allow().orElse(List.of())).forEach(warn);
-              invalid("deny", rules.deny()).forEach(warn);
+              invalid("deny", rules.deny()).forEach(text -> block.problems().error(position, text));
             });
   }
 

@@ -4,7 +4,7 @@ import io.natrium.cluster.config.ClusterOptions;
 import io.natrium.cluster.route.RouteConnection;
 import io.natrium.cluster.route.RouteInfo;
 import io.natrium.cluster.route.RouteTarget;
-import io.natrium.shared.link.Backoff;
+import io.natrium.shared.link.DialAttempts;
 import io.natrium.shared.link.DialThread;
 import io.natrium.shared.link.config.LinkUrl;
 import io.natrium.spi.plugin.ServerProfile;
@@ -48,7 +48,7 @@ final class RouteDialer {
     private final int gossipMode;
     private String serverId;
     private boolean busy;
-    private final Backoff backoff = new Backoff();
+    private final DialAttempts attempts = new DialAttempts();
     private boolean over;
     private boolean tried;
 
@@ -182,7 +182,7 @@ final class RouteDialer {
           }
           for (Goal goal : goals) {
             if (goal.serverId.equals(about.id()) || goal.url.isAddressOf(address)) {
-              later(goal, Backoff.spreadMillis()); // the server is back: the pause is over
+              later(goal, DialAttempts.spreadMillis()); // the server is back: the pause is over
               return;
             }
           }
@@ -238,20 +238,20 @@ final class RouteDialer {
   private void failed(Goal goal, String why) {
     goal.address = null;
     attempted(goal);
-    if (goal.backoff.awaitsReload()) {
-      later(goal, Backoff.reloadPauseMillis());
+    if (goal.attempts.awaitsReload()) {
+      later(goal, DialAttempts.reloadPauseMillis());
       return;
     }
-    goal.backoff.failed();
+    goal.attempts.failed();
     boolean wanted =
-        goal.explicit || goal.backoff.failures() <= 1 + options.get().timing().connectRetries();
-    if (wanted && goal.backoff.isReported(profile.get())) {
-      LOG.error("Error trying to connect to route (attempt {}): {}", goal.backoff.failures(), why);
+        goal.explicit || goal.attempts.failures() <= 1 + options.get().timing().connectRetries();
+    if (wanted && goal.attempts.isReported(profile.get())) {
+      LOG.error("Error trying to connect to route (attempt {}): {}", goal.attempts.failures(), why);
     } else {
-      LOG.debug("Error trying to connect to route (attempt {}): {}", goal.backoff.failures(), why);
+      LOG.debug("Error trying to connect to route (attempt {}): {}", goal.attempts.failures(), why);
     }
-    if (wanted || goal.backoff.isPatient()) {
-      later(goal, goal.backoff.pauseMillis(options.get().timing().connectBackoff()));
+    if (wanted || goal.attempts.isPatient()) {
+      later(goal, goal.attempts.pauseMillis(options.get().timing().connectBackoff()));
     } else {
       LOG.info("The server at {} is not looked for any more", goal.url);
       goals.remove(goal);
@@ -283,7 +283,7 @@ final class RouteDialer {
           for (Goal goal : List.copyOf(goals)) {
             if (route.target().filter(target -> target.url() == goal.url).isPresent()) {
               attempted(goal);
-              goal.backoff.succeeded();
+              goal.attempts.succeeded();
               identified(goal, route.info());
               goal.address = route.channel().peer().attributes().get(PeerInfo.ADDRESS);
               next(goal);
@@ -303,8 +303,8 @@ final class RouteDialer {
     if (opened && id.equals(ownId) && namesOtherHosts(goal.url)) {
       goal.address = null;
       attempted(goal);
-      goal.backoff.failed();
-      later(goal, goal.backoff.pauseMillis(goal.backoff.failures() > QUICK_TRIES));
+      goal.attempts.failed();
+      later(goal, goal.attempts.pauseMillis(goal.attempts.failures() > QUICK_TRIES));
     } else if (opened && id.equals(ownId)) {
       LOG.debug("Detected route to self, ignoring {}", goal.url);
       attempted(goal);
@@ -324,11 +324,12 @@ final class RouteDialer {
       }
       if (refused) {
         goal.address = null;
-        goal.backoff.failed();
+        goal.attempts.failed();
       }
-      goal.backoff.lost(route);
-      boolean soon = refused ? goal.backoff.failures() <= QUICK_TRIES : goal.backoff.awaitsReload();
-      later(goal, soon ? Backoff.spreadMillis() : Backoff.afterLossOf(route));
+      goal.attempts.lost(route);
+      boolean soon =
+          refused ? goal.attempts.failures() <= QUICK_TRIES : goal.attempts.awaitsReload();
+      later(goal, soon ? DialAttempts.spreadMillis() : DialAttempts.afterLossOf(route));
     }
   }
 }

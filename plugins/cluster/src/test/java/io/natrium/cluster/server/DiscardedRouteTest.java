@@ -19,11 +19,13 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** What a server tells once reaches another one that discards their first connection. */
 @Timeout(60)
+@Tag("slow")
 class DiscardedRouteTest {
 
   private final CompletableFuture<ClusterGossip> gossip = new CompletableFuture<>();

@@ -9,7 +9,7 @@ import java.util.function.Consumer;
 /**
  * Reads the domains of a cluster from its interest in the system account, where each server with
  * JetStream subscribes to the heartbeats of its domain. That also works through servers without
- * JetStream and with older releases. Thread: any, one call after another.
+ * JetStream. Thread: any, one call after another.
  */
 final class HeartbeatInterest {
   private static final byte[] PREFIX = "$JSC.NATRIUM.".getBytes(UTF_8);

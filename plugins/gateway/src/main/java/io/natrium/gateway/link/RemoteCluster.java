@@ -2,7 +2,7 @@ package io.natrium.gateway.link;
 
 import io.natrium.gateway.config.GatewayOptions;
 import io.natrium.gateway.config.RemoteGateway;
-import io.natrium.shared.link.Backoff;
+import io.natrium.shared.link.DialAttempts;
 import io.natrium.shared.link.LinkLogin;
 import io.natrium.shared.link.config.LinkUrl;
 import java.util.ArrayList;
@@ -26,7 +26,7 @@ public final class RemoteCluster {
 
   private final Supercluster supercluster;
   private final String name;
-  private final Backoff backoff = new Backoff();
+  private final DialAttempts attempts = new DialAttempts();
   private final List<LinkUrl> untried = new ArrayList<>();
   private volatile List<LinkUrl> discovered = List.of();
   private volatile OutboundGateway connection;
@@ -95,8 +95,8 @@ public final class RemoteCluster {
     untried.clear();
     untried.addAll(urls());
     Collections.shuffle(untried);
-    if (!backoff.awaitsReload()) {
-      backoff.failed(); // counts the round, until a connection shows that it did not fail
+    if (!attempts.awaitsReload()) {
+      attempts.failed(); // counts the round, until a connection shows that it did not fail
     }
     dialNext();
   }
@@ -115,12 +115,12 @@ public final class RemoteCluster {
               tried.dialSpec(urls()),
               new OutboundGateway(supercluster, this, withCredentials(tried)),
               this::lost);
-    } else if (backoff.awaitsReload()) {
-      supercluster.thread().after(Backoff.reloadPauseMillis(), this::dial);
-    } else if (isWanted() || backoff.isPatient()) {
+    } else if (attempts.awaitsReload()) {
+      supercluster.thread().after(DialAttempts.reloadPauseMillis(), this::dial);
+    } else if (isWanted() || attempts.isPatient()) {
       supercluster
           .thread()
-          .after(backoff.pauseMillis(options.timing().connectBackoff()), this::dial);
+          .after(attempts.pauseMillis(options.timing().connectBackoff()), this::dial);
     } else {
       LOG.info("The cluster \"{}\" is not looked for any more", name);
       supercluster.forget(this);
@@ -130,7 +130,7 @@ public final class RemoteCluster {
   private boolean isWanted() {
     return !configured().isEmpty()
         || supercluster.hasInbound(name)
-        || backoff.failures() <= supercluster.options().timing().connectRetries();
+        || attempts.failures() <= supercluster.options().timing().connectRetries();
   }
 
   /** The credentials in a configured URL hold for all servers of that cluster. */
@@ -146,7 +146,7 @@ public final class RemoteCluster {
   /** The other server has accepted the connection. */
   void connected(OutboundGateway accepted) {
     connection = accepted;
-    backoff.succeeded();
+    attempts.succeeded();
     if (ended) {
       end();
     } else {
@@ -156,7 +156,7 @@ public final class RemoteCluster {
 
   /** A connection has ended, in its handshake or later. */
   void closed(OutboundGateway over, String why) {
-    backoff.lost(over);
+    attempts.lost(over);
     lost(why);
   }
 
@@ -164,18 +164,20 @@ public final class RemoteCluster {
   private void lost(String why) {
     if (connection != null) {
       long pause =
-          backoff.awaitsReload() ? Backoff.reloadPauseMillis() : Backoff.afterLossOf(connection);
+          attempts.awaitsReload()
+              ? DialAttempts.reloadPauseMillis()
+              : DialAttempts.afterLossOf(connection);
       supercluster.thread().after(pause, this::dial);
       connection = null;
       return;
     }
     boolean reported =
-        backoff.failures() == 1 || (isWanted() && backoff.isReported(supercluster.profile()));
+        attempts.failures() == 1 || (isWanted() && attempts.isReported(supercluster.profile()));
     String kind = configured().isEmpty() ? "implicit" : "explicit";
     String error =
         "Error connecting to %s gateway \"%s\" at %s (attempt %d): %s"
-            .formatted(kind, name, tried, backoff.failures(), why);
-    if (reported && !backoff.awaitsReload()) {
+            .formatted(kind, name, tried, attempts.failures(), why);
+    if (reported && !attempts.awaitsReload()) {
       LOG.error("{}", error);
     } else {
       LOG.debug("{}", error);

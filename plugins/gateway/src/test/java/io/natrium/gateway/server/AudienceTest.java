@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -14,6 +15,7 @@ import org.junit.jupiter.api.Timeout;
  * from nats-server 2.15.4. A wrong cell loses messages or sends them in a circle.
  */
 @Timeout(120)
+@Tag("slow")
 class AudienceTest {
 
   /**

@@ -31,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Clusters with different JetStream domains, and streams of the same names. */
 @Timeout(120)
+@Tag("slow")
 class DomainsTest {
   private static final String PULL = "CONSUMER.MSG.NEXT.JOBS.work";
 

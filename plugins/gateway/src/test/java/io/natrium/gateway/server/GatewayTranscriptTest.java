@@ -12,11 +12,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** What a server says on both ends of a gateway, as recorded from nats-server 2.15.4. */
 @Timeout(120)
+@Tag("slow")
 class GatewayTranscriptTest {
 
   private static final Set<String> OF_THE_BUILD = Set.of("go", "git_commit");

@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Damaged frames on the ports for routes and gateways, before and after the handshake. */
 @Timeout(600)
+@Tag("slow")
 class LinkFuzzTest {
 
   private static final List<String> FRAMES =

@@ -4,11 +4,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.io.IOException;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** A route brings a message for a queue group that has no member here any more. */
 @Timeout(60)
+@Tag("slow")
 class QueueFallbackTest {
 
   private static List<String> messages(ScriptedPeer peer) throws IOException {

@@ -14,11 +14,13 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** A server between a gateway and a route that does not have the account X. */
 @Timeout(60)
+@Tag("slow")
 class UnloadedAccountsTest {
 
   private final List<String> lookups = new CopyOnWriteArrayList<>();

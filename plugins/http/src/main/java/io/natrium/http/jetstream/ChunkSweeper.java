@@ -69,7 +69,16 @@ public final class ChunkSweeper {
     this.jetStreams = jetStreams;
     this.pool = pool;
     records = new OpenUploads(folder);
-    for (OpenUploads.Left left : records.recover(MAX_PENDING)) {
+    recover(folder);
+  }
+
+  /** Records further uploads in another folder, and takes over those that are recorded there. */
+  public void recordIn(Path folder) {
+    onPool(() -> recover(folder));
+  }
+
+  private void recover(Path folder) {
+    for (OpenUploads.Left left : records.recover(folder, MAX_PENDING)) {
       LOG.info(
           "Cleaning up after an interrupted HTTP upload to bucket {} in account {}",
           Quoted.of(left.chunks().bucket()),

@@ -7,6 +7,7 @@ import io.natrium.shared.jetstream.ApiPrefix;
 import io.natrium.spi.json.JsonException;
 import io.natrium.spi.json.JsonObject;
 import io.natrium.spi.json.JsonOut;
+import io.natrium.spi.store.PrivateFiles;
 import io.natrium.spi.wire.Quoted;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -53,8 +54,11 @@ final class OpenUploads {
   /** An upload of a former start. */
   record Left(Chunks chunks, boolean wasCommitting) {}
 
-  private final Path folder;
+  private Path folder;
   private final Map<String, FileChannel> files = new HashMap<>();
+
+  /** The folder of each open file, which may be a former one. */
+  private final Map<String, Path> folders = new HashMap<>();
 
   OpenUploads(Path folder) {
     this.folder = folder;
@@ -63,11 +67,12 @@ final class OpenUploads {
   /** A folder that cannot be written does not stop uploads; the log then names their chunks. */
   synchronized void add(Chunks chunks) {
     try {
-      Files.createDirectories(folder);
+      PrivateFiles.createDirectories(folder);
       FileChannel file =
-          FileChannel.open(
+          PrivateFiles.open(
               folder.resolve(chunks.nuid), StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
       files.put(chunks.nuid, file);
+      folders.put(chunks.nuid, folder);
       file.lock();
       append(
           file,
@@ -107,23 +112,26 @@ final class OpenUploads {
   }
 
   synchronized void remove(String nuid) {
+    Path own = folders.remove(nuid);
     try (FileChannel file = files.remove(nuid)) {
-      if (file != null) {
-        Files.deleteIfExists(folder.resolve(nuid));
+      if (file != null && own != null) {
+        Files.deleteIfExists(own.resolve(nuid));
       }
     } catch (IOException failure) {
       LOG.warn("The record of an HTTP upload cannot be removed: {}", failure.toString());
     }
   }
 
-  /** Takes over the uploads whose server is gone. */
-  synchronized List<Left> recover(int max) {
+  /** Uses a folder from now on, and takes over its uploads whose server is gone. */
+  synchronized List<Left> recover(Path next, int max) {
+    folder = next;
     if (!Files.isDirectory(folder)) {
       return List.of();
     }
+    PrivateFiles.restrict(folder, NUID.asMatchPredicate());
     try (Stream<Path> all = Files.list(folder)) {
       return all.map(path -> path.getFileName().toString())
-          .filter(NUID.asMatchPredicate())
+          .filter(nuid -> NUID.matcher(nuid).matches() && !files.containsKey(nuid))
           .limit(max)
           .flatMap(nuid -> takeOver(nuid).stream())
           .toList();
@@ -142,6 +150,7 @@ final class OpenUploads {
               StandardOpenOption.WRITE,
               LinkOption.NOFOLLOW_LINKS);
       files.put(nuid, file);
+      folders.put(nuid, folder);
       if (file.tryLock() != null) {
         String[] lines =
             new String(Channels.newInputStream(file).readNBytes(MAX_FILE_BYTES), UTF_8)
@@ -169,6 +178,7 @@ final class OpenUploads {
 
   /** Leaves a record to the next start. */
   synchronized void release(String nuid) {
+    folders.remove(nuid);
     FileChannel file = files.remove(nuid);
     try {
       if (file != null) {

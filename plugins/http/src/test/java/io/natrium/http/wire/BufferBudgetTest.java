@@ -7,8 +7,10 @@ import io.natrium.spi.memory.MemoryBudget;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class BufferBudgetTest {
   private static final long HEAP = 64 << 20;
 

@@ -65,9 +65,15 @@ final class ApiAccounts implements ToLongFunction<Storage> {
     return specs.apply(name).map(AccountSpec::label).orElse(name);
   }
 
-  /** Whether subscribe permissions hold for the stored messages of an account. */
+  /** Whether allow lists too hold for the stored messages of an account. */
   boolean limitsReads(ApiAccount account) {
     return specs.apply(account.name()).filter(ReadLimit::appliesIn).isPresent();
+  }
+
+  /** The most that a client of an account may publish, on a server with some limit. */
+  long maxPayload(ApiAccount account, int ofServer) {
+    long own = specs.apply(account.name()).map(spec -> spec.limits().payload()).orElse(-1L);
+    return own > 0 ? Math.min(own, ofServer) : ofServer;
   }
 
   /** A request as it is, or without the right to read if it needs a limit and may lack it. */

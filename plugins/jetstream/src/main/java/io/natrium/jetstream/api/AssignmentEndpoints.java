@@ -8,6 +8,7 @@ import io.natrium.jetstream.cluster.StreamLeaders;
 import io.natrium.jetstream.config.ApiError;
 import io.natrium.jetstream.config.ConsumerLimits;
 import io.natrium.jetstream.config.ErrorCode;
+import io.natrium.jetstream.config.StreamConfig;
 import io.natrium.jetstream.messages.StreamInfo;
 import io.natrium.jetstream.meta.AssignedConfig;
 import io.natrium.jetstream.meta.Assignment;
@@ -125,11 +126,11 @@ final class AssignmentEndpoints {
 
   /** Asks the leader of the stream, which alone knows all consumers. */
   private CompletionStage<?> checkConsumerLimits(StreamId id, ConsumerLimits wanted) {
-    ConsumerLimits old =
+    StreamConfig old =
         cluster.meta().state().stream(id)
             .filter(Assignment::isSupported)
-            .map(stream -> stream.config().consumerLimits())
-            .orElse(ConsumerLimits.NONE);
+            .map(Assignment::config)
+            .orElseGet(() -> StreamConfig.builder().build());
     if (!ConsumerLimitCheck.isNeeded(old, wanted)) {
       return CompletableFuture.completedStage(null);
     }
@@ -146,13 +147,7 @@ final class AssignmentEndpoints {
             CHECK_CONSUMER_LIMITS,
             limits,
             StreamLeaders.Need.READ,
-            cluster.environment().requestDeadline())
-        .exceptionallyCompose(
-            failure ->
-                // A leader of an earlier release does not have the check.
-                ErrorCode.REQUIRED_API_LEVEL.isCauseOf(failure)
-                    ? CompletableFuture.completedStage(null)
-                    : CompletableFuture.failedStage(failure));
+            cluster.environment().requestDeadline());
   }
 
   private CompletionStage<Map<String, Object>> checkConsumerLimitsHere(JsonObject arguments) {

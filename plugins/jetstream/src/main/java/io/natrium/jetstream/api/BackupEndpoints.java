@@ -182,7 +182,7 @@ final class BackupEndpoints {
   private CompletionStage<Consumer<JsonOut>> restore(ApiCall call) {
     StreamConfig wanted = wanted(call);
     RestoredStreams.requireFreeName(call);
-    StreamConfig config = rules.apply(call).restore(wanted.withoutSeal(), false);
+    StreamConfig config = rules.apply(call).restore(wanted.withoutSeal());
     ConsumerRules consumers =
         new ConsumerRules(call.options().limits(), call.served().limits(), config);
     StreamRestore restore =

@@ -162,7 +162,7 @@ final class ClusterResponder implements Responder {
     Endpoint endpoint = found.endpoint();
     CompletionStage<Reply> answer =
         anywhere.contains(endpoint.path()) || endpoint.type().equals(StandbyEndpoints.CHECK)
-            ? local.answer(account, request, found)
+            ? local.answer(account, request, found, this)
             : elsewhere(local.call(account, request, found), endpoint);
     return SUBSCRIBING.contains(endpoint.type())
         ? answer.thenCompose(reply -> onceReachable(account, reply))
@@ -286,13 +286,17 @@ final class ClusterResponder implements Responder {
             fields.has(MAX_STALL) ? fields.number(MAX_STALL) : MAX_STALL_MILLIS);
     return resolve(fields.text("account"))
         .thenComposeAsync(
-            account ->
-                responder.answer(
-                    account,
-                    accounts.limited(account, request, fields.flag(ReadLimit.APPLIED)),
-                    responder
-                        .find(account, request.subject())
-                        .orElseThrow(ErrorCode.REQUIRED_API_LEVEL::exception)),
+            account -> {
+              ApiRequest limited =
+                  accounts.limited(account, request, fields.flag(ReadLimit.APPLIED));
+              Endpoints.Match found =
+                  responder
+                      .find(account, request.subject())
+                      .orElseThrow(ErrorCode.REQUIRED_API_LEVEL::exception);
+              return responder instanceof LocalResponder here
+                  ? here.answer(account, limited, found, this)
+                  : responder.answer(account, limited, found);
+            },
             local.executor())
         .thenApply(
             reply -> {

@@ -3,6 +3,7 @@ package io.natrium.jetstream.api;
 import io.natrium.jetstream.config.ConsumerConfig;
 import io.natrium.jetstream.config.ConsumerLimits;
 import io.natrium.jetstream.config.ErrorCode;
+import io.natrium.jetstream.config.StreamConfig;
 import io.natrium.jetstream.consumer.AccountConsumers;
 import io.natrium.jetstream.consumer.info.ConsumerInfo;
 import java.util.List;
@@ -13,8 +14,12 @@ final class ConsumerLimitCheck {
 
   private ConsumerLimitCheck() {}
 
-  /** Whether an update sets a limit to another value. */
-  static boolean isNeeded(ConsumerLimits old, ConsumerLimits wanted) {
+  /** Whether an update sets a limit to another value. A copy gets its changed consumers later. */
+  static boolean isNeeded(StreamConfig stream, ConsumerLimits wanted) {
+    if (stream.isStandby()) {
+      return false;
+    }
+    ConsumerLimits old = stream.consumerLimits();
     return wanted.maxAckPending() > 0 && wanted.maxAckPending() != old.maxAckPending()
         || hasThreshold(wanted) && !wanted.inactiveThreshold().equals(old.inactiveThreshold());
   }

@@ -6,7 +6,6 @@ import io.natrium.jetstream.backup.BackupWorkers;
 import io.natrium.jetstream.cluster.GroupJson;
 import io.natrium.jetstream.cluster.JetStreamCluster;
 import io.natrium.jetstream.config.ErrorCode;
-import io.natrium.jetstream.config.Feature;
 import io.natrium.jetstream.config.StreamConfig;
 import io.natrium.jetstream.consumer.ConsumerDirectory.Address;
 import io.natrium.jetstream.heap.CappedHeap;
@@ -37,7 +36,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.BooleanSupplier;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -97,6 +96,7 @@ public final class JetStreamApi {
   private final OpenResults replies = new OpenResults();
   private final Optional<JetStreamCluster> cluster;
   private final Responder responder;
+  private final ApiAudit audit;
 
   /** Dropped requests of which the log and the advisory have yet to tell. */
   private final AtomicInteger untold = new AtomicInteger();
@@ -111,6 +111,7 @@ public final class JetStreamApi {
    * @param sorter sorts the subjects of listings; ends with the API
    * @param backups runs backups and restores of streams, which block
    * @param options in force; the domain stays the same
+   * @param maxPayload that of the server, which no audit event exceeds
    * @param hosted gives an account's streams and consumers
    * @param troubled what is wrong with consumers at each moment
    * @param cluster empty for a server that stands alone
@@ -123,6 +124,7 @@ public final class JetStreamApi {
       MemoryBudget memory,
       BackupWorkers backups,
       Supplier<JetStreamOptions> options,
+      IntSupplier maxPayload,
       Hosted hosted,
       Map<Address, String> troubled,
       Optional<JetStreamCluster> cluster) {
@@ -137,6 +139,7 @@ public final class JetStreamApi {
 
     this.options = options;
     this.accounts = new ApiAccounts(hosted::served);
+    audit = new ApiAudit(server.name(), accounts, maxPayload);
     cluster.ifPresent(all -> all.usage().countRequestsWith(accounts::counts));
     this.queue = new ApiQueue<>(executor, memory);
     // A timer keeps its thread, for whose start the loop of a request must not wait.
@@ -153,9 +156,7 @@ public final class JetStreamApi {
     all.addAll(ofStreams.all());
     all.addAll(new BackupEndpoints(streams, ofStreams::rules, backups, memory).all());
     all.addAll(MessageEndpoints.all());
-    BooleanSupplier hasStandby =
-        () -> cluster.map(joined -> joined.isSupportedByAll(Feature.STANDBY)).orElse(true);
-    all.addAll(new StandbyEndpoints(ofStreams::rules, hasStandby).all());
+    all.addAll(new StandbyEndpoints(ofStreams::rules, cluster).all());
     all.addAll(new ConsumerEndpoints(new ConsumerInfoJson(server, options, groups)).all());
     LocalResponder alone =
         new LocalResponder(new Endpoints(all), hosted::served, options, executor);
@@ -398,7 +399,8 @@ public final class JetStreamApi {
         .thenApply(Optional::of)
         .exceptionally(failure -> requeueOrReject(account, request, found, via, failure))
         .thenAcceptAsync(
-            reply -> reply.ifPresent(known -> send(account, request, known, via)), executor)
+            reply -> reply.ifPresent(known -> send(account, request, found.endpoint(), known, via)),
+            executor)
         .exceptionally(
             failure -> {
               LOG.warn("JetStream API cannot answer {}", request.subject(), failure);
@@ -431,26 +433,13 @@ public final class JetStreamApi {
         : Optional.of(Reply.error(endpoint, ErrorCode.STREAM_TOO_MANY_REQUESTS.exception()));
   }
 
-  private void send(ApiAccount account, ApiRequest request, Reply reply, ApiAccount via) {
+  private void send(
+      ApiAccount account, ApiRequest request, Endpoint endpoint, Reply reply, ApiAccount via) {
     account.answered(reply.isError());
     if (request.reply() != null) {
       via.client().publish(reply.to(request.reply()));
     }
-    account
-        .advisories()
-        .tell(
-            "API",
-            "api_audit",
-            out -> {
-              out.name("server").value(server.name());
-              String client = request.header(ApiRequest.WHO_ASKS);
-              out.name("client").raw(client == null ? "null" : client);
-              out.name("subject").value(ApiSubjects.PREFIX + request.subject());
-              out.optional("request", request.body());
-              // Whoever may subscribe to advisories would read the messages in answers.
-              boolean isSecret = !reply.isError() && accounts.limitsReads(account);
-              out.name("response").value(isSecret ? "{}" : reply.response());
-            });
+    audit.tell(account, request, endpoint, reply);
     reply.extras().sent();
   }
 }

@@ -410,7 +410,9 @@ final class JetStreamDocument implements MonitorEndpoint {
         if (request.flag(BRIEF)) {
           consumers.in(account).writeBrief(info, out);
         } else {
-          consumers.in(account).writeElement(info, request.flag("config"), out);
+          consumers
+              .in(account)
+              .writeElement(info.withoutHeaderValues(), request.flag("config"), out);
         }
       }
       out.endArray();

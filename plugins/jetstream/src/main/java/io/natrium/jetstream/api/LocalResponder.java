@@ -32,13 +32,19 @@ record LocalResponder(
   @Override
   public CompletionStage<Reply> answer(
       ApiAccount account, ApiRequest request, Endpoints.Match found) {
+    return answer(account, request, found, this);
+  }
+
+  /** Answers; {@code cluster} tells the checks of a read limit about streams at other servers. */
+  CompletionStage<Reply> answer(
+      ApiAccount account, ApiRequest request, Endpoints.Match found, Responder cluster) {
     ApiCall call = call(account, request, found);
     Optional<Reads> reads = ReadLimit.in(request.headers()).map(Reads::new);
     if (reads.isEmpty()) {
       return answer(found.endpoint(), call);
     }
     ReadRule rule = ReadRule.of(found.endpoint());
-    return rule.checkRequest(call, reads.get())
+    return rule.checkRequest(call, reads.get(), cluster)
         .thenComposeAsync(allowed -> answer(found.endpoint(), call), executor)
         .thenApply(reply -> rule.checkAnswer(call, reads.get(), reply));
   }

@@ -6,6 +6,7 @@ import io.natrium.jetstream.config.ApiError;
 import io.natrium.jetstream.config.ApiException;
 import io.natrium.jetstream.config.ConsumerConfig;
 import io.natrium.jetstream.config.ConsumerConfigJson;
+import io.natrium.jetstream.config.Denials;
 import io.natrium.jetstream.config.ErrorCode;
 import io.natrium.jetstream.config.JsonFields;
 import io.natrium.jetstream.config.Reads;
@@ -57,19 +58,14 @@ enum ReadRule {
       "ACCOUNT.STREAM.MOVE",
       "ACCOUNT.STREAM.CANCEL_MOVE"),
 
-  /**
-   * Needs a requester without a limit. A backup has all messages. What is restored or adopted
-   * brings consumers and schedules that nobody has checked.
-   */
-  READS_ALL(
-      "STREAM.SNAPSHOT",
-      "STREAM.RESTORE",
-      "ORPHAN.ADOPT",
-      "STANDBY.CHECK",
-      "STANDBY.PRUNE",
-      "STANDBY.CHECKSUMS",
-      "STANDBY.CONSUMERS",
-      "STANDBY.SOURCES"),
+  /** Shows all messages of a stream, or sets up consumers that nobody has checked. */
+  READS_ALL("STREAM.SNAPSHOT", "STANDBY.CHECKSUMS", "STANDBY.CONSUMERS", "STANDBY.SOURCES"),
+
+  /** What is restored brings consumers and schedules that nobody has checked. */
+  RESTORES("STREAM.RESTORE"),
+
+  /** Takes a stream or its messages over as they are. Deny rules hold when they are read. */
+  ADOPTS("ORPHAN.ADOPT", "STANDBY.CHECK", "STANDBY.PRUNE"),
 
   DEFINES_STREAM("STREAM.CREATE", "STREAM.UPDATE"),
   LISTS_SUBJECTS("STREAM.INFO"),
@@ -95,7 +91,10 @@ enum ReadRule {
 
   /** Whether a request can send messages elsewhere than in its answer. */
   boolean redirects() {
-    return this == READS_ALL || this == DEFINES_STREAM || this == DEFINES_CONSUMER;
+    return switch (this) {
+      case READS_ALL, RESTORES, ADOPTS, DEFINES_STREAM, DEFINES_CONSUMER -> true;
+      default -> false;
+    };
   }
 
   /** An endpoint without a rule is closed to a requester with a limit. */
@@ -107,20 +106,27 @@ enum ReadRule {
   }
 
   /** Fails, or throws, if the request must not be carried out. */
-  CompletionStage<Void> checkRequest(ApiCall call, Reads reads) {
+  CompletionStage<Void> checkRequest(ApiCall call, Reads reads, Responder cluster) {
+    // Both kinds of limit hold, or a client could replace its deny rules with an allow list.
+    CompletionStage<Void> allowed =
+        reads.limit().isDenyOnly() ? completedStage(null) : checkAllowed(call, reads);
+    return reads
+        .limit()
+        .denyOnlyPart()
+        .map(denies -> new DenyCheck(call, new Denials(denies), cluster))
+        .map(check -> allowed.thenCompose(passed -> checkDenied(call, check)))
+        .orElse(allowed);
+  }
+
+  private CompletionStage<Void> checkAllowed(ApiCall call, Reads reads) {
     try {
       switch (this) {
-        case READS_ALL -> throw new ApiException(Reads.refusal(">"));
+        case READS_ALL, RESTORES, ADOPTS -> throw new ApiException(Reads.refusal(">"));
         case DEFINES_STREAM -> {
           reads.requireToDefine(StreamConfigJson.read(body(call)), call.served().streams());
           stream(call).ifPresent(former -> reads.requireToDefine(former, call.served().streams()));
         }
-        case LISTS_SUBJECTS -> {
-          if (call.request().body().strip().startsWith("{")) {
-            requireNamed(call, reads, "subjects_filter");
-          }
-        }
-        case GETS_MESSAGE -> requireNamed(call, reads, "last_by_subj", "next_by_subj");
+        case LISTS_SUBJECTS, GETS_MESSAGE -> reads.require(named(call));
         case DEFINES_CONSUMER -> {
           ConsumerConfig wanted = consumer(body(call));
           reads.requireToDefine(wanted, StreamEndpoints.config(call));
@@ -138,14 +144,35 @@ enum ReadRule {
     }
   }
 
+  private CompletionStage<Void> checkDenied(ApiCall call, DenyCheck check) {
+    try {
+      return switch (this) {
+        case READS_ALL ->
+            call.names().isEmpty() ? completedStage(null) : check.requireStored(List.of());
+        case RESTORES -> check.requireToRestore(BackupEndpoints.wanted(call));
+        case DEFINES_STREAM ->
+            check.requireToDefine(
+                StreamConfigJson.read(body(call)).toBuilder().name(call.stream()).build());
+        case LISTS_SUBJECTS ->
+            named(call).isEmpty() ? completedStage(null) : check.requireStored(named(call));
+        case GETS_MESSAGE ->
+            named(call).isEmpty() ? completedStage(null) : check.requireConfigured(named(call));
+        case DEFINES_CONSUMER -> check.requireToDefine(consumer(body(call)));
+        case READS_NOTHING, ADOPTS, USES_CONSUMER, LISTS_CONSUMERS -> completedStage(null);
+      };
+    } catch (JsonException invalid) {
+      throw ErrorCode.INVALID_JSON.exception(invalid.getMessage());
+    }
+  }
+
   /** Throws if the answer must not be sent. It may show what the request does not name. */
   Reply checkAnswer(ApiCall call, Reads reads, Reply reply) {
     if (this == GETS_MESSAGE) {
       JsonObject message = JsonObject.read(reply.response()).object("message");
-      if (!reads.limit().covers(message.text("subject"))) {
+      if (!reads.allows(message.text("subject"))) {
         throw Reads.refusal(message.number("seq"));
       }
-    } else if (this == LISTS_CONSUMERS) {
+    } else if (this == LISTS_CONSUMERS && !reads.limit().isDenyOnly()) {
       // Clients count the elements of a page to ask for the next one, so none can be left out.
       StreamConfig stream = StreamEndpoints.config(call);
       for (JsonObject info : JsonObject.read(reply.response()).objects("consumers")) {
@@ -164,18 +191,25 @@ enum ReadRule {
     return call.served().streams().config(call.stream());
   }
 
-  private static ConsumerConfig consumer(JsonFields fields) {
+  static ConsumerConfig consumer(JsonFields fields) {
     return fields
         .object("config")
         .map(ConsumerConfigJson::read)
         .orElseGet(() -> ConsumerConfig.builder().build());
   }
 
-  private static void requireNamed(ApiCall call, Reads reads, String... fields) {
-    Stream.of(fields)
+  /** The subjects that a get or a listing names. */
+  private List<String> named(ApiCall call) {
+    if (this == LISTS_SUBJECTS && !call.request().body().strip().startsWith("{")) {
+      return List.of();
+    }
+    return (this == LISTS_SUBJECTS
+            ? Stream.of("subjects_filter")
+            : Stream.of("last_by_subj", "next_by_subj"))
         .map(body(call)::text)
         .filter(subject -> !subject.isEmpty())
-        .forEach(subject -> reads.require(VersionGets.subjectsRead(subject)));
+        .flatMap(subject -> VersionGets.subjectsRead(subject).stream())
+        .toList();
   }
 
   /** If there is no such consumer, the endpoint creates it or says so. */

@@ -54,7 +54,7 @@ final class RestoredStreams {
             () -> {
               requireFreeName(call); // others may have come since the request
               ErrorCode.STREAM_NAME_EXISTS_RESTORE_FAILED.when(!claimed.add(call.streamId()));
-              return CompletableFuture.completedStage(config.closed())
+              return CompletableFuture.completedStage(config.closed().forHistory())
                   .thenCompose(streams(call)::create)
                   .whenComplete(
                       (info, failure) -> {

@@ -2,6 +2,7 @@ package io.natrium.jetstream.api;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.natrium.jetstream.config.Standby;
 import io.natrium.jetstream.config.StreamConfig;
 import io.natrium.jetstream.stream.AccountStreams;
 import io.natrium.jetstream.time.WallClock;
@@ -17,11 +18,12 @@ import org.jspecify.annotations.NullMarked;
  * The command records a time after each pass, so the age grows when it has died. Immutable.
  *
  * @param incomplete how many copies have no such time
+ * @param aside how many copies are set aside
  * @param problem why the last pass failed; empty if it did not
  */
 @NullMarked
-record StandbyAge(Duration age, long incomplete, String problem) {
-  private static final String STREAM = "NATRIUM_MIGRATION";
+record StandbyAge(Duration age, long incomplete, long aside, String problem) {
+  private static final String STREAM = Standby.LEDGER;
   private static final String SUBJECT = "_NATRIUM.MIGRATION./follow";
   private static final int MAX_BYTES = 4096;
 
@@ -52,6 +54,7 @@ record StandbyAge(Duration age, long incomplete, String problem) {
     return new StandbyAge(
         Duration.ofNanos(Math.max(0, age.toNanos())),
         record.number("incomplete"),
+        record.number("aside"),
         record.text("problem"));
   }
 
@@ -62,6 +65,7 @@ record StandbyAge(Duration age, long incomplete, String problem) {
   void write(JsonOut out) {
     out.name("standby").beginObject().name("age").value(age.toNanos());
     out.name("incomplete").value(incomplete).optional("stale", isStale());
+    out.name("aside").value(aside);
     out.optional("problem", problem).endObject();
   }
 }

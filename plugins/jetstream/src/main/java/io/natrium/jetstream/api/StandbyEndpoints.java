@@ -1,5 +1,6 @@
 package io.natrium.jetstream.api;
 
+import io.natrium.jetstream.cluster.JetStreamCluster;
 import io.natrium.jetstream.config.ArchivePolicy;
 import io.natrium.jetstream.config.ConsumerConfig;
 import io.natrium.jetstream.config.ConsumerRules;
@@ -23,23 +24,19 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.NullMarked;
 
-/**
- * The requests of {@code natrium migrate}, apart from its batches of messages. Thread: any.
- *
- * @param isSupported whether all servers keep a stream on standby
- */
+/** The requests of {@code natrium migrate}, apart from its batches of messages. Thread: any. */
 @NullMarked
-record StandbyEndpoints(Function<ApiCall, StreamRules> rules, BooleanSupplier isSupported) {
+record StandbyEndpoints(Function<ApiCall, StreamRules> rules, Optional<JetStreamCluster> cluster) {
   /** The request that needs no stream, and so no leader. */
   static final String CHECK = "standby_check";
 
@@ -58,24 +55,25 @@ record StandbyEndpoints(Function<ApiCall, StreamRules> rules, BooleanSupplier is
 
   /** Says whether a stream and its consumers would be accepted, and changes nothing. */
   private CompletionStage<Consumer<JsonOut>> check(ApiCall call) {
-    ErrorCode.STREAM_FAILED.when(
-        call.served().streams().config(call.stream()).isEmpty() && !isSupported.getAsBoolean(),
-        "every server must be known to support " + Standby.KEY);
-    record Request(StreamConfig stream, long bytes, List<ConsumerSnapshot> consumers) {}
+    record Request(
+        StreamConfig stream, long bytes, List<ConsumerSnapshot> consumers, boolean isPlaced) {}
     Request request =
         call.read(
             fields ->
                 new Request(
                     StreamConfigJson.read(config(fields)),
                     fields.unsigned("bytes"),
-                    entries(fields).stream().map(StandbyConsumer::part).toList()));
+                    entries(fields).stream().map(StandbyConsumer::part).toList(),
+                    fields.flag("place")));
     StreamConfig stream = rules.apply(call).replace(request.stream());
     long room = room(call, stream);
     ErrorCode.STREAM_FAILED.when(
         request.bytes() > room,
         "its " + request.bytes() + " bytes exceed the storage limit of " + room);
     checked(call, stream, request.consumers());
-    return CompletableFuture.completedStage(SUCCESS);
+    return request.isPlaced() && cluster.isPresent()
+        ? cluster.get().checkPlacement(call.streamId(), stream).thenApply(servers -> SUCCESS)
+        : CompletableFuture.completedStage(SUCCESS);
   }
 
   /** The most that one stream could hold. The servers of a cluster may differ in their limits. */

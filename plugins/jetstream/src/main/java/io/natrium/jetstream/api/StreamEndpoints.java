@@ -156,7 +156,7 @@ final class StreamEndpoints {
               StreamConfig changed =
                   rules(call).update(call.stream(), wanted.config(), wanted.pedantic());
               ConsumerLimits limits = changed.consumerLimits();
-              return ConsumerLimitCheck.isNeeded(config(call).consumerLimits(), limits)
+              return ConsumerLimitCheck.isNeeded(config(call), limits)
                   ? ConsumerLimitCheck.run(call.served().consumers(), call.stream(), limits)
                       .thenCompose(passed -> streams.update(changed))
                   : streams.update(changed);

@@ -15,8 +15,6 @@ import io.natrium.jetstream.time.WallClock;
 import io.natrium.spi.json.JsonOut;
 import io.natrium.spi.plugin.ServerIdentity;
 import java.time.Instant;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -156,10 +154,7 @@ final class StreamInfoJson {
     }
     StreamConfigJson.write(config, out.name("config"));
     out.name("created").value(info.created().toString());
-    List<String> warnings = new ArrayList<>(MetadataKeys.warnings(config));
-    StreamId id = new StreamId(account, config.name());
-    groups.ifPresent(json -> warnings.addAll(json.warnings(id, info.config())));
-    out.optional("warnings", warnings);
+    out.optional("warnings", MetadataKeys.warnings(config));
   }
 
   /** Writes the messages of a stream. */

@@ -359,7 +359,8 @@ final class StreamsDocument implements MonitorEndpoint {
       groups.ifPresent(json -> json.cluster(one.id(), out));
     }
     out.name("consumers").beginArray();
-    shown.forEach(consumer -> writer.in(account).writeElement(consumer, true, out));
+    shown.forEach(
+        consumer -> writer.in(account).writeElement(consumer.withoutHeaderValues(), true, out));
     out.endArray();
   }
 }

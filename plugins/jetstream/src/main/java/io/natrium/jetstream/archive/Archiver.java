@@ -16,6 +16,7 @@ import io.natrium.jetstream.stream.ArchiveRecord;
 import io.natrium.jetstream.stream.Replica;
 import io.natrium.jetstream.stream.Stream;
 import io.natrium.shared.log.Record;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -32,6 +33,11 @@ import org.slf4j.LoggerFactory;
  * Owner: the shard.
  */
 final class Archiver implements Upkeep {
+  /** The backoff of sweeps and deletions. */
+  static final Duration FIRST_RETRY = Duration.ofMillis(250);
+
+  static final Duration MAX_RETRY = Duration.ofSeconds(15);
+
   private static final Logger LOG = LoggerFactory.getLogger(Archiver.class);
   private static final long BUSY_MILLIS = 20;
   private static final long IDLE_MILLIS = 250;
@@ -275,15 +281,11 @@ final class Archiver implements Upkeep {
     return commit(ticket -> ArchiveRecord.lineage(stream.number(), ticket, lineage), true);
   }
 
-  /** Changes the ledger; only that of this server until all servers know its records. */
+  /** Changes the ledger. */
   CompletableFuture<Void> commit(List<LedgerChange> changes) {
     CompletableFuture<Void> last = CompletableFuture.completedFuture(null);
     for (LedgerChange change : changes) {
-      if (catalog.ledger().isStored() || server.allowsLedgers()) {
-        last = commit(ticket -> change.record(stream.number(), ticket), false);
-      } else {
-        catalog.ledger().apply(change);
-      }
+      last = commit(ticket -> change.record(stream.number(), ticket), false);
     }
     return last;
   }

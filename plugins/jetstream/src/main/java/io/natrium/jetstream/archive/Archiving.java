@@ -24,7 +24,6 @@ import io.natrium.spi.monitor.MonitorRequest;
 import io.natrium.spi.store.Archives;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
@@ -38,8 +37,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BiFunction;
-import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
@@ -81,9 +78,6 @@ public final class Archiving implements HealthCheck {
   private final Set<String> found = ConcurrentHashMap.newKeySet();
 
   private volatile boolean isRecovered;
-  private volatile BooleanSupplier allowsLedgers = () -> true;
-  private volatile BiFunction<String, String, Optional<String>> obstacles =
-      (account, stream) -> Optional.empty();
 
   /**
    * Begins. Nothing runs until a stream names an archive.
@@ -110,20 +104,6 @@ public final class Archiving implements HealthCheck {
     buckets = new Buckets(archives, workers);
     disposals = new Disposals(store.resolve("disposals"), this);
     backup = new BackupMarker(store, buckets);
-  }
-
-  /** Sets what says whether all servers know the records of a ledger. */
-  public void allowLedgers(BooleanSupplier condition) {
-    allowsLedgers = condition;
-  }
-
-  boolean allowsLedgers() {
-    return allowsLedgers.getAsBoolean();
-  }
-
-  /** Sets what says, by account and name, why a replica of a stream would not know archives. */
-  public void replicas(BiFunction<String, String, Optional<String>> newObstacles) {
-    obstacles = newObstacles;
   }
 
   /** Puts the archives in front of what learns of the streams of a file shard. */
@@ -175,10 +155,6 @@ public final class Archiving implements HealthCheck {
 
   Encryption encryption() {
     return options.get().encryption();
-  }
-
-  Duration syncInterval() {
-    return options.get().syncInterval();
   }
 
   Disposals disposals() {
@@ -278,10 +254,7 @@ public final class Archiving implements HealthCheck {
       isCounted(stream, archive);
       return "the account has reached its limit in archive " + archive;
     }
-    // An earlier release may have accepted the metadata without knowing it.
-    return stream.replica() == null || stream.messages().catalog().lineage().exists()
-        ? ""
-        : obstacles.apply(stream.account(), stream.name()).orElse("");
+    return "";
   }
 
   /** Whether the bytes of a stream's account are known, if they matter. Keeps them up to date. */

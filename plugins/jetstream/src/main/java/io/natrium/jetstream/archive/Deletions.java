@@ -2,12 +2,14 @@ package io.natrium.jetstream.archive;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.natrium.jetstream.cold.Buckets;
 import io.natrium.jetstream.cold.Catalog;
 import io.natrium.jetstream.cold.Ledger;
 import io.natrium.jetstream.cold.LedgerChange;
 import io.natrium.jetstream.cold.LedgerEntry;
 import io.natrium.jetstream.cold.LedgerEntry.State;
 import io.natrium.spi.store.Archive;
+import io.natrium.spi.time.Backoff;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -28,7 +30,8 @@ final class Deletions {
   private final Archiver archiver;
   private final Catalog catalog;
   private final Ledger ledger;
-  private final Backoff backoff = new Backoff();
+  private final Backoff backoff = new Backoff(Archiver.FIRST_RETRY, Archiver.MAX_RETRY);
+  private String lastFailure = "";
   private CompletableFuture<Void> running = completedFuture(null);
   private long searchedChanges = -1;
   private long nextSearch;
@@ -48,29 +51,24 @@ final class Deletions {
   }
 
   String failure() {
-    return backoff.failure();
+    return lastFailure;
   }
 
   /** Begins to delete what is due. */
   void proceed(Archive terms) {
-    if (!running.isDone() || !backoff.isOver(archiver.shard.now())) {
+    if (!running.isDone() || !backoff.isDue(archiver.shard.now())) {
       return;
     }
     search();
-    // A replica of release 0.3.0 may not have synced what has made an object unused.
-    long synced =
-        archiver.server.now()
-            - (ledger.isStored() || archiver.stream.replica() == null
-                ? 0
-                : archiver.server.syncInterval().toNanos());
+    long now = archiver.server.now();
     long delay = terms.deleteAfter().toNanos();
-    if (oldestErased > synced
-        && oldest > synced - delay - Math.min(delay / SLACK, terms.sweepInterval().toNanos())) {
+    if (oldestErased > now
+        && oldest > now - delay - Math.min(delay / SLACK, terms.sweepInterval().toNanos())) {
       return;
     }
     List<LedgerEntry> due =
         ledger.entries(State.WAITING).stream()
-            .filter(entry -> began(entry) <= synced - (entry.hasErased() ? 0 : delay))
+            .filter(entry -> began(entry) <= now - (entry.hasErased() ? 0 : delay))
             .toList();
     // A recovery from the former checkpoint fetches their footers if the local ones are damaged.
     CompletableFuture<Void> checkpointed = new CompletableFuture<>();
@@ -134,9 +132,11 @@ final class Deletions {
   private void ended(@Nullable Throwable failure) {
     nextSearch = 0;
     if (failure == null) {
-      backoff.succeeded();
+      lastFailure = "";
+      backoff.reset();
     } else {
-      backoff.failed(failure, archiver.shard.now());
+      lastFailure = Buckets.describe(failure);
+      backoff.fail(archiver.shard.now());
     }
   }
 }

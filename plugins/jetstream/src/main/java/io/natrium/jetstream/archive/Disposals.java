@@ -5,6 +5,7 @@ import io.natrium.jetstream.cold.LedgerEntry;
 import io.natrium.jetstream.cold.Lineage;
 import io.natrium.jetstream.cold.Location;
 import io.natrium.shared.log.Packed;
+import io.natrium.spi.store.PrivateFiles;
 import io.natrium.spi.store.SegmentFiles;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
@@ -170,7 +171,7 @@ final class Disposals {
   /** Replaces a file, whole or not at all. The caller syncs its directory. */
   static Path replace(Path file, byte[] content) throws IOException {
     Path draft = file.resolveSibling(file.getFileName() + ".new");
-    Files.write(
+    PrivateFiles.write(
         draft,
         content,
         StandardOpenOption.CREATE,
@@ -184,7 +185,7 @@ final class Disposals {
     return change(
         () -> {
           if (!Files.isDirectory(folder)) {
-            Files.createDirectory(folder);
+            PrivateFiles.createDirectory(folder);
           }
           SegmentFiles.forceDirectory(folder.resolve(".."));
           return replace(file(duty), duty.write(server.encryption()));

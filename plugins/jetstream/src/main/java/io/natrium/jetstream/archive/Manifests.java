@@ -152,7 +152,7 @@ final class Manifests {
               current = names;
               served = request;
               writtenChanges = changes;
-              trickle.take();
+              trickle.take(folder.terms(), archiver.shard.now());
               notBefore =
                   archiver.shard.now()
                       + folder.terms().uploadDelay().toNanos()

@@ -10,6 +10,7 @@ import io.natrium.jetstream.cold.Lineage;
 import io.natrium.jetstream.cold.Location;
 import io.natrium.jetstream.cold.Standing;
 import io.natrium.spi.store.Archive;
+import io.natrium.spi.time.Backoff;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -29,7 +30,8 @@ final class Sweeps {
 
   private final Archiver archiver;
   private final Catalog catalog;
-  private final Backoff backoff = new Backoff();
+  private final Backoff backoff = new Backoff(Archiver.FIRST_RETRY, Archiver.MAX_RETRY);
+  private String lastFailure = "";
   private CompletableFuture<Void> running = completedFuture(null);
 
   /** The answer to the requests for a takeover; done while there are none. */
@@ -59,7 +61,7 @@ final class Sweeps {
   }
 
   String failure() {
-    return backoff.failure();
+    return lastFailure;
   }
 
   /** Whether a sweep of an owner runs or is about to. */
@@ -111,7 +113,7 @@ final class Sweeps {
   /** Begins what is due. */
   void proceed() {
     long now = archiver.shard.now();
-    if (!running.isDone() || takeover.isDone() && !backoff.isOver(now)) {
+    if (!running.isDone() || takeover.isDone() && !backoff.isDue(now)) {
       return;
     }
     if (catalog.lineage().isDisowned() && standing == Standing.UNKNOWN) {
@@ -124,11 +126,10 @@ final class Sweeps {
       run(archiver.moves().leave());
     } else if (archive().isEmpty()) {
       report(Standing.UNKNOWN, "");
-      backoff.succeeded();
+      lastFailure = "";
+      backoff.reset();
       refuseTakeover(Archiving.NO_ARCHIVE);
-    } else if (!catalog.ledger().isStored()
-        && catalog.lineage().exists()
-        && archiver.server.allowsLedgers()) {
+    } else if (!catalog.ledger().isStored() && catalog.lineage().exists()) {
       run(storeLedger());
     } else {
       due(now).ifPresent(this::sweep);
@@ -234,9 +235,11 @@ final class Sweeps {
         work.whenComplete(
             (done, failure) -> {
               if (failure == null) {
-                backoff.succeeded();
+                lastFailure = "";
+                backoff.reset();
               } else {
-                backoff.failed(failure, archiver.shard.now());
+                lastFailure = Buckets.describe(failure);
+                backoff.fail(archiver.shard.now());
               }
             });
   }

@@ -1,11 +1,9 @@
 package io.natrium.jetstream.archive;
 
 import io.natrium.spi.store.Archive;
+import io.natrium.spi.time.TokenBucket;
 
-/**
- * Spaces out the requests of a stream that changes little but all the time: a token bucket. Owner:
- * the shard.
- */
+/** Spaces out the requests of a stream that changes little but all the time. Owner: the shard. */
 final class Trickle {
 
   /** So many times {@code upload_delay} lie between two requests in the long run. */
@@ -13,21 +11,20 @@ final class Trickle {
 
   private static final int BURST = 8;
 
-  private double tokens = BURST;
-  private long counted;
+  private final TokenBucket bucket = new TokenBucket(0);
 
   boolean allows(Archive terms, long now) {
-    tokens =
-        Math.min(
-            BURST,
-            tokens
-                + (double) Math.max(0, now - counted)
-                    / Math.max(1, DELAYS * terms.uploadDelay().toNanos()));
-    counted = now;
-    return tokens >= 1;
+    long interval = interval(terms);
+    bucket.take(0, BURST * interval, now); // a reload may have shortened the delay
+    return bucket.delay(interval, BURST * interval, now) == 0;
   }
 
-  void take() {
-    tokens = Math.max(0, tokens - 1);
+  void take(Archive terms, long now) {
+    long interval = interval(terms);
+    bucket.take(interval, BURST * interval, now);
+  }
+
+  private static long interval(Archive terms) {
+    return DELAYS * Math.min(terms.uploadDelay().toNanos(), Long.MAX_VALUE / DELAYS / BURST);
   }
 }

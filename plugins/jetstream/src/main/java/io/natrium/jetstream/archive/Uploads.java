@@ -15,6 +15,7 @@ import io.natrium.jetstream.heap.CappedHeap;
 import io.natrium.jetstream.stream.ArchiveRecord;
 import io.natrium.shared.log.chunk.ChunkDescriptor;
 import io.natrium.spi.store.Archive;
+import io.natrium.spi.time.Backoff;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -91,7 +92,7 @@ final class Uploads {
   /** After a failure: no merge, and every message is read by the shard. */
   private boolean isCareful;
 
-  private long backoff;
+  private int failures;
   private long notBefore;
   private String failure = "";
   private String refusal = "";
@@ -292,7 +293,11 @@ final class Uploads {
     long bytes = backlog.bytes();
     long count = backlog.count();
     if (bytes < size / SMALL) {
-      trickle.take();
+      archiver
+          .server
+          .buckets()
+          .find(archive)
+          .ifPresent(terms -> trickle.take(terms, archiver.shard.now()));
     }
     Purpose purpose = Purpose.NEW;
     for (ArchivedChunk chunk : archiver.catalog.chunks().descendingSet()) {
@@ -434,7 +439,7 @@ final class Uploads {
       nextSearch = 0;
     } else {
       isCareful = false;
-      backoff = 0;
+      failures = 0;
       dueSince = 0;
     }
     proceed();
@@ -451,8 +456,8 @@ final class Uploads {
       nextSearch = now + MAX_BACKOFF;
     } else {
       isCareful = upload.object == null;
-      backoff = Math.min(MAX_BACKOFF, Math.max(SECOND / 8, 2 * backoff));
-      notBefore = now + backoff / 2 + archiver.server.random().nextLong(backoff / 2);
+      long delay = Backoff.delay(SECOND / 8, MAX_BACKOFF, ++failures);
+      notBefore = now + Backoff.jitter(delay, archiver.server.random());
     }
   }
 

@@ -1,20 +1,14 @@
 package io.natrium.jetstream.cluster;
 
-import io.natrium.jetstream.config.AccountLimits;
 import io.natrium.jetstream.config.Storage;
 import io.natrium.jetstream.meta.Assignment;
-import io.natrium.spi.json.JsonObject;
-import java.util.Arrays;
 import java.util.Collection;
-import java.util.HashMap;
-import java.util.Map;
 import java.util.function.ToLongBiFunction;
 import java.util.function.ToLongFunction;
 import java.util.stream.IntStream;
 
-/** The bytes of an account by storage and tier, on one server or on several. Immutable. */
+/** The bytes of an account by storage and tier. Immutable. */
 final class AccountBytes {
-  static final AccountBytes NONE = of((kind, replicas) -> 0);
 
   static final int TIERS = 5;
 
@@ -48,29 +42,6 @@ final class AccountBytes {
     return (kind == Storage.MEMORY ? 0 : TIERS) + replicas - 1;
   }
 
-  private static String field(Storage kind) {
-    return kind == Storage.MEMORY ? "memory" : "storage";
-  }
-
-  /** Reads an object for each tier, as servers of all releases report usage. */
-  static AccountBytes read(JsonObject tiers) {
-    return of(
-        (kind, replicas) ->
-            Math.max(0, tiers.object(AccountLimits.tierName(replicas)).number(field(kind))));
-  }
-
-  Map<String, Object> fields() {
-    Map<String, Object> tiers = new HashMap<>();
-    for (int replicas = 1; replicas <= TIERS; replicas++) {
-      long memory = get(Storage.MEMORY, replicas);
-      long storage = get(Storage.FILE, replicas);
-      if (memory > 0 || storage > 0) {
-        tiers.put(AccountLimits.tierName(replicas), Map.of("memory", memory, "storage", storage));
-      }
-    }
-    return tiers;
-  }
-
   long get(Storage kind, int replicas) {
     return bytes[slot(kind, replicas)];
   }
@@ -83,33 +54,9 @@ final class AccountBytes {
     return of((kind, replicas) -> get(kind, replicas) + other.get(kind, replicas));
   }
 
-  AccountBytes max(AccountBytes other) {
-    return of((kind, replicas) -> Math.max(get(kind, replicas), other.get(kind, replicas)));
-  }
-
-  /**
-   * Takes these for the bytes of all other servers, and leaves out their copies of the streams that
-   * are also here. Those follow the local ones, which are known without delay.
-   */
-  AccountBytes withoutCopiesOf(AccountBytes here) {
-    return of(
-        (kind, replicas) ->
-            Math.max(0, get(kind, replicas) - here.get(kind, replicas) * (replicas - 1)));
-  }
-
   /** What these bytes leave of a limit. A tier counts a message once, an account each copy. */
   long leftOf(long max, Storage kind, int replicas, boolean hasTiers) {
     long used = hasTiers ? get(kind, replicas) / replicas : total(kind);
     return Math.max(0, max - used);
-  }
-
-  @Override
-  public boolean equals(Object other) {
-    return other instanceof AccountBytes that && Arrays.equals(bytes, that.bytes);
-  }
-
-  @Override
-  public int hashCode() {
-    return Arrays.hashCode(bytes);
   }
 }

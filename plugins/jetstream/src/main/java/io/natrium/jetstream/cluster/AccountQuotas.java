@@ -12,7 +12,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.NullMarked;
 
@@ -34,15 +33,13 @@ final class AccountQuotas implements ReplicaHost.Allowance {
   private record Elsewhere(AccountBytes bytes, List<Assignment> inTransit) {}
 
   private final Node node;
-  private final AccountTotals totals;
   private final Map<String, Elsewhere> elsewhere = new ConcurrentHashMap<>();
   private final Set<String> reassigned = new HashSet<>();
   private CompletableFuture<?> poll = CompletableFuture.completedFuture(null);
   private Deadline nextPoll = Deadline.PAST;
 
-  AccountQuotas(Node node, ReplicaHost host) {
+  AccountQuotas(Node node) {
     this.node = node;
-    totals = new AccountTotals(node, host);
   }
 
   @Override
@@ -88,23 +85,16 @@ final class AccountQuotas implements ReplicaHost.Allowance {
     nextPoll = node.environment().deadline(limited.isEmpty() ? INTERVAL_WITHOUT_LIMITS : INTERVAL);
     elsewhere.keySet().retainAll(Set.copyOf(limited));
     node.sizes().retain(node::isMember);
-    CompletionStage<Void> sizes = node.sizes().refresh(any -> true);
-    CompletionStage<Void> summed =
-        limited.isEmpty() || node.sizes().isComplete()
-            ? sizes.thenRun(() -> node.control().execute(() -> limited.forEach(this::sum)))
-            : totals
-                .elsewhere(limited)
-                .thenAccept(
-                    sums ->
-                        sums.forEach(
-                            (account, bytes) ->
-                                elsewhere.put(account, new Elsewhere(bytes, List.of()))));
-    poll = summed.toCompletableFuture();
+    poll =
+        node.sizes()
+            .refresh(any -> true)
+            .thenRun(() -> node.control().execute(() -> limited.forEach(this::sum)))
+            .toCompletableFuture();
   }
 
   /** Follows a change of assignments before a replica arrives, which would else count twice. */
   void reassigned(String account) {
-    if (elsewhere.containsKey(account) && node.sizes().isComplete() && reassigned.add(account)) {
+    if (elsewhere.containsKey(account) && reassigned.add(account)) {
       node.control().execute(() -> sum(account)); // once for all streams of an evacuation
     }
   }

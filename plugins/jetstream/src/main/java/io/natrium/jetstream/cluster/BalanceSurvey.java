@@ -1,6 +1,5 @@
 package io.natrium.jetstream.cluster;
 
-import io.natrium.jetstream.config.Feature;
 import io.natrium.jetstream.meta.Assignment;
 import io.natrium.jetstream.meta.KnownServer;
 import io.natrium.jetstream.meta.StreamId;
@@ -58,8 +57,9 @@ final class BalanceSurvey {
 
   /** Keeps a stream where it is for a while. All its servers note that, so one may restart. */
   void pin(StreamId id) {
-    node.state().stream(id).map(Assignment::peers).orElse(List.of()).stream()
-        .filter(peer -> node.supports(peer, Feature.BALANCE))
+    node.state().stream(id)
+        .map(Assignment::peers)
+        .orElse(List.of())
         .forEach(
             peer ->
                 node.calls().call(peer, PIN, id.fields(), node.environment().deadline(PATIENCE)));
@@ -107,9 +107,6 @@ final class BalanceSurvey {
       if (!node.isStaying(server.id())) {
         return Optional.of("server " + server.name() + " is offline or about to stop");
       }
-      if (!node.supports(server.id(), Feature.BALANCE)) {
-        return Optional.of("server " + server.name() + " runs an older release");
-      }
     }
     for (Peer peer : node.peers().online()) {
       if (node.state().server(peer.id()).isEmpty() && !peer.isLeaving()) {
@@ -124,11 +121,7 @@ final class BalanceSurvey {
 
   /** Asks the servers, and renews the sizes and leaders of their replicas. */
   CompletionStage<Result> take() {
-    List<String> asked =
-        node.state().members().stream()
-            .map(KnownServer::id)
-            .filter(peer -> node.supports(peer, Feature.BALANCE))
-            .toList();
+    List<String> asked = node.state().members().stream().map(KnownServer::id).toList();
     Deadline deadline = node.environment().deadline(PATIENCE);
     CompletionStage<List<Map.Entry<String, JsonObject>>> answers =
         Stages.successes(

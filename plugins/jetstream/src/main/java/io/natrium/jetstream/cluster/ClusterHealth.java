@@ -4,6 +4,7 @@ import io.natrium.jetstream.meta.Assignment;
 import io.natrium.jetstream.meta.MetaGroup;
 import io.natrium.jetstream.meta.MetaMembership;
 import io.natrium.jetstream.meta.StreamId;
+import io.natrium.jetstream.peer.Peers;
 import io.natrium.jetstream.replica.Replicas;
 import io.natrium.shared.raft.ConsensusGroup;
 import io.natrium.shared.raft.GroupStatus;
@@ -86,9 +87,14 @@ record ClusterHealth(
       return Optional.empty(); // clients only wait, so a probe must not take the server away
     }
     if (!node.peers().isOnline(meta.leader()) || !meta.isEstablished()) {
-      return problem(
-          "has not established contact with a meta leader",
-          "start a majority of the servers, and check their routes");
+      return node.peers()
+          .refusal()
+          .flatMap(refusal -> problem(refusal, Peers.UPGRADE_REMEDY))
+          .or(
+              () ->
+                  problem(
+                      "has not established contact with a meta leader",
+                      "start a majority of the servers, and check their routes"));
     }
     boolean isCurrent =
         meta.hasSynced()

@@ -2,8 +2,6 @@ package io.natrium.jetstream.cluster;
 
 import io.natrium.jetstream.config.AccountLimits;
 import io.natrium.jetstream.config.Storage;
-import io.natrium.jetstream.config.StreamConfig;
-import io.natrium.jetstream.messages.StreamInfo;
 import io.natrium.jetstream.meta.StreamId;
 import io.natrium.jetstream.peer.Deadline;
 import io.natrium.jetstream.peer.PeerTable;
@@ -25,7 +23,8 @@ import java.util.stream.Collectors;
  */
 public final class ClusterUsage {
 
-  static final String USAGE = "usage";
+  private static final String USAGE = "usage";
+  private static final String CONSUMERS = "consumers";
   private static final Duration INTERVAL = Duration.ofMillis(1_500);
   private static final Duration PATIENCE = Duration.ofSeconds(1);
 
@@ -74,63 +73,29 @@ public final class ClusterUsage {
     return new AccountStreams.Usage(bytes.total(Storage.MEMORY), bytes.total(Storage.FILE), 0);
   }
 
+  /** The consumers of the streams that this server leads, by the name of the tier. */
   private CompletionStage<Map<String, Object>> here(String account) {
     AccountStreams streams = node.local().streams(account);
     return Stages.successes(
             streams.names().stream()
-                .map(name -> streams.info(name).thenCompose(info -> usage(account, info)))
+                .map(name -> streams.info(name).thenCompose(_ -> consumers(account, name)))
                 .toList())
         .thenApply(
             parts -> {
-              Map<String, AccountStreams.Usage> tiers = new HashMap<>();
-              parts.forEach(
-                  part ->
-                      part.forEach(
-                          (replicas, usage) ->
-                              tiers.merge(
-                                  AccountLimits.tierName(replicas),
-                                  usage,
-                                  AccountStreams.Usage::plus)));
-              Map<String, Object> result = new HashMap<>();
-              tiers.forEach(
-                  (tier, sum) ->
-                      result.put(
-                          tier,
-                          Map.of(
-                              "memory",
-                              sum.memory(),
-                              "storage",
-                              sum.storage(),
-                              "consumers",
-                              sum.consumers())));
-              return result;
+              Map<Integer, Integer> sums = new HashMap<>();
+              parts.forEach(part -> part.forEach((tier, n) -> sums.merge(tier, n, Integer::sum)));
+              Map<String, Object> tiers = new HashMap<>();
+              sums.forEach(
+                  (tier, sum) -> tiers.put(AccountLimits.tierName(tier), Map.of(CONSUMERS, sum)));
+              return tiers;
             });
   }
 
-  /** By number of replicas. The bytes of each replica count, the consumers only at the leader. */
-  private CompletionStage<Map<Integer, AccountStreams.Usage>> usage(
-      String account, StreamInfo info) {
-    StreamConfig config = info.config();
-    long inMemory = config.storage() == Storage.MEMORY ? info.state().bytes() : 0;
-    AccountStreams.Usage bytes =
-        new AccountStreams.Usage(inMemory, info.state().bytes() - inMemory, 0);
-    CompletionStage<Map<Integer, Integer>> consumers =
-        node.leads(new StreamId(account, config.name()))
-            ? node.local()
-                .consumers(account)
-                .countByReplicas(config.name())
-                .exceptionally(deposed -> Map.of())
-            : CompletableFuture.completedStage(Map.of());
-    return consumers.thenApply(
-        counts -> {
-          Map<Integer, AccountStreams.Usage> tiers =
-              new HashMap<>(Map.of(config.numReplicas(), bytes));
-          counts.forEach(
-              (replicas, count) ->
-                  tiers.merge(
-                      replicas, new AccountStreams.Usage(0, 0, count), AccountStreams.Usage::plus));
-          return tiers;
-        });
+  /** By number of replicas. */
+  private CompletionStage<Map<Integer, Integer>> consumers(String account, String stream) {
+    return node.leads(new StreamId(account, stream))
+        ? node.local().consumers(account).countByReplicas(stream)
+        : CompletableFuture.completedStage(Map.of());
   }
 
   /** The usage by the name of the tier. Consumers count on the servers that answer in time. */
@@ -148,23 +113,19 @@ public final class ClusterUsage {
         holders.stream()
             .map(peer -> node.calls().call(peer, USAGE, Map.of("account", account), deadline))
             .toList();
-    CompletionStage<Map<String, AccountStreams.Usage>> counted =
-        Stages.successes(calls).thenApply(ClusterUsage::sum);
-    if (!node.sizes().isComplete()) {
-      return counted;
-    }
+    CompletionStage<List<JsonObject>> counted = Stages.successes(calls);
     // Those calls wait for earlier publishes, so the sizes that follow include them.
     return counted
-        .thenComposeAsync(tiers -> node.sizes().refresh(holders::contains), node.control())
-        .thenCombine(counted, (current, tiers) -> withBytes(billed(account), tiers));
+        .thenComposeAsync(_ -> node.sizes().refresh(holders::contains), node.control())
+        .thenCombine(counted, (_, servers) -> byTier(billed(account), servers));
   }
 
   private AccountBytes billed(String account) {
     return AccountBytes.billed(node.state().streams(account), node.sizes()::latest);
   }
 
-  private static Map<String, AccountStreams.Usage> withBytes(
-      AccountBytes bytes, Map<String, AccountStreams.Usage> counted) {
+  private static Map<String, AccountStreams.Usage> byTier(
+      AccountBytes bytes, List<JsonObject> servers) {
     Map<String, AccountStreams.Usage> tiers = new HashMap<>();
     for (int replicas = 1; replicas <= AccountBytes.TIERS; replicas++) {
       String tier = AccountLimits.tierName(replicas);
@@ -173,22 +134,7 @@ public final class ClusterUsage {
           new AccountStreams.Usage(
               bytes.get(Storage.MEMORY, replicas),
               bytes.get(Storage.FILE, replicas),
-              counted.getOrDefault(tier, AccountStreams.Usage.NONE).consumers()));
-    }
-    return tiers;
-  }
-
-  private static Map<String, AccountStreams.Usage> sum(List<JsonObject> servers) {
-    Map<String, AccountStreams.Usage> tiers = new HashMap<>();
-    for (JsonObject server : servers) {
-      for (String tier : server.members().keySet()) {
-        JsonObject part = server.object(tier);
-        tiers.merge(
-            tier,
-            new AccountStreams.Usage(
-                part.number("memory"), part.number("storage"), (int) part.number("consumers")),
-            AccountStreams.Usage::plus);
-      }
+              servers.stream().mapToInt(each -> (int) each.object(tier).number(CONSUMERS)).sum()));
     }
     return tiers;
   }

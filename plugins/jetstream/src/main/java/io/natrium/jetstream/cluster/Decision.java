@@ -37,7 +37,7 @@ public enum Decision {
   REPLACE_PEER,
   /** Moves a stream away from a {@code peer}, to servers that also have {@code tags}. */
   MOVE,
-  /** Moves the replica of a {@code peer} to the server {@code to}. Release 0.4.0 lacks it. */
+  /** Moves the replica of a {@code peer} to the server {@code to}. */
   SHIFT,
   /** Returns a stream to the servers that it had before the change that is under way. */
   CANCEL,

@@ -2,7 +2,6 @@ package io.natrium.jetstream.cluster;
 
 import io.natrium.jetstream.config.ConsumerConfig;
 import io.natrium.jetstream.config.ConsumerRules;
-import io.natrium.jetstream.config.Feature;
 import io.natrium.jetstream.config.Storage;
 import io.natrium.jetstream.config.StreamConfig;
 import io.natrium.jetstream.config.StreamConfigJson;
@@ -21,7 +20,6 @@ import io.natrium.spi.monitor.MonitorRequest;
 import io.natrium.spi.subject.AccountHash;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -76,20 +74,6 @@ public final class GroupJson implements MonitorEndpoint {
   /** Whether this server leads a stream. */
   public boolean leads(StreamId id) {
     return node.leads(id);
-  }
-
-  /** Says which features of a stream a replica would ignore as its leader. */
-  public List<String> warnings(StreamId id, StreamConfig config) {
-    List<String> warnings = new ArrayList<>();
-    for (Feature feature : Feature.usedBy(config)) {
-      // A server that has not been heard yet is no reason to warn.
-      List<String> heard =
-          node.state().stream(id).map(Assignment::peers).orElse(List.of()).stream()
-              .filter(peer -> node.peers().get(peer).isPresent())
-              .toList();
-      node.obstacle(heard, feature).ifPresent(warnings::add);
-    }
-    return warnings;
   }
 
   /** The streams of the whole cluster. */

@@ -1,7 +1,6 @@
 package io.natrium.jetstream.cluster;
 
 import io.natrium.jetstream.config.ErrorCode;
-import io.natrium.jetstream.config.Feature;
 import io.natrium.jetstream.config.Storage;
 import io.natrium.jetstream.config.StreamConfig;
 import io.natrium.jetstream.config.Versions;
@@ -42,7 +41,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /**
  * This server's part in clustered JetStream: it makes the other parts and keeps their time. Thread:
@@ -135,7 +133,7 @@ public final class JetStreamCluster {
     Duration heartbeat = options.get().cluster().heartbeat().orElse(LocalPeer.HEARTBEAT);
     Replicas replicas =
         host.replicate(
-            new LocalPeer(peers.self(), replication, prefix + ".RAFT", heartbeat),
+            new LocalPeer(peers.self(), replication, prefix + ".RAFT", heartbeat, peers::isRefused),
             (owner, stream, status) -> control.execute(() -> review(new StreamId(owner, stream))));
     node =
         new Node(
@@ -171,7 +169,7 @@ public final class JetStreamCluster {
     usage = new ClusterUsage(node);
     events = new ClusterEvents(node, system, account, reconciler::stalled);
     traffic = new OwnerTraffic(node);
-    quotas = new AccountQuotas(node, host);
+    quotas = new AccountQuotas(node);
     host.allow(quotas);
     orphans = new OrphanRequests(node, reconciler);
     elections = new UncleanElections(context, options);
@@ -246,12 +244,16 @@ public final class JetStreamCluster {
         cluster.isEmpty() ? server.name() : cluster,
         profile.get().tags(),
         Versions.LEVEL,
-        Peer.PROTOCOL,
-        Feature.supported(),
+        Peer.FEATURES,
         node.local().room(Storage.MEMORY),
         node.local().room(Storage.FILE),
         part,
-        isLeaving || !absence.isOver() || membership.isRetired());
+        isLeaving || !absence.isOver() || membership.isRetired() || isShutOut());
+  }
+
+  /** Whether refused servers may have the meta leader, which must not place streams here. */
+  private boolean isShutOut() {
+    return node.meta().leader().isEmpty() && node.peers().refusal().isPresent();
   }
 
   /** See {@link Peer.Meta#store}. */
@@ -375,34 +377,15 @@ public final class JetStreamCluster {
     return new Placer(node).place(id, counted, node.peers().own().cluster()).peers().get(0);
   }
 
-  /**
-   * Why a stream cannot use a feature yet; empty if all its replicas support it, also those that it
-   * is getting. Thread: any.
-   */
-  public Optional<String> obstacle(StreamId id, Feature feature) {
-    return node.state().stream(id)
-        .map(stream -> node.obstacle(stream.peers(), feature))
-        .orElseGet(
-            () -> Optional.of(feature.key() + " needs the replicas of the stream to be known"));
-  }
-
   /** Why a new stream could take the place of one that a server has yet to offer, if it could. */
   public CompletableFuture<Optional<String>> openOffer() {
     return CompletableFuture.supplyAsync(offers::obstacle, control);
   }
 
-  /** Whether all servers with JetStream support a feature. Thread: any. */
-  public boolean isSupportedByAll(Feature feature) {
-    List<String> all = node.state().members().stream().map(KnownServer::id).toList();
-    return !all.isEmpty() && node.obstacle(all, feature).isEmpty();
-  }
-
-  /** Whether a server is known to lack a feature. One that was never heard is not. Thread: any. */
-  public boolean isLackedByAny(Feature feature) {
-    return Stream.concat(
-            node.peers().online().stream(),
-            node.state().members().stream().flatMap(each -> node.peers().get(each.id()).stream()))
-        .anyMatch(peer -> !peer.supports(feature));
+  /** Fails unless there are servers for a new stream. Changes nothing. Thread: any. */
+  public CompletionStage<?> checkPlacement(StreamId id, StreamConfig config) {
+    return CompletableFuture.supplyAsync(
+        () -> new Placer(node).place(id, config, ""), node.control());
   }
 
   /** If an operator has removed this server, the id of one that answers its clients. */

@@ -88,7 +88,7 @@ public final class LossConsent {
         .exceptionally(PeerCalls::unavailable);
   }
 
-  /** Empty for a server of an older release, which has only its configuration to go by. */
+  /** Empty for a server of 0.7.0, which has only its configuration to go by. */
   private CompletableFuture<Optional<JsonObject>> ask(
       Peer peer, String call, Map<String, Object> arguments) {
     return node.calls()

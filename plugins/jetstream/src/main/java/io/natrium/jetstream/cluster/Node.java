@@ -1,7 +1,6 @@
 package io.natrium.jetstream.cluster;
 
 import io.natrium.jetstream.config.ErrorCode;
-import io.natrium.jetstream.config.Feature;
 import io.natrium.jetstream.config.StreamConfig;
 import io.natrium.jetstream.meta.Assignment;
 import io.natrium.jetstream.meta.KnownServer;
@@ -132,27 +131,6 @@ record Node(
         .map(Peer::name)
         .or(() -> state().server(peer).map(KnownServer::name))
         .orElse("Server name unknown at this time (peerID: " + peer + ")");
-  }
-
-  /** False also for a server that has not been heard since this one started. */
-  boolean supports(String peer, Feature feature) {
-    return peers.get(peer).filter(heard -> heard.supports(feature)).isPresent();
-  }
-
-  /** Why a stream on these servers cannot use a feature; empty if it can. Thread: any. */
-  Optional<String> obstacle(List<String> servers, Feature feature) {
-    return servers.stream()
-
-        // A relay leaves no record, and a server that was never heard is no successor.
-        .filter(peer -> feature != Feature.RELAY || peers.get(peer).isPresent())
-        .filter(peer -> !supports(peer, feature))
-        .findFirst()
-        .map(
-            peer ->
-                feature.key()
-                    + " needs the support of all replicas, and server "
-                    + nameOf(peer)
-                    + (peers.get(peer).isPresent() ? " runs an older release" : " is offline"));
   }
 
   /**

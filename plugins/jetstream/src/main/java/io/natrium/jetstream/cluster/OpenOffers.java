@@ -1,6 +1,5 @@
 package io.natrium.jetstream.cluster;
 
-import io.natrium.jetstream.config.Feature;
 import io.natrium.jetstream.meta.KnownServer;
 import io.natrium.jetstream.options.ClusterSettings;
 import io.natrium.jetstream.peer.Census;
@@ -88,9 +87,6 @@ final class OpenOffers {
           : Optional.of(
               "server %s has not answered, and may have streams to bring in; start it, or remove it from the routes and the cluster"
                   .formatted(name));
-    }
-    if (!heard.get().supports(Feature.OPEN_OFFERS)) {
-      return Optional.of("server " + name + " runs an older release; upgrade it");
     }
     Peer.Meta part = heard.get().meta();
     boolean isElsewhere =

@@ -25,7 +25,6 @@ public final class OrphanRequests {
   private static final String DELETE = "orphan_delete";
   private static final String ADOPT = "orphan_adopt";
 
-  /** A call of its own, because an older release would ignore the name. */
   private static final String ADOPT_AS = "orphan_adopt_as";
 
   private static final int MAX_LISTED = 1_024;

@@ -222,7 +222,6 @@ final class PeerPlanner {
   /** False while the size of a stream is unknown, and a server of it may still report it. */
   private boolean isMeasured(Assignment stream) {
     return stream.peers().stream().noneMatch(node::isMember)
-        || !node.sizes().isComplete()
         || stream.peers().stream().anyMatch(node.sizes()::knows);
   }
 

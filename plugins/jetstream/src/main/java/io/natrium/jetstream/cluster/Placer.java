@@ -2,7 +2,6 @@ package io.natrium.jetstream.cluster;
 
 import io.natrium.jetstream.config.ArchivePolicy;
 import io.natrium.jetstream.config.ErrorCode;
-import io.natrium.jetstream.config.Feature;
 import io.natrium.jetstream.config.Storage;
 import io.natrium.jetstream.config.StreamConfig;
 import io.natrium.jetstream.config.Versions;
@@ -129,9 +128,8 @@ final class Placer {
   }
 
   private List<Candidate> candidates(StreamId placed, StreamConfig config) {
-    List<Feature> features = Feature.usedBy(config);
     return node.state().members().stream()
-        .map(server -> candidate(server, placed, config, features))
+        .map(server -> candidate(server, placed, config))
         .toList();
   }
 
@@ -145,8 +143,7 @@ final class Placer {
                     >= ArchivePolicy.reservedBytes(config));
   }
 
-  private Candidate candidate(
-      KnownServer server, StreamId placed, StreamConfig config, List<Feature> features) {
+  private Candidate candidate(KnownServer server, StreamId placed, StreamConfig config) {
     String id = server.id();
     Storage kind = config.storage();
     Load others = others(id, placed, kind);
@@ -163,8 +160,7 @@ final class Placer {
         others.free(room),
         others.admits(Load.of(config, copied, 0), room),
         all.streams(),
-        all.replicated(),
-        features.stream().allMatch(feature -> node.supports(id, feature)));
+        all.replicated());
   }
 
   /** A server that has not been heard yet is taken to be like this one. */

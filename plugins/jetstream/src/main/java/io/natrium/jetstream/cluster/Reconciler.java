@@ -2,10 +2,8 @@ package io.natrium.jetstream.cluster;
 
 import io.natrium.jetstream.config.DurableConsumer;
 import io.natrium.jetstream.config.ErrorCode;
-import io.natrium.jetstream.config.Feature;
 import io.natrium.jetstream.config.Storage;
 import io.natrium.jetstream.config.StreamConfig;
-import io.natrium.jetstream.consumer.info.ConsumerInfo;
 import io.natrium.jetstream.meta.AssignedConfig;
 import io.natrium.jetstream.meta.Assignment;
 import io.natrium.jetstream.meta.StreamId;
@@ -500,41 +498,13 @@ final class Reconciler {
                     next.peer()); // not awaited: the target may change during the catch-up
                 return done();
               });
-      case HAND_OVER -> Optional.of(() -> handOver(stream, group, next.peer()));
+      case HAND_OVER -> Optional.of(() -> group.transferLeadership(next.peer()));
       case REMOVE -> Optional.of(() -> group.removeMember(next.peer()));
       case AWAIT_CATCHUP, AWAIT_QUORUM -> Optional.empty();
       case SETTLE ->
           settle(stream)
               .map(step -> () -> dismissOthers(stream, group).thenCompose(gone -> step.take()));
     };
-  }
-
-  /** A stream whose consumers keep an order would be offline under a leader without support. */
-  private CompletionStage<?> handOver(Assignment stream, ConsensusGroup group, String chosen) {
-    Optional<String> obstacle = node.obstacle(List.of(chosen), Feature.ORDER_BY);
-    if (obstacle.isEmpty()) {
-      return group.transferLeadership(chosen);
-    }
-    Optional<String> other =
-        group.status().members().stream()
-            .filter(member -> member.isVoter() && member.isCurrent())
-            .map(GroupStatus.Member::peer)
-            .filter(stream.target().peers()::contains)
-            .filter(peer -> node.supports(peer, Feature.ORDER_BY))
-            .findFirst();
-    return node.local()
-        .consumers(stream.id().account())
-        .list(stream.id().name())
-        .thenComposeAsync(
-            all -> {
-              boolean isOrdered =
-                  all.stream()
-                      .flatMap(each -> each.order().stream())
-                      .anyMatch(ConsumerInfo.Order::isInForce);
-              ErrorCode.STREAM_FAILED.when(isOrdered && other.isEmpty(), obstacle.get());
-              return group.transferLeadership(isOrdered ? other.orElseThrow() : chosen);
-            },
-            node.control());
   }
 
   /**

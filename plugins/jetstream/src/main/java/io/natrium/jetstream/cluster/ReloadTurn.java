@@ -1,6 +1,5 @@
 package io.natrium.jetstream.cluster;
 
-import io.natrium.jetstream.config.Feature;
 import io.natrium.jetstream.meta.KnownServer;
 import io.natrium.jetstream.peer.Deadline;
 import io.natrium.jetstream.peer.Peer;
@@ -125,8 +124,7 @@ public final class ReloadTurn {
               node.peers().showReload();
               return callOthers(PeerReload.BEGIN, PeerReload.MAX_STEP.multipliedBy(2), any -> true);
             })
-        .thenComposeAsync(
-            all -> handOver(all && peers().allMatch(ReloadTurn::takesTurns)), node.control());
+        .thenComposeAsync(this::handOver, node.control());
   }
 
   private CompletionStage<Boolean> ask() {
@@ -232,12 +230,11 @@ public final class ReloadTurn {
         || voters.stream().filter(node.peers()::isOnline).count() <= voters.size() / 2;
   }
 
-  /** Completes with whether all servers that know the call have given a good answer. */
+  /** Completes with whether all servers have given a good answer. */
   private CompletionStage<Boolean> callOthers(
       String service, Duration max, Predicate<JsonObject> isGood) {
     List<CompletionStage<JsonObject>> calls =
         peers()
-            .filter(ReloadTurn::takesTurns)
             .map(
                 peer ->
                     node.calls()
@@ -253,10 +250,6 @@ public final class ReloadTurn {
 
   private Stream<Peer> peers() {
     return node.peers().online().stream().filter(peer -> !peer.id().equals(node.self()));
-  }
-
-  private static boolean takesTurns(Peer peer) {
-    return peer.supports(Feature.RELOAD_TURNS);
   }
 
   private Deadline deadline(Duration time) {

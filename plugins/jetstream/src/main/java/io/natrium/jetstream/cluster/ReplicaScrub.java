@@ -1,6 +1,5 @@
 package io.natrium.jetstream.cluster;
 
-import io.natrium.jetstream.config.Feature;
 import io.natrium.jetstream.meta.Assignment;
 import io.natrium.jetstream.meta.StreamId;
 import io.natrium.jetstream.peer.Deadline;
@@ -181,8 +180,7 @@ final class ReplicaScrub {
                 status ->
                     status.isLeader()
                         && status.members().stream().allMatch(GroupStatus.Member::isCurrent))
-            .isPresent()
-        && node.obstacle(stream.peers(), Feature.REPLICA_CHECKSUMS).isEmpty();
+            .isPresent();
   }
 
   private Deadline within(Duration max) {

@@ -1,6 +1,5 @@
 package io.natrium.jetstream.cluster;
 
-import io.natrium.jetstream.config.Feature;
 import io.natrium.jetstream.config.OrphanConfig;
 import io.natrium.jetstream.config.Storage;
 import io.natrium.jetstream.config.StreamConfig;
@@ -92,14 +91,9 @@ final class ReplicaSizes {
     table.retain(isMember);
   }
 
-  /** False for a server of a release that reports only totals. */
+  /** Whether a server has ever reported its replicas. */
   boolean knows(String peer) {
     return table.knows(peer);
-  }
-
-  /** Whether all servers that are online report their replicas. */
-  boolean isComplete() {
-    return peers.online().stream().allMatch(peer -> peer.supports(Feature.USAGE_REPORTS));
   }
 
   /** The bytes of this server's replica at this moment. */

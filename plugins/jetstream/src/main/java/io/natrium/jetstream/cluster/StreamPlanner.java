@@ -3,7 +3,6 @@ package io.natrium.jetstream.cluster;
 import io.natrium.jetstream.config.ArchivePolicy;
 import io.natrium.jetstream.config.ConfiguredStreams;
 import io.natrium.jetstream.config.ErrorCode;
-import io.natrium.jetstream.config.Feature;
 import io.natrium.jetstream.config.JsonFields;
 import io.natrium.jetstream.config.PlannedStreams;
 import io.natrium.jetstream.config.Storage;
@@ -136,7 +135,6 @@ final class StreamPlanner {
 
   Assignment update(Assignment stream, JsonObject arguments) {
     StreamId id = stream.id();
-    StreamConfig old = stream.config();
     ErrorCode.STREAM_OFFLINE.when(stream.peers().stream().noneMatch(node.peers()::isOnline));
     StreamConfig config = config(arguments);
     if (arguments.has("peer")) {
@@ -151,12 +149,6 @@ final class StreamPlanner {
         stream.peers().stream()
             .flatMap(peer -> node.peers().get(peer).stream())
             .anyMatch(peer -> peer.level() < level));
-    for (Feature feature : Feature.usedBy(config)) {
-      if (!Feature.usedBy(old).contains(feature)) {
-        Optional<String> obstacle = node.obstacle(stream.peers(), feature);
-        ErrorCode.STREAM_INVALID_CONFIG.when(obstacle.isPresent(), obstacle.orElse(""));
-      }
-    }
     return relocate(stream, config, arguments.text("leader")).with(config);
   }
 

@@ -10,10 +10,7 @@ import java.util.TreeMap;
 /**
  * The objects of a stream that are not in its catalog: uploads, and objects that wait for their
  * deletion. An entry is the proof that an object is the stream's own, and no chunk is deleted
- * without one.
- *
- * <p>While a cluster has servers of release 0.3.0, each replica keeps its ledger only in memory.
- * Objects that a restart then forgets stay in the archive. Owner: the shard.
+ * without one. Owner: the shard.
  */
 public final class Ledger {
 
@@ -70,13 +67,8 @@ public final class Ledger {
   }
 
   /** Takes the change of a record. */
-  public void applyStored(LedgerChange change) {
-    isStored = true;
-    apply(change);
-  }
-
-  /** Takes a change. */
   public void apply(LedgerChange change) {
+    isStored = true;
     switch (change.kind()) {
       case RESET -> {
         clear();

@@ -41,6 +41,18 @@ public record ApiError(int code, int errCode, String description) {
         (int) error.number("code"), (int) error.number("err_code"), error.text("description"));
   }
 
+  /** The description for the log and monitoring, without the header value that it may quote. */
+  public String reason() {
+    if (errCode == ErrorCode.READ_NOT_PERMITTED.number()) {
+      return ErrorCode.READ_NOT_PERMITTED.with("a subject").description();
+    }
+    boolean quotes =
+        errCode == ErrorCode.STREAM_WRONG_LAST_MSG_ID.number()
+            || errCode == ErrorCode.STREAM_ROLLUP_FAILED.number();
+    int colon = quotes ? description.indexOf(':') : -1;
+    return colon < 0 ? description : description.substring(0, colon);
+  }
+
   /** Writes the error as an object. */
   public void write(JsonOut out) {
     out.beginObject().name("code").value(code).name("err_code").value(errCode);

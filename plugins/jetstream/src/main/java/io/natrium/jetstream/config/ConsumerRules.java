@@ -119,27 +119,36 @@ public record ConsumerRules(ServerLimits server, AccountLimits account, StreamCo
   }
 
   /**
-   * Checks the consumers of a backup, which may have been taken at another scale.
+   * Checks the consumers of a backup, which may have been taken at another scale. The limits of the
+   * account and the server hold, but not those that the stream has got since.
    *
    * @return their configurations for this stream, in the same order
    */
   public List<ConsumerConfig> restore(List<ConsumerConfig> found) {
+    ConsumerRules rules = withoutStreamLimits();
     List<ConsumerConfig> checked =
-        found.stream().map(each -> check(scaled(each, stream), false)).toList();
+        found.stream().map(each -> rules.check(scaled(each, stream), false)).toList();
     requireRoom(checked);
     return checked;
   }
 
-  /** Rejects consumers that are too many for the stream together. */
+  /** Subjects are a limit too, since a new consumer must not deliver to them. */
+  private ConsumerRules withoutStreamLimits() {
+    return new ConsumerRules(
+        server,
+        account,
+        stream.closed().toBuilder().maxConsumers(-1).consumerLimits(ConsumerLimits.NONE).build());
+  }
+
+  /** Rejects restored or copied consumers that are too many for the account together. */
   public void requireRoom(List<ConsumerConfig> all) {
     List<ConsumerConfig> limited = all.stream().filter(ConsumerRules::isLimited).toList();
     Map<Integer, Integer> byReplicas = new HashMap<>();
     for (ConsumerConfig each : limited) {
-      boolean hasLimit = stream.maxConsumers() > 0 || tier(each).maxConsumers() > 0;
+      int untiered = account.tiers().isEmpty() ? tier(each).maxConsumers() : 0;
       int inTier = byReplicas.merge(replicas(each, stream), 1, Integer::sum);
       ErrorCode.MAXIMUM_CONSUMERS_LIMIT.when(
-          hasLimit
-              && (exceeds(limited.size(), maxConsumers(each)) || exceeds(inTier, maxInTier(each))));
+          exceeds(limited.size(), untiered) || exceeds(inTier, maxInTier(each)));
     }
   }
 

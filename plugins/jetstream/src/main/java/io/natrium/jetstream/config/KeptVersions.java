@@ -45,7 +45,9 @@ public final class KeptVersions {
       return because("is not for a mirror or a stream with sources, which copy versions anyway");
     }
     if (bucket(config)
-        .filter(name -> takes(config, name, "C") && takes(config, name, "M"))
+        .filter(
+            name ->
+                Standby.isFenced(config) || (takes(config, name, "C") && takes(config, name, "M")))
         .isEmpty()) {
       return because("requires an object bucket");
     }

@@ -6,6 +6,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 
 /**
  * The metadata keys that switch on features of Natrium. A new key with their prefix is refused. One
@@ -52,6 +53,12 @@ public enum MetadataKeys {
       warnings.add("natrium.direct_get must be \"any\"; it has no effect");
     }
     return warnings;
+  }
+
+  /** Whether two streams agree in all keys that have an effect. */
+  static boolean haveSameFeatures(StreamConfig one, StreamConfig other) {
+    return STREAM.known().stream()
+        .allMatch(key -> Objects.equals(one.metadata().get(key), other.metadata().get(key)));
   }
 
   /** The keys that have the prefix, in any case, and no effect; sorted. */

@@ -45,6 +45,14 @@ public record MqttQueues(long maxMessages, Duration maxAge) {
     }
   }
 
+  /** Whether MQTT has given its stream a source. An operator may add ordinary ones. */
+  public static boolean isOwn(StreamSource source) {
+    return source.external().isEmpty()
+        && source.subjectTransforms().size() == 1
+        && source.subjectTransforms().get(0).src().equals(">")
+        && source.subjectTransforms().get(0).dest().equals("$MQTT.msgs.>");
+  }
+
   /** Whether MQTT has made a consumer of its stream. */
   public static boolean includes(ConsumerConfig consumer) {
     return consumer.deliverSubject().startsWith("$MQTT.sub.");

@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
  */
 public record OrderBy(int token, String header, int lookAhead) {
 
-  public static final String KEY = Feature.ORDER_BY.key();
+  public static final String KEY = "natrium.order_by";
   public static final String LOOK_AHEAD = "natrium.look_ahead";
 
   /**

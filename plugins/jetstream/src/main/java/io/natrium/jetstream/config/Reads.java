@@ -1,9 +1,13 @@
 package io.natrium.jetstream.config;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.natrium.spi.account.ReadLimit;
 import io.natrium.spi.subject.Subjects;
 import io.natrium.spi.wire.Quoted;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * What a requester with a {@link ReadLimit} may do with streams and consumers. Each method throws
@@ -40,6 +44,34 @@ public record Reads(ReadLimit limit) {
 
   public void require(List<String> filters) {
     bounded(filters).forEach(this::require);
+  }
+
+  /** Requires what filters choose of a stream. The caller checks each message as well. */
+  public void require(List<String> filters, StreamConfig stream) {
+    if (!limit.isDenyOnly()) {
+      require(filters);
+      return;
+    }
+    Denials denials = new Denials(limit);
+    denials.requireFew(filters.size());
+    if (!filters.stream().allMatch(limit::covers)) {
+      denials.require(filters, new Holdings(origin -> Optional.empty()).of(stream));
+    }
+  }
+
+  /** Whether a stored subject may be read. */
+  public boolean allows(String subject) {
+    byte[] bytes = subject.getBytes(UTF_8);
+    return limit.isDenyOnly() ? limit.allows(bytes, 0, bytes.length) : limit.covers(subject);
+  }
+
+  /** The filters of a consumer; one that matches all if it has none. */
+  public static List<String> filters(ConsumerConfig consumer) {
+    return consumer.filterSubjects().isEmpty() || !consumer.filterSubject().isEmpty()
+        ? Stream.concat(
+                Stream.of(orAll(consumer.filterSubject())), consumer.filterSubjects().stream())
+            .toList()
+        : consumer.filterSubjects();
   }
 
   private static String orAll(String filter) {
@@ -80,17 +112,16 @@ public record Reads(ReadLimit limit) {
 
   /** Requires what a consumer delivers. */
   public void require(ConsumerConfig consumer, StreamConfig stream) {
-    if (consumer.filterSubjects().isEmpty() || !consumer.filterSubject().isEmpty()) {
-      require(consumer.filterSubject(), stream);
+    if (limit.isDenyOnly()) {
+      require(filters(consumer), stream);
+    } else {
+      bounded(filters(consumer)).forEach(filter -> require(filter, stream));
     }
-    bounded(consumer.filterSubjects()).forEach(filter -> require(filter, stream));
   }
 
   /** Whether a consumer's filters match only what may be read, whatever its stream has stored. */
   public boolean coversFilters(ConsumerConfig consumer) {
-    return consumer.filterSubjects().isEmpty()
-        ? limit.covers(orAll(consumer.filterSubject()))
-        : consumer.filterSubjects().stream().allMatch(limit::covers);
+    return filters(consumer).stream().allMatch(limit::covers);
   }
 
   /** Requires what a consumer delivers, and the subject that it delivers to. */
@@ -104,8 +135,7 @@ public record Reads(ReadLimit limit) {
 
   /** Requires all that a stream takes in, renames or republishes. */
   public void requireToDefine(StreamConfig stream, ConfiguredStreams others) {
-    boolean hasOrigin = stream.mirror().isPresent() || !stream.sources().isEmpty();
-    require(stream.subjects().isEmpty() && !hasOrigin ? List.of(stream.name()) : stream.subjects());
+    require(Holdings.subjects(stream));
     stream.subjectTransform().ifPresent(transform -> require(transform.src()));
     stream.republish().ifPresent(republish -> require(republish.src()));
     stream.mirror().ifPresent(origin -> require(origin, others));

@@ -47,6 +47,14 @@ final class SourceCheck {
     cycles();
   }
 
+  /** Rejects a stream that takes smaller messages than one that it copies. */
+  void checkMessageSizes() {
+    ErrorCode.MIRROR_MAX_MESSAGE_SIZE_TOO_BIG.when(
+        config.mirror().filter(this::takesLess).isPresent());
+    ErrorCode.SOURCE_MAX_MESSAGE_SIZE_TOO_BIG.when(
+        config.sources().stream().anyMatch(this::takesLess));
+  }
+
   /** What tells a source of one stream from another one of it. */
   private static StreamSource identity(StreamSource source) {
     return new StreamSource(
@@ -79,7 +87,6 @@ final class SourceCheck {
         ErrorCode.MIRROR_OVERLAPPING_SUBJECT_FILTERS);
     if (mirror.external().isEmpty()) {
       ErrorCode.MIRROR_INVALID_STREAM_NAME.when(!StreamCheck.isName(mirror.name()));
-      ErrorCode.MIRROR_MAX_MESSAGE_SIZE_TOO_BIG.when(takesLess(mirror));
     }
     ErrorCode.STREAM_CREATE_FAILED.when(
         hasInvalidFilter(mirror),
@@ -96,8 +103,6 @@ final class SourceCheck {
         ErrorCode.SOURCE_INVALID_TRANSFORM_DESTINATION,
         ErrorCode.SOURCE_OVERLAPPING_SUBJECT_FILTERS);
     ErrorCode.SOURCE_CONSUMER_INVALID.when(hasInvalidConsumer(source));
-    ErrorCode.SOURCE_MAX_MESSAGE_SIZE_TOO_BIG.when(
-        source.external().isEmpty() && takesLess(source));
   }
 
   private static boolean hasInvalidFilter(StreamSource source) {
@@ -140,7 +145,7 @@ final class SourceCheck {
 
   private boolean takesLess(StreamSource source) {
     int origin = streams.config(source.name()).map(StreamConfig::maxMsgSize).orElse(-1);
-    return config.maxMsgSize() > 0 && config.maxMsgSize() < origin;
+    return source.external().isEmpty() && config.maxMsgSize() > 0 && config.maxMsgSize() < origin;
   }
 
   private static void external(ExternalStream external) {

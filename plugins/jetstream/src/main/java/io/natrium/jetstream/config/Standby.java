@@ -16,7 +16,40 @@ public final class Standby {
   /** The value with which an update opens the stream. It is never stored. */
   private static final String OPEN = "open";
 
+  /** The subjects of streams that the command has fenced or set aside begin with this. */
+  private static final String FENCE = "_NATRIUM.FENCE.";
+
+  /** The stream in which the command records its progress. */
+  public static final String LEDGER = "NATRIUM_MIGRATION";
+
+  private static final String LEDGER_SUBJECTS = "_NATRIUM.MIGRATION.*";
+
+  private static final long LEDGER_ALLOWANCE = 4 << 20;
+
   private Standby() {}
+
+  /**
+   * How many bytes a stream may have beside the storage limits: none, unless it is the ledger. Does
+   * not allocate.
+   */
+  public static long allowance(StreamConfig config) {
+    boolean isLedger =
+        config.name().equals(LEDGER)
+            && config.storage() == Storage.FILE
+            && config.subjects().size() == 1
+            && config.subjects().get(0).equals(LEDGER_SUBJECTS);
+    return isLedger ? LEDGER_ALLOWANCE : 0;
+  }
+
+  /** Whether the command has taken a stream's subjects away. */
+  static boolean isFenced(StreamConfig config) {
+    return config.subjects().size() == 1 && config.subjects().get(0).startsWith(FENCE);
+  }
+
+  /** Whether an update sets or lifts a fence, and switches no feature of Natrium. */
+  static boolean movesFence(StreamConfig old, StreamConfig wanted) {
+    return (isFenced(old) || isFenced(wanted)) && MetadataKeys.haveSameFeatures(old, wanted);
+  }
 
   /** What a request is told that needs the stream to be open. */
   public static ApiError refusal() {
@@ -60,14 +93,19 @@ public final class Standby {
     return config.isStandby() ? Retention.LIMITS : config.retention();
   }
 
-  /**
-   * The limit per subject in effect. A copy may still hold messages that its origin has removed, so
-   * it applies the limit only where the origin cannot have kept an older message in their place.
-   */
+  /** The limit per subject in effect. */
   public static long maxPerSubject(StreamConfig config) {
+    return config.isStandby() ? maxPerSubjectOfCopy(config) : config.maxMsgsPerSubject();
+  }
+
+  /**
+   * A copy may still hold messages that its origin has removed, so it applies the limit per subject
+   * only where the origin cannot have kept an older message in their place.
+   */
+  public static long maxPerSubjectOfCopy(StreamConfig config) {
     boolean removesOldestFirst =
         config.denyDelete() && !config.allowMsgTtl() && config.retention() == Retention.LIMITS;
     long max = config.maxMsgsPerSubject();
-    return !config.isStandby() || max == 1 || removesOldestFirst ? max : -1;
+    return max == 1 || removesOldestFirst ? max : -1;
   }
 }

@@ -70,8 +70,6 @@ final class StreamCheck {
     markers();
     schedules();
     persistence();
-    ChunkCompression.check(config);
-    ArchivePolicy.check(config);
     return config;
   }
 
@@ -121,7 +119,9 @@ final class StreamCheck {
 
   private void duplicateWindow() {
     Duration window = config.duplicateWindow();
-    if (window.isZero() && config.mirror().isEmpty() && config.sources().isEmpty()) {
+    // MQTT needs the window for QoS 2 and for wills.
+    boolean needsWindow = config.sources().isEmpty() || config.name().equals(MqttQueues.STREAM);
+    if (window.isZero() && config.mirror().isEmpty() && needsWindow) {
       window = defaultWindow();
     }
     refuse(window.isNegative(), "duplicates window can not be negative");

@@ -129,6 +129,19 @@ public record StreamConfig(
   }
 
   /**
+   * The same stream while it gets the messages of a backup, whose headers have had their effect and
+   * must remove nothing. A queue keeps its schedules on, so that its consumers never count them.
+   * The messages may be older than an update that has raised {@code first_seq}.
+   */
+  public StreamConfig forHistory() {
+    return toBuilder()
+        .firstSeq(0)
+        .allowRollupHdrs(false)
+        .allowMsgSchedules(allowMsgSchedules && retention != Retention.LIMITS)
+        .build();
+  }
+
+  /**
    * Whether a message goes at once if no consumer wants it. A restore brings its consumers last.
    */
   public boolean dropsUnwanted() {

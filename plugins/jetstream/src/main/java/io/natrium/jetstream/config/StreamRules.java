@@ -49,19 +49,34 @@ public record StreamRules(
 
   /** Checks a declared stream likewise. The store is not open yet, and may have it with any key. */
   public StreamConfig declare(StreamConfig wanted, boolean pedantic) {
-    StreamConfig config = restore(wanted, pedantic);
-    KeptVersions.check(config, streams.config(config.name()));
+    StreamConfig config =
+        add(wanted.isStandby() ? wanted : forMqtt(wanted), pedantic, wanted.isStandby());
+    if (!wanted.isStandby()) {
+      KeptVersions.check(config, streams.config(config.name()));
+    }
     return config;
   }
 
-  /** Checks the stream of a backup likewise. It keeps metadata that an earlier release ignored. */
-  public StreamConfig restore(StreamConfig wanted, boolean pedantic) {
+  private StreamConfig forMqtt(StreamConfig wanted) {
+    // A mirror takes no publishes, so MQTT refuses it. It may serve as a copy.
+    return wanted.mirror().isPresent()
+        ? wanted
+        : MqttStreamRules.complete(wanted, streams.config(wanted.name()), tier(wanted));
+  }
+
+  /** Checks the stream of a backup likewise. A promoted mirror may still have mirror_direct. */
+  public StreamConfig restore(StreamConfig wanted) {
+    boolean isDirect = wanted.mirrorDirect() && wanted.mirror().isPresent();
+    return add(wanted.toBuilder().mirrorDirect(isDirect).build(), false, true);
+  }
+
+  private StreamConfig add(StreamConfig wanted, boolean pedantic, boolean hasExisted) {
     STREAM_INVALID_CONFIG.when(
         wanted.sealed(), "stream configuration for create can not be sealed");
     STREAM_INVALID_CONFIG.when(
         wanted.mirrorDirect() && wanted.mirror().isEmpty(),
         "stream has no mirror but does have mirror direct");
-    StreamConfig config = check(wanted, pedantic);
+    StreamConfig config = check(wanted, pedantic, hasExisted);
     ErrorCode.STREAM_REPLICAS_NOT_SUPPORTED.when(config.numReplicas() > 1 && reserved.isPresent());
     Optional<StreamConfig> existing = streams.config(config.name());
     if (existing.isPresent()) {
@@ -77,7 +92,7 @@ public record StreamRules(
 
   /** Checks a stream that would take the place of any with its name, as a migration's copy does. */
   public StreamConfig replace(StreamConfig wanted) {
-    StreamConfig config = check(wanted, false);
+    StreamConfig config = check(wanted, false, true);
     ErrorCode.STREAM_REPLICAS_NOT_SUPPORTED.when(config.numReplicas() > 1 && reserved.isPresent());
     List<StreamConfig> others = others(config);
     enterTier(config, others);
@@ -98,12 +113,17 @@ public record StreamRules(
    * @return the configuration with its defaults
    */
   public StreamConfig update(String name, StreamConfig wanted, boolean pedantic) {
-    StreamConfig config = check(wanted, pedantic);
+    boolean hasExisted =
+        wanted.isStandby()
+            || streams.config(name).filter(old -> Standby.movesFence(old, wanted)).isPresent();
+    StreamConfig config = check(hasExisted ? wanted : forMqtt(wanted), pedantic, hasExisted);
     ErrorCode.STREAM_MISMATCH.when(!config.name().equals(name));
     StreamConfig current = streams.config(name).orElseThrow(ErrorCode.STREAM_NOT_FOUND::exception);
     ErrorCode.STREAM_REPLICAS_NOT_SUPPORTED.when(config.numReplicas() > 1 && reserved.isPresent());
     StreamConfig changed = StreamChange.check(current, config);
-    KeptVersions.check(changed, Optional.of(current));
+    if (!hasExisted) {
+      KeptVersions.check(changed, Optional.of(current));
+    }
     checkKeys(changed, current.metadata());
     List<StreamConfig> others = others(changed);
     if (changed.numReplicas() != current.numReplicas()) {
@@ -114,9 +134,21 @@ public record StreamRules(
     return changed;
   }
 
-  private StreamConfig check(StreamConfig wanted, boolean pedantic) {
+  /**
+   * Checks a configuration apart from the room that it needs.
+   *
+   * @param hasExisted whether a stream has had it. That keeps metadata which its server ignored,
+   *     and a {@code max_msg_size} which its origins have outgrown.
+   */
+  private StreamConfig check(StreamConfig wanted, boolean pedantic, boolean hasExisted) {
     StreamConfig config = new StreamCheck(server, pedantic, wanted).checked();
-    new SourceCheck(streams, config).check();
+    SourceCheck sources = new SourceCheck(streams, config);
+    sources.check();
+    if (!hasExisted) {
+      sources.checkMessageSizes();
+      ChunkCompression.check(config);
+      ArchivePolicy.check(config);
+    }
     StreamCheck rest = new StreamCheck(server, pedantic, inherit(config, pedantic));
     config = rest.subjects();
     bytes(config);

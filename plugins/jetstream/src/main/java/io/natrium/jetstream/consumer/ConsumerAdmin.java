@@ -8,15 +8,16 @@ import io.natrium.jetstream.config.ConsumerConfig;
 import io.natrium.jetstream.config.ConsumerRules;
 import io.natrium.jetstream.config.ErrorCode;
 import io.natrium.jetstream.config.MqttQueues;
+import io.natrium.jetstream.config.OrderBy;
 import io.natrium.jetstream.config.Retention;
 import io.natrium.jetstream.consumer.AccountConsumers.Action;
 import io.natrium.jetstream.consumer.delivery.Consumer;
 import io.natrium.jetstream.consumer.delivery.ConsumerContext;
+import io.natrium.jetstream.consumer.delivery.MqttFeed;
 import io.natrium.jetstream.consumer.filter.ConsumerIndex;
 import io.natrium.jetstream.consumer.filter.FilterGroup;
 import io.natrium.jetstream.consumer.info.ConsumerInfo;
 import io.natrium.jetstream.consumer.running.ConsumerHost;
-import io.natrium.jetstream.consumer.running.OrderSwitch;
 import io.natrium.jetstream.consumer.running.RetentionCheck;
 import io.natrium.jetstream.consumer.running.ScheduledConsumer;
 import io.natrium.jetstream.consumer.running.StreamConsumers;
@@ -95,7 +96,7 @@ final class ConsumerAdmin {
       long first = wanted.sourcing() ? resumption(known, wanted, starts) : 0;
       change(known, ConsumerRules.pause(complete(changed), old.pauseUntil()), action, now);
       if (wanted.sourcing()) {
-        restart(known, first);
+        restart(known, Math.max(first, MqttFeed.first(wanted, host.historyEnd())));
         storeAndWake(known, now);
       }
       return known.quickInfo(false, now);
@@ -116,11 +117,13 @@ final class ConsumerAdmin {
     }
     workQueue.check(name, complete);
     requireRoom(complete, 0);
-    boolean isOrdered = OrderSwitch.admits(host, null, complete);
+    boolean isOrdered = OrderBy.of(complete).isPresent();
     retention.finishAtOnce();
     FilterGroup group = index.group(complete.filters());
     boolean onePerSubject = host.config().maxMsgsPerSubject() == 1;
-    Start start = Start.of(complete, messages, group.filter(), onePerSubject, starts);
+    Start asked = Start.of(complete, messages, group.filter(), onePerSubject, starts);
+    long lowest = MqttFeed.first(complete, host.historyEnd());
+    Start start = new Start(Math.max(asked.first(), lowest), asked.resume());
     start.requireHeap(messages, group.filter(), context.heap(), starts);
     ConsumerState state = new ConsumerState(complete.ackPolicy(), start);
     ScheduledConsumer created =
@@ -211,7 +214,7 @@ final class ConsumerAdmin {
           old.priorityGroups());
     }
     requireRoom(changed, ScheduledConsumer.weight(known.json()));
-    boolean isOrdered = OrderSwitch.admits(host, known, changed);
+    boolean isOrdered = OrderBy.of(changed).isPresent();
     consumer.configure(changed, now);
     known.configured(isOrdered, context.heap());
     if (!changed.pauseUntil().equals(old.pauseUntil())) {

@@ -7,7 +7,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
-import java.util.function.BiFunction;
 
 /**
  * Finds the consumers of every stream of the server by its messages, on the thread of the stream.
@@ -44,20 +43,6 @@ public final class ConsumerDirectory {
   private final Map<StoredMessages, Place> streams = new ConcurrentHashMap<>();
   private final Map<Address, String> problems = new ConcurrentHashMap<>();
   private volatile Optional<BiConsumer<String, String>> durableListener = Optional.empty();
-  private volatile BiFunction<String, String, Optional<String>> orderObstacles =
-      (account, stream) -> Optional.empty();
-
-  /**
-   * Sets who says, by account and stream, why its replicas cannot keep the order of keys. It runs
-   * on the stream's thread and must not block. Only a cluster sets one.
-   */
-  public void orderObstacles(BiFunction<String, String, Optional<String>> obstacles) {
-    orderObstacles = obstacles;
-  }
-
-  Optional<String> orderObstacle(String account, String stream) {
-    return orderObstacles.apply(account, stream);
-  }
 
   /**
    * Sets who learns, by account and stream, that durable consumers may have changed. It runs on the

@@ -136,7 +136,7 @@ public final class HostedConsumers implements ShardConsumers {
     directory
         .durableListener()
         .ifPresent(listener -> host.onDurableChange(() -> listener.accept(stream.account(), name)));
-    host.orderObstacle(() -> directory.orderObstacle(stream.account(), name));
+    host.historyEnd(stream.historyEnd());
     ConsumerTraffic traffic = new ConsumerTraffic(consumers, outlet, address);
     streams.put(
         number,

@@ -2,6 +2,7 @@ package io.natrium.jetstream.declared;
 
 import io.natrium.jetstream.config.StreamConfig;
 import io.natrium.spi.json.JsonOut;
+import io.natrium.spi.time.Backoff;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -27,9 +28,6 @@ public final class Declarations implements AutoCloseable {
 
     /** Why a missing stream must not be created now; empty if it may. */
     CompletableFuture<Optional<String>> obstacle();
-
-    /** Whether all servers can keep a stream closed while it is incomplete. */
-    boolean mayClose();
 
     /** The configuration that begins behind a stream of that name which this server has lost. */
     StreamConfig succeeding(String account, StreamConfig config);
@@ -107,7 +105,7 @@ public final class Declarations implements AutoCloseable {
     }
     long pause =
         retries < USUAL_RETRIES
-            ? Math.min(MAX_RETRY_MILLIS, FIRST_RETRY_MILLIS << retries)
+            ? Backoff.delay(FIRST_RETRY_MILLIS, MAX_RETRY_MILLIS, retries + 1)
             : paced(MAX_RETRY_MILLIS, pass);
     after(thread, pause, () -> run(pass, Math.min(retries, USUAL_RETRIES) + 1, reason));
   }

@@ -263,15 +263,8 @@ final class Provisioning {
     DeclaredStream stream = declared(asset.name());
     StreamConfig config = api.succeeding(asset.account(), stream.config());
     boolean needsConsumers = config.dropsUnwanted() && !stream.consumers().isEmpty();
-    if ((needsConsumers || !config.equals(stream.config())) && api.mayClose()) {
-      return Asset.json(Incomplete.closed(config));
-    }
-    if (needsConsumers) {
-      LOG.warn(
-          "The declared {} drops messages until its consumers exist, because a server runs an older release",
-          asset);
-    }
-    return Asset.json(config);
+    return Asset.json(
+        needsConsumers || !config.equals(stream.config()) ? Incomplete.closed(config) : config);
   }
 
   private boolean noteIfClosed(Asset asset, JsonObject config) {

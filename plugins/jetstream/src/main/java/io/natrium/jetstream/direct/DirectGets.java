@@ -25,12 +25,10 @@ import io.natrium.jetstream.shard.Shard;
 import io.natrium.jetstream.stream.Stream;
 import io.natrium.jetstream.work.WorkMeter;
 import io.natrium.shared.log.Record;
-import io.natrium.spi.account.ReadLimit;
 import io.natrium.spi.json.JsonException;
 import io.natrium.spi.session.HeaderBlock;
 import io.natrium.spi.session.Message;
 import io.natrium.spi.subject.Subjects;
-import java.util.Optional;
 import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -313,13 +311,9 @@ public final class DirectGets implements Receiver, WaitingGets.Answerer {
     } else if (request.isContradictory()) {
       return status(message, "408 Bad Request");
     }
-    try {
-      Optional<ReadLimit> limit = ReadLimit.in(HeaderBlock.of(message));
-      if (limit.isPresent()) {
-        new Reads(limit.get()).require(request.subjectsRead());
-      }
-    } catch (ApiException refusal) {
-      return status(message, Reads.status(refusal));
+    String refusal = DirectLimit.of(message).refusal(request, stream.config());
+    if (!refusal.isEmpty()) {
+      return status(message, refusal);
     }
     DirectRequest valid = request;
     return admitted(
@@ -400,19 +394,13 @@ public final class DirectGets implements Receiver, WaitingGets.Answerer {
         waiter,
         counted -> {
           count.close();
-          return new Batch(
-                  request,
-                  DirectAnswer.reply(message),
-                  first.filter(),
-                  first.result(),
-                  count.value())
+          return new Batch(request, message, first.filter(), first.result(), count.value())
               .resume(waiter);
         });
   }
 
   private Rest sendRecord(Message message, DirectRequest request) {
-    Optional<ReadLimit> limit = ReadLimit.in(HeaderBlock.of(message));
-    if (limit.isPresent() && !limit.get().covers(record.message().subject())) {
+    if (DirectLimit.of(message).withholds(record)) {
       return status(message, Reads.status(Reads.refusal(record.sequence())));
     }
     byte[] reply = DirectAnswer.reply(message);
@@ -435,7 +423,7 @@ public final class DirectGets implements Receiver, WaitingGets.Answerer {
     private final DirectRequest request;
     private final byte[] reply;
     private final StoredMessages.Filter filter;
-
+    private final DirectLimit limit;
     private final Cursor cursor;
 
     private long pending;
@@ -445,12 +433,13 @@ public final class DirectGets implements Receiver, WaitingGets.Answerer {
 
     Batch(
         DirectRequest request,
-        byte[] reply,
+        Message asked,
         StoredMessages.Filter filter,
         long first,
         long pending) {
       this.request = request;
-      this.reply = reply;
+      reply = DirectAnswer.reply(asked);
+      limit = DirectLimit.of(asked);
       this.filter = filter;
       this.pending = pending;
       cursor = new Cursor().at(first);
@@ -497,6 +486,10 @@ public final class DirectGets implements Receiver, WaitingGets.Answerer {
     }
 
     private boolean send(Record message) {
+      if (limit.withholds(message)) {
+        pending = Math.max(0, pending - 1);
+        return true;
+      }
       boolean isDelivered;
       if (request.noHeaders()) {
         isDelivered = reply(answer.payload(reply, message));
@@ -532,7 +525,7 @@ public final class DirectGets implements Receiver, WaitingGets.Answerer {
           }
           return found == Lookup.ABSENT
               ? status(message, "404 No Results")
-              : new Lasts(request, DirectAnswer.reply(message), lasts, query.upTo()).resume(waiter);
+              : new Lasts(request, message, lasts, query.upTo()).resume(waiter);
         });
   }
 
@@ -543,14 +536,16 @@ public final class DirectGets implements Receiver, WaitingGets.Answerer {
     private final byte[] reply;
     private final long[] lasts;
     private final long upTo;
+    private final DirectLimit limit;
     private int passed;
     private long last;
     private long bytes;
     private int sent;
 
-    Lasts(DirectRequest request, byte[] reply, long[] lasts, long upTo) {
+    Lasts(DirectRequest request, Message asked, long[] lasts, long upTo) {
       this.request = request;
-      this.reply = reply;
+      reply = DirectAnswer.reply(asked);
+      limit = DirectLimit.of(asked);
       this.lasts = lasts;
       this.upTo = upTo;
     }
@@ -572,6 +567,9 @@ public final class DirectGets implements Receiver, WaitingGets.Answerer {
         }
         passed++;
         if (read == ReadResult.FOUND) {
+          if (limit.withholds(record)) {
+            continue;
+          }
           if (!reply(answer.message(reply, name, record, lasts.length - passed, last))) {
             return abort(reply);
           }

@@ -10,6 +10,7 @@ import io.natrium.shared.log.FailureText;
 import io.natrium.shared.log.StoreError;
 import io.natrium.shared.log.engine.JournalLog;
 import io.natrium.shared.log.files.DiskBudget;
+import io.natrium.shared.log.files.StoreDirectory;
 import io.natrium.shared.log.files.StoreOwner;
 import io.natrium.shared.log.files.StoreShards;
 import io.natrium.shared.log.journal.StoreGuard;
@@ -19,6 +20,7 @@ import io.natrium.shared.log.tool.PinnedFiles;
 import io.natrium.shared.log.tool.StoreBackup;
 import io.natrium.spi.plugin.PluginExecutors;
 import io.natrium.spi.store.JournalProvider;
+import io.natrium.spi.store.PrivateFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.FileSystemException;
@@ -232,7 +234,7 @@ final class FileShards {
   /** Lets the shard that replaces a lost one keep the files that an operator puts back into it. */
   private void expectFiles(int number, List<Integer> lost) throws IOException {
     if (lost.contains(number)) {
-      MissingFiles missing = new MissingFiles(Files.createDirectories(directory(number)));
+      MissingFiles missing = new MissingFiles(StoreDirectory.create(directory(number)));
       missing.addAll();
       missing.save();
     }
@@ -367,7 +369,7 @@ final class FileShards {
     if (number > 0 && !isUsed) {
       Files.deleteIfExists(mark);
     } else if (number > 0 && Files.notExists(mark)) {
-      Files.write(mark, new byte[0]);
+      PrivateFiles.write(mark, new byte[0]);
     }
   }
 

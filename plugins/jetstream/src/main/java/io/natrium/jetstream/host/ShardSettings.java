@@ -31,7 +31,6 @@ import org.jspecify.annotations.Nullable;
  * @param accounts gives the streams of an account
  * @param consumers makes the consumers of a shard
  * @param sources makes what copies other streams into those of a shard
- * @param features see {@link StreamHost#gateFeatures}
  */
 @NullMarked
 record ShardSettings(
@@ -45,8 +44,7 @@ record ShardSettings(
     Function<Shard, ShardSources> sources,
     ClockSteps clockSteps,
     Overload overload,
-    Reload reload,
-    FeatureGate features) {
+    Reload reload) {
 
   /** The log of a file shard. It learns of the shard's streams on the shard's thread. */
   interface FileLog {
@@ -151,7 +149,7 @@ record ShardSettings(
 
     @Override
     public StreamTable.Listener listener(Shard shard) {
-      return new Subscriptions(shard, accounts, options, batches, features);
+      return new Subscriptions(shard, accounts, options, batches);
     }
   }
 

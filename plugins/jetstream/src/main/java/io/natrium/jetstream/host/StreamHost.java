@@ -38,6 +38,7 @@ import io.natrium.spi.plugin.PluginExecutors;
 import io.natrium.spi.session.Sessions;
 import io.natrium.spi.store.Archives;
 import io.natrium.spi.store.JournalProvider;
+import io.natrium.spi.store.PrivateFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -122,7 +123,6 @@ public final class StreamHost extends ReplicaHost implements HealthCheck {
   private final Overload overload;
 
   private UncleanElection.Policy uncleanElections = UncleanElection.Policy.SILENT;
-  private volatile FeatureGate features = (account, stream, feature) -> true;
 
   /** The shards that are open, for threads that must not wait for one to be opened. */
   private final List<Shard> shards = new CopyOnWriteArrayList<>();
@@ -196,13 +196,7 @@ public final class StreamHost extends ReplicaHost implements HealthCheck {
             sources,
             clockSteps,
             overload,
-            reload,
-            (account, stream, feature) -> features.allows(account, stream, feature));
-  }
-
-  /** Sets what tells which features the replicas of a stream support. */
-  public void gateFeatures(FeatureGate isSupported) {
-    features = isSupported;
+            reload);
   }
 
   /** The messages that were neither stored nor refused. */
@@ -243,10 +237,14 @@ public final class StreamHost extends ReplicaHost implements HealthCheck {
    */
   public synchronized void open(String peer) throws IOException {
     try {
-      Files.createDirectories(directory.getParent());
+      PrivateFiles.createDirectories(directory.getParent());
     } catch (IOException e) {
       throw new IOException("could not create storage directory: " + FailureText.of(e), e);
     }
+    if (!PrivateFiles.restrict(directory)) {
+      LOG.warn("Other users may read the store; as its owner, run chmod o-rwx {}", directory);
+    }
+    PrivateFiles.restrict(directory.getParent(), name -> name.contains("natrium"));
     peerId = peer;
     if (replicas != null || !Files.notExists(directory)) {
       openFiles();
@@ -265,7 +263,7 @@ public final class StreamHost extends ReplicaHost implements HealthCheck {
 
   /** Recovers groups, whose client never connects, only to dissolve them. */
   private HostedReplicas formerReplicas() {
-    LocalPeer alone = new LocalPeer(peerId, new AccountClient(), "_", LocalPeer.HEARTBEAT);
+    LocalPeer alone = new LocalPeer(peerId, new AccountClient(), "_");
     return HostedReplicas.leaving(this, alone);
   }
 

@@ -1,8 +1,8 @@
 package io.natrium.jetstream.host;
 
-import io.natrium.jetstream.config.Feature;
 import io.natrium.jetstream.config.PersistMode;
 import io.natrium.jetstream.config.StreamConfig;
+import io.natrium.jetstream.config.StreamConfigJson;
 import io.natrium.jetstream.config.StreamSource;
 import io.natrium.jetstream.direct.DirectGets;
 import io.natrium.jetstream.ingest.OpenBatches;
@@ -18,6 +18,7 @@ import io.natrium.jetstream.stream.StandbyIntake;
 import io.natrium.jetstream.stream.Stream;
 import io.natrium.jetstream.stream.StreamState;
 import io.natrium.jetstream.stream.StreamTable;
+import io.natrium.spi.json.JsonOut;
 import io.natrium.spi.session.InternalClient;
 import io.natrium.spi.session.LastingSink;
 import io.natrium.spi.session.MessageSink;
@@ -46,6 +47,11 @@ final class Subscriptions implements StreamTable.Listener {
    * publishes there. They hold the replies of plain subscribers behind it.
    */
   private static final String PUB_ACK_MARKER = "$JSC.PUBACK.";
+
+  /**
+   * MQTT leaves the messages on a stream's subjects to that stream, so it must know them at once.
+   */
+  private static final String NEW_SUBJECTS = "$MQTT.sub.subjects";
 
   private static final MessageSink IGNORES = message -> {};
 
@@ -107,42 +113,31 @@ final class Subscriptions implements StreamTable.Listener {
   private final Function<String, LocalStreams> accounts;
   private final Supplier<JetStreamOptions> options;
   private final OpenBatches batches;
-  private final FeatureGate features;
   private final Map<Stream, Interest> interests = new HashMap<>();
 
   Subscriptions(
       Shard shard,
       Function<String, LocalStreams> accounts,
       Supplier<JetStreamOptions> options,
-      OpenBatches batches,
-      FeatureGate features) {
+      OpenBatches batches) {
     this.shard = shard;
     this.accounts = accounts;
     this.options = options;
     this.batches = batches;
-    this.features = features;
   }
 
   @Override
   public Stream make(long number, StreamState state) {
     StorageUsage usage = accounts.apply(state.account()).bytes();
-    Stream stream =
-        new Stream(
-            number,
-            state,
-            shard.log(),
-            usage,
-            batches,
-            options.get().domain(),
-            shard.clock(),
-            shard.buffers());
-    stream.scheduleEnds().gate(() -> allows(stream, Feature.SCHEDULE_ENDS));
-    stream.messages().timeline().gate(() -> allows(stream, Feature.CLOCK_STEPS));
-    return stream;
-  }
-
-  private boolean allows(Stream stream, Feature feature) {
-    return stream.replica() == null || features.allows(stream.account(), stream.name(), feature);
+    return new Stream(
+        number,
+        state,
+        shard.log(),
+        usage,
+        batches,
+        options.get().domain(),
+        shard.clock(),
+        shard.buffers());
   }
 
   @Override
@@ -165,6 +160,9 @@ final class Subscriptions implements StreamTable.Listener {
 
     observe(client, stream, interest.observing());
 
+    boolean hasNewSubject =
+        stream.config().subjects().stream()
+            .anyMatch(it -> wanted.containsKey(it) && !present.containsKey(it));
     // The new ones first, so that a subject of both configurations always has a subscription.
     wanted.forEach(
         (subject, sink) ->
@@ -175,6 +173,11 @@ final class Subscriptions implements StreamTable.Listener {
                         subject,
                         sink == interest.publishes() || sink == IGNORES ? null : READERS,
                         new LastingSink(sink))));
+    if (hasNewSubject && client.hasLiteralInterest(NEW_SUBJECTS)) {
+      JsonOut notice = new JsonOut().beginObject().optional("domain", stream.domain());
+      StreamConfigJson.write(stream.config(), notice.name("config"));
+      client.publish(NEW_SUBJECTS, notice.endObject().bytes());
+    }
     for (String subject : List.copyOf(present.keySet())) {
       if (!wanted.containsKey(subject)) {
         end(client, stream, present.remove(subject));
@@ -228,7 +231,6 @@ final class Subscriptions implements StreamTable.Listener {
         shard.entrance(
             stream, messages > 0 ? messages : MOST_MESSAGES, bytes > 0 ? bytes : MOST_BYTES);
     Junction junction = shard.queues().junction(stream.number());
-    junction.supportedIf(() -> allows(stream, Feature.RELAY));
     return new Interest(
         entrance,
         shard.replicas() == null ? entrance : junction.connect(Junction.Kind.PUBLISH, entrance),

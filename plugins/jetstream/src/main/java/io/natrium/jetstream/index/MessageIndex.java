@@ -46,7 +46,7 @@ public final class MessageIndex {
     }
   }
 
-  static final int TIME_SHIFT = 20;
+  public static final int TIME_SHIFT = 20;
 
   /** A paged block is read ahead from so many blocks before it. */
   private static final int READ_AHEAD = 32;
@@ -264,6 +264,25 @@ public final class MessageIndex {
     }
     long end = block.sequence(block.count() - 1);
     return end - block.sequence(0) < block.live() ? end : sequence;
+  }
+
+  /**
+   * Passes the sequences from a stored one to the end of its block, and returns the last one. Of a
+   * paged block with gaps it passes only that sequence.
+   */
+  public long runsOfBlock(long sequence, SequenceRuns.Receiver runs) {
+    long last = endOfRun(sequence);
+    runs.add(sequence, last);
+    Block block = blocks.get(blocks.find(sequence));
+    if (!(block instanceof PagedBlock)) {
+      for (int at = block.at(last) + 1; at < block.count(); at++) {
+        if (block.isLive(at)) {
+          last = block.sequence(at);
+          runs.add(last, last);
+        }
+      }
+    }
+    return last;
   }
 
   /**

@@ -1,9 +1,9 @@
 package io.natrium.jetstream.index;
 
+import io.natrium.shared.log.Packed;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
-import java.util.stream.LongStream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -31,8 +31,8 @@ public final class SequenceRuns {
   private final MessageIndex index;
   private final Cursor cursor = new Cursor();
 
-  /** The first and the last sequence of each run. */
-  private final Map<Extent, long[]> known = new HashMap<>();
+  /** The length of each run and of the gap behind it, packed. */
+  private final Map<Extent, byte[]> known = new HashMap<>();
 
   private @Nullable Extent awaited;
 
@@ -60,7 +60,7 @@ public final class SequenceRuns {
   }
 
   private void learn(Extent extent) {
-    LongStream.Builder bounds = LongStream.builder();
+    Packed lengths = new Packed();
     long first = extent.first();
     long next = first;
     long count = 0;
@@ -68,14 +68,16 @@ public final class SequenceRuns {
         && index.nextSequence(next, cursor) == Lookup.FOUND
         && cursor.sequence <= extent.last()) {
       if (cursor.sequence > next) {
-        bounds.add(first).add(next - 1);
+        lengths.put(next - first);
+        lengths.put(cursor.sequence - next);
         first = cursor.sequence;
       }
       next = Math.min(extent.last(), index.endOfRun(cursor.sequence)) + 1;
       count += next - cursor.sequence;
     }
     if (count == extent.count()) { // else it has changed, or is not resident
-      known.put(extent, bounds.add(first).add(next - 1).build().toArray());
+      lengths.put(next - first);
+      known.put(extent, lengths.toArray());
     }
   }
 
@@ -84,14 +86,16 @@ public final class SequenceRuns {
     for (long next = 0; index.nextSequence(next, cursor) != Lookup.ABSENT; ) {
       PagedBlock paged = pages.paged(cursor.sequence);
       if (paged != null && paged.hasGaps()) {
-        long[] bounds = Objects.requireNonNull(known.get(new Extent(paged)), "not prepared");
-        for (int at = 0; at < bounds.length; at += 2) {
-          runs.add(bounds[at], bounds[at + 1]);
+        byte[] written = Objects.requireNonNull(known.get(new Extent(paged)), "not prepared");
+        Packed lengths = new Packed(written, 0, written.length);
+        for (long first = paged.first(); lengths.hasMore(); ) {
+          long end = first + lengths.get();
+          runs.add(first, end - 1);
+          first = end + lengths.get();
         }
         next = paged.last() + 1;
       } else {
-        next = index.endOfRun(cursor.sequence) + 1;
-        runs.add(cursor.sequence, next - 1);
+        next = index.runsOfBlock(cursor.sequence, runs) + 1;
       }
     }
   }

@@ -109,7 +109,7 @@ final class AtomicBatches {
     boolean isLast = isEnd || of.is(BATCH_COMMIT, WITH_THIS);
     if (of.has(BATCH_COMMIT) && !isLast) {
       answer.rejected(ErrorCode.ATOMIC_PUBLISH_INVALID_BATCH_COMMIT.with());
-      drop(batch, answer.error().description());
+      drop(batch, answer.error().reason());
       return Outcome.ANSWER;
     }
     if (of.has(REQUIRED_API_LEVEL) && of.number(REQUIRED_API_LEVEL) > Versions.LEVEL) {
@@ -202,7 +202,7 @@ final class AtomicBatches {
   }
 
   private Outcome abandon(AtomicBatch batch, String reason, Answer answer, ApiError error) {
-    drop(batch, error.description());
+    drop(batch, error.reason());
     abandoned.tell(batch.id(), reason);
     answer.rejected(error);
     return Outcome.ANSWER;
@@ -236,7 +236,7 @@ final class AtomicBatches {
     for (ListIterator<Message> each = messages.listIterator(); each.hasNext(); ) {
       Outcome outcome = check(each.next(), now, before, answer);
       if (outcome == Outcome.ANSWER) {
-        drop(batch, answer.error().description());
+        drop(batch, answer.error().reason());
       }
       if (outcome != Outcome.STORE) {
         return outcome;
@@ -319,7 +319,7 @@ final class AtomicBatches {
         Answer answer = new Answer();
         take(message, headers.read(message), now, answer);
         if (answer.error() != null) {
-          drops.dropped(1, answer.error().description());
+          drops.dropped(1, answer.error().reason());
         }
       }
     }

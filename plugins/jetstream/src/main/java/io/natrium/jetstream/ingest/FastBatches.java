@@ -106,7 +106,7 @@ final class FastBatches {
         answers.next().rejected(error);
         answers.add(stream, received);
       } else if (!isValid || !(reply.isPing() || reply.isEnd())) {
-        drops.dropped(1, error.description());
+        drops.dropped(1, error.reason());
       }
       return true;
     }

@@ -182,10 +182,13 @@ public final class Ingest {
 
   private boolean take(Message message, long now, Answers answers) {
     Message clean = clean(message);
+    if (headers.has(PublishHeader.EXPECTED_STORED) && passesStored(message, answers)) {
+      return true;
+    }
     boolean isAddressed = StreamAddress.isIn(headers);
     if (isAddressed) {
       if (!address.matches(headers)) {
-        reject(message, ErrorCode.STREAM_NOT_MATCH.with(), answers);
+        answerError(message, ErrorCode.STREAM_NOT_MATCH.with(), answers);
         return true;
       }
       clean = address.removeFrom(clean, headers, buffers.unaddressed);
@@ -213,7 +216,10 @@ public final class Ingest {
     long first = publishing.inFlight().next();
     if (isFast) {
       boolean isTaken = fast.take(message, asked, clean, headers, now, answers);
-      lastUnanswered = publishing.inFlight().next() > first ? first : lastUnanswered;
+      if (publishing.inFlight().next() > first) {
+        lastUnanswered = first;
+        tellRenamed(first, message);
+      }
       return isTaken;
     }
     Answer answer = answers.next();
@@ -230,15 +236,49 @@ public final class Ingest {
       return false;
     }
     long last = publishing.inFlight().next() - 1;
-    if (message.replyLength() > 0 && (isAddressed || !stream.config().noAck())) {
+    boolean isAnswered = message.replyLength() > 0 && (isAddressed || !stream.config().noAck());
+    if (!headers.has(PublishHeader.BATCH_ID)) {
+      if (answer.error() != null) {
+        publishing.listener().onRefused(message, last, isAnswered);
+      } else if (last >= first) {
+        tellRenamed(last, message);
+      }
+    }
+    if (isAnswered) {
       answers.add(stream, message);
       if (last > first && headers.has(PublishHeader.BATCH_ID)) {
         lastUnanswered = last - 1;
       }
     } else if (answer.error() != null) {
-      drops.dropped(1, answer.error().description());
+      drops.dropped(1, answer.error().reason());
     } else if (last >= first) {
       lastUnanswered = last;
+    }
+    return true;
+  }
+
+  private void tellRenamed(long sequence, Message publish) {
+    if (subjects != null) {
+      publishing.listener().onRenamed(sequence, publish);
+    }
+  }
+
+  /**
+   * Whether this stream has had the message. A device's publish comes to its stream first, and then
+   * to all subscribers, with the stream's time of creation and the sequence that it has got.
+   */
+  private boolean passesStored(Message publish, Answers answers) {
+    String[] parts = headers.text(PublishHeader.EXPECTED_STORED).split(" ", -1);
+    if (!MqttHeaders.isOfDevice(publish)
+        || parts.length != 3
+        || !parts[0].equals(stream.name())
+        || !parts[1].equals(Long.toString(stream.shownCreated()))
+        || !parts[2].matches("[0-9]{1,18}")) {
+      return false;
+    }
+    long sequence = Long.parseLong(parts[2]);
+    if (sequence > 0 && stream.hasApplied(sequence)) {
+      answer(publish, sequence, null, answers);
     }
     return true;
   }
@@ -352,11 +392,16 @@ public final class Ingest {
 
   /** Rejects a publish without looking at it, behind the answers to earlier ones. */
   public void reject(Message publish, ApiError error, Answers answers) {
+    publishing.listener().onRefused(publish, publishing.inFlight().next() - 1, answers(publish));
+    answerError(publish, error, answers);
+  }
+
+  private void answerError(Message publish, ApiError error, Answers answers) {
     if (publish.replyLength() > 0 && !stream.config().noAck()) {
       answers.next().rejected(error);
       answers.add(stream, publish);
     } else {
-      drops.dropped(1, error.description());
+      drops.dropped(1, error.reason());
     }
   }
 

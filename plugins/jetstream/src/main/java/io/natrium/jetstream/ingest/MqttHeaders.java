@@ -1,7 +1,10 @@
 package io.natrium.jetstream.ingest;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
 import io.natrium.spi.session.HeaderBlock;
 import io.natrium.spi.session.Message;
+import java.util.Arrays;
 import org.jspecify.annotations.NullMarked;
 
 /** What the stream of MQTT needs to know of its messages. Pure. */
@@ -9,6 +12,8 @@ import org.jspecify.annotations.NullMarked;
 public final class MqttHeaders {
 
   private static final long MAX_EXPIRY = 0xffff_ffffL;
+
+  private static final byte[] PUBLISHED = "NATS/1.0\r\nNmqtt-Pub:".getBytes(US_ASCII);
 
   private MqttHeaders() {}
 
@@ -18,6 +23,15 @@ public final class MqttHeaders {
    */
   public static long ttl(PublishHeaders headers) {
     return Math.min(MAX_EXPIRY, headers.number(PublishHeader.MQTT_EXPIRY)) + 1;
+  }
+
+  /** Whether a device has published a message, and no stream or NATS client has passed it on. */
+  public static boolean isOfDevice(Message message) {
+    int start = message.headerOffset();
+    return message.headerLength() > PUBLISHED.length
+        && Arrays.equals(
+            message.buffer(), start, start + PUBLISHED.length, PUBLISHED, 0, PUBLISHED.length)
+        && !HeaderBlock.of(message).contains("\nNats-Stream:");
   }
 
   /** Whether a session may get a message with QoS 2, as it may any message of a source. */

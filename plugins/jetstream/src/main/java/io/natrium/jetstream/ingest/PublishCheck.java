@@ -19,6 +19,7 @@ import io.natrium.jetstream.config.ApiException;
 import io.natrium.jetstream.config.Discard;
 import io.natrium.jetstream.config.ErrorCode;
 import io.natrium.jetstream.config.Reads;
+import io.natrium.jetstream.config.Standby;
 import io.natrium.jetstream.config.StreamConfig;
 import io.natrium.jetstream.index.DuplicateWindow;
 import io.natrium.jetstream.index.Lookup;
@@ -266,10 +267,11 @@ public final class PublishCheck {
           answer, removals.awaitSettled() ? LATER : ErrorCode.INSUFFICIENT_RESOURCES.with());
     }
     long size = messages.size(passed);
-    ApiError error = usage.problem(config, size + inFlight.bytes() + batch.bytes(), now);
+    long added = size + inFlight.bytes() + batch.bytes();
+    ApiError error = usage.problem(config, added, now);
     if (error == null) {
       bytesWhenFull = NOT_FULL;
-    } else if (!rewritesSession(size + inFlight.bytes() + batch.bytes())) {
+    } else if (!rewritesSession(added) && messages.bytes() + added > Standby.allowance(config)) {
       return reject(answer, removals.awaitAny() ? LATER : error);
     }
     // A backup may hold messages from before a limit was lowered, and values that later ones
@@ -295,7 +297,15 @@ public final class PublishCheck {
         && !config.discardNewPerSubject()
         && passed.payloadLength() == 0
         && passed.headerLength() <= MOST_MARKER_HEADERS
-        && find(passed) != SubjectIndex.NONE;
+        && replacesOneOf(config.maxMsgsPerSubject());
+  }
+
+  /** A copy gets its removals later, so its markers may only double what a subject holds. */
+  private boolean replacesOneOf(long most) {
+    int subject = find(passed);
+    return subject != SubjectIndex.NONE
+        && (!config.isStandby()
+            || (subjects.count(subject) + subjects.flights(subject)) / 2 < most);
   }
 
   /** Likewise for an object, whose description it replaces by one that is short or no longer. */
@@ -304,7 +314,7 @@ public final class PublishCheck {
         && headers.rollsUpSubject()
         && config.allowRollupHdrs()
         && ObjectMarker.isIn(passed)
-        && find(passed) != SubjectIndex.NONE
+        && replacesOneOf(1)
         && messages.size(passed)
             <= Math.max(ObjectMarker.SHORT, messages.queries().oldestSize(find(passed)));
   }

@@ -7,6 +7,7 @@ public enum PublishHeader {
   MSG_ID("Nats-Msg-Id"),
   EXPECTED_STREAM("Nats-Expected-Stream"),
   EXPECTED_ADDRESS("Nats-Expected-Address"),
+  EXPECTED_STORED("Nats-Expected-Stored"),
   EXPECTED_LAST_SEQUENCE("Nats-Expected-Last-Sequence"),
   EXPECTED_LAST_SUBJECT_SEQUENCE("Nats-Expected-Last-Subject-Sequence"),
   EXPECTED_LAST_SUBJECT_SEQUENCE_SUBJECT("Nats-Expected-Last-Subject-Sequence-Subject"),

@@ -23,4 +23,7 @@ public interface PublishTarget {
 
   /** What sends to the clients of the stream's account; null until the stream is subscribed. */
   Outbox outbox();
+
+  /** When it was created, as clients are told, in ns since 1970. */
+  long shownCreated();
 }

@@ -78,6 +78,10 @@ public final class Publishing {
     listener = newListener;
   }
 
+  StreamListener listener() {
+    return listener;
+  }
+
   public void rule(@Nullable Rule newRule) {
     rule = newRule;
   }

@@ -10,14 +10,13 @@ import io.natrium.spi.session.HeaderBlock;
 import io.natrium.spi.session.Message;
 import java.util.NavigableSet;
 import java.util.TreeSet;
-import java.util.function.BooleanSupplier;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Decides whether the copy that one schedule delivers ends the schedule on its subject. Up to 0.3.0
- * it did not. The leader writes its decision into the copy, so that followers, recoveries and
- * restores agree, and copies from before an upgrade end nothing. Owner: the shard.
+ * Decides whether the copy that one schedule delivers ends the schedule on its subject. The leader
+ * writes its decision into the copy, so that followers, recoveries and restores agree. A stored
+ * copy without that mark ends nothing. Owner: the shard.
  */
 @NullMarked
 public final class ScheduleEnds {
@@ -28,7 +27,6 @@ public final class ScheduleEnds {
   private final NavigableSet<Long> decided = new TreeSet<>();
 
   private IntPredicate hasSchedule = subject -> false;
-  private BooleanSupplier isSupported = () -> true;
 
   ScheduleEnds(StreamMessages messages) {
     this.messages = messages;
@@ -42,11 +40,6 @@ public final class ScheduleEnds {
   /** Sets what tells whether the subject with a number has a running schedule. */
   public void schedules(IntPredicate running) {
     hasSchedule = running;
-  }
-
-  /** Sets what tells whether all replicas let a copy end a schedule. */
-  public void gate(BooleanSupplier supported) {
-    isSupported = supported;
   }
 
   void onSchedule(long sequence) {
@@ -63,7 +56,7 @@ public final class ScheduleEnds {
     boolean followsSchedule =
         (latest > messages.lastSequence() && decided.contains(latest))
             || (subject != SubjectIndex.NONE && hasSchedule.test(subject));
-    if (!followsSchedule || !isSupported.getAsBoolean()) {
+    if (!followsSchedule) {
       return copy;
     }
     byte[] block = HeaderBlock.with(HeaderBlock.of(copy), "Nats-Schedule-Ended", "true");

@@ -51,13 +51,12 @@ public final class ArchivedMessages {
                         ? it.erased()
                         : it)
             .toList();
-    catalog.ledger().applyStored(new LedgerChange(change.kind(), change.location(), entries));
+    catalog.ledger().apply(new LedgerChange(change.kind(), change.location(), entries));
   }
 
   private boolean overlapsErased(LedgerEntry upload) {
-    Ranges erased = messages.erased();
-    for (int range = 0; range < erased.count(); range++) {
-      if (upload.overlaps(erased.first(range), erased.last(range))) {
+    for (Ranges.Cursor erased = messages.erased().cursor(); erased.next(); ) {
+      if (upload.overlaps(erased.first(), erased.last())) {
         return true;
       }
     }

@@ -2,14 +2,23 @@ package io.natrium.jetstream.messages;
 
 import io.natrium.jetstream.index.MessageIndex;
 import io.natrium.shared.log.Packed;
-import java.util.Arrays;
 
-/** A set of sequences, as ascending ranges. Belongs to one thread. */
+/**
+ * A set of sequences, as ascending ranges. They are held as they are written, in two bytes for a
+ * short range behind a short gap, because a bucket can have a range for each key. So they can only
+ * be read in order. Belongs to one thread.
+ */
 public final class Ranges {
 
-  /** The first and the last sequence of each range. */
-  private long[] bounds = new long[8];
+  /** Of each range but the last: its distance from the one before, and from its first to last. */
+  private final Packed closed = new Packed();
 
+  private long closedEnd;
+
+  /** The last range, which may still grow. */
+  private long openFirst;
+
+  private long openLast;
   private int count;
 
   /** The messages that a stream has, for apply. May wait for the disk. */
@@ -21,9 +30,7 @@ public final class Ranges {
     }
     MessageIndex index = messages.pages().index();
     for (long from = messages.blocking().nextSequence(first); from != 0; ) {
-      long to = index.endOfRun(from);
-      ranges.add(from, to);
-      from = messages.blocking().nextSequence(to + 1);
+      from = messages.blocking().nextSequence(index.runsOfBlock(from, ranges::add) + 1);
     }
     return ranges;
   }
@@ -43,11 +50,17 @@ public final class Ranges {
   }
 
   public Packed write() {
-    Packed to = new Packed();
-    for (int i = 0; i < count * 2; i++) {
-      to.put(bounds[i] - (i == 0 ? 0 : bounds[i - 1]));
+    Packed to = new Packed(new byte[closed.position() + 32], 0, 0); // with room for the last range
+    to.putRaw(closed.bytes(), 0, closed.position());
+    if (count > 0) {
+      putOpen(to);
     }
     return to;
+  }
+
+  private void putOpen(Packed to) {
+    to.put(openFirst - closedEnd);
+    to.put(openLast - openFirst);
   }
 
   /** Adds a range that begins at or behind the last one. An empty range is ignored. */
@@ -55,49 +68,57 @@ public final class Ranges {
     if (first > last) {
       return this;
     }
-    if (count > 0 && first - 1 <= last(count - 1)) {
-      bounds[count * 2 - 1] = Math.max(last, last(count - 1));
+    if (count > 0 && first - 1 <= openLast) {
+      openLast = Math.max(last, openLast);
       return this;
     }
-    if (count * 2 == bounds.length) {
-      bounds = Arrays.copyOf(bounds, count * 4);
+    if (count++ > 0) {
+      putOpen(closed);
+      closedEnd = openLast;
     }
-    bounds[count * 2] = first;
-    bounds[count++ * 2 + 1] = last;
+    openFirst = first;
+    openLast = last;
     return this;
   }
 
   /** This set with one more sequence. Over {@code most} ranges, the two nearest ones become one. */
   Ranges with(long sequence, int most) {
     Ranges all = new Ranges();
-    int range = 0;
-    for (; range < count && first(range) < sequence; range++) {
-      all.add(first(range), last(range));
+    for (Cursor range = cursor(); range.next(); ) {
+      if (sequence < range.first && (all.count == 0 || sequence > all.openLast)) {
+        all.add(sequence, sequence);
+      }
+      all.add(range.first, range.last);
     }
     all.add(sequence, sequence);
-    for (; range < count; range++) {
-      all.add(first(range), last(range));
-    }
-    if (all.count > most) {
-      all.closeSmallestGap();
-    }
-    return all;
+    return all.count > most ? all.withoutSmallestGap() : all;
   }
 
-  private void closeSmallestGap() {
-    int behind = 1;
-    for (int range = 2; range < count; range++) {
-      if (first(range) - last(range - 1) < first(behind) - last(behind - 1)) {
-        behind = range;
+  private Ranges withoutSmallestGap() {
+    long smallest = Long.MAX_VALUE;
+    long behind = 0;
+    Cursor range = cursor();
+    range.next();
+    for (long end = range.last; range.next(); end = range.last) {
+      if (range.first - end < smallest) {
+        smallest = range.first - end;
+        behind = range.first;
       }
     }
-    System.arraycopy(bounds, behind * 2 + 1, bounds, behind * 2 - 1, (count - behind) * 2 - 1);
-    count--;
+    Ranges joined = new Ranges();
+    for (range = cursor(); range.next(); ) {
+      joined.add(range.first == behind ? behind - smallest : range.first, range.last);
+    }
+    return joined;
   }
 
-  boolean contains(long sequence) {
-    int found = Arrays.binarySearch(bounds, 0, 2 * count, sequence);
-    return found >= 0 || (-found - 1) % 2 == 1;
+  /** Reads the ranges up to the sequence, so it suits small sets. */
+  public boolean contains(long sequence) {
+    if (count == 0 || sequence > openLast) {
+      return false;
+    }
+    Cursor range = cursor();
+    return range.skipTo(sequence) && range.first <= sequence;
   }
 
   /** The number of ranges. */
@@ -105,29 +126,62 @@ public final class Ranges {
     return count;
   }
 
-  public long first(int range) {
-    return bounds[range * 2];
-  }
-
-  public long last(int range) {
-    return bounds[range * 2 + 1];
+  /** Begins before the first range. The set must not change while it is read. */
+  public Cursor cursor() {
+    return new Cursor();
   }
 
   /** The sequences of this set that another one lacks. */
   public Ranges without(Ranges other) {
     Ranges rest = new Ranges();
-    int next = 0;
-    for (int range = 0; range < count; range++) {
-      long from = first(range);
-      while (next < other.count && other.last(next) < from) {
-        next++;
+    Cursor cut = other.cursor();
+    for (Cursor range = cursor(); range.next(); ) {
+      long done = range.first - 1;
+      while (done < range.last && cut.skipTo(done + 1) && cut.first <= range.last) {
+        rest.add(done + 1, cut.first - 1);
+        done = cut.last;
       }
-      for (int cut = next; cut < other.count && other.first(cut) <= last(range); cut++) {
-        rest.add(from, other.first(cut) - 1);
-        from = other.last(cut) + 1;
+      if (done < range.last) {
+        rest.add(done + 1, range.last);
       }
-      rest.add(from, last(range));
     }
     return rest;
+  }
+
+  /** Reads the ranges in order. */
+  public final class Cursor {
+    private final Packed from = new Packed(closed.bytes(), 0, closed.position());
+    private int read;
+    private long first;
+    private long last;
+
+    /** Goes to the next range; false at the end. */
+    public boolean next() {
+      if (read == count) {
+        return false;
+      }
+      boolean isOpen = ++read == count;
+      first = isOpen ? openFirst : last + from.get();
+      last = isOpen ? openLast : first + from.get();
+      return true;
+    }
+
+    /** Goes on to the first range that does not end before a sequence; false if there is none. */
+    private boolean skipTo(long sequence) {
+      while (read == 0 || last < sequence) {
+        if (!next()) {
+          return false;
+        }
+      }
+      return true;
+    }
+
+    public long first() {
+      return first;
+    }
+
+    public long last() {
+      return last;
+    }
   }
 }

@@ -2,6 +2,7 @@ package io.natrium.jetstream.messages;
 
 import io.natrium.jetstream.index.Cursor;
 import io.natrium.jetstream.index.Lookup;
+import io.natrium.jetstream.index.MessageIndex;
 import io.natrium.jetstream.index.ReadQueue;
 import io.natrium.jetstream.index.SubjectListing;
 import io.natrium.jetstream.index.Waiter;
@@ -19,6 +20,9 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public interface StoredMessages {
+
+  /** The ns to which the index has the times of messages: a little more than a millisecond. */
+  long TIME_RESOLUTION = 1L << MessageIndex.TIME_SHIFT;
 
   /** Chooses messages by subject. Made once for a consumer, cheap to ask. */
   interface Filter {

@@ -1,6 +1,7 @@
 package io.natrium.jetstream.messages;
 
 import io.natrium.shared.log.Record;
+import io.natrium.spi.session.Message;
 
 /**
  * Follows the messages of a stream as they take effect; its consumers do. Owner: the stream's
@@ -55,6 +56,12 @@ public interface StreamListener {
   default void onEvicted(Record message) {
     onRemoved(message);
   }
+
+  /** A message in flight was published on another subject than the one that it is stored on. */
+  default void onRenamed(long sequence, Message publish) {}
+
+  /** A publish was refused behind a sequence, which may be in flight; borrowed. */
+  default void onRefused(Message publish, long after, boolean isAnswered) {}
 
   /** Many messages are gone at once, or are withheld or no longer, and were not told one by one. */
   void onPurged();

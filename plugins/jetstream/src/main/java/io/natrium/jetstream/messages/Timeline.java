@@ -31,8 +31,6 @@ public final class Timeline {
   private final MessageIndex index;
   private final Totals totals;
   private final List<Era> eras = new ArrayList<>(2);
-  private BooleanSupplier mayStepBack = () -> true;
-  private long nextGateCheck;
   private Era latest;
 
   /** The last sequence that has a date, in flight or not. */
@@ -63,11 +61,6 @@ public final class Timeline {
     return clock;
   }
 
-  /** Sets what tells whether all replicas can search dates that step back. */
-  public void gate(BooleanSupplier isSupported) {
-    mayStepBack = isSupported;
-  }
-
   /** The date of the last sequence, in flight or not. */
   public long lastDate() {
     return lastDate;
@@ -79,7 +72,7 @@ public final class Timeline {
     long offset = clock.offset();
     if (date >= lastDate - WallClock.MAX_SKEW) {
       date = Math.max(date, lastDate + 1);
-    } else if (!stepsBackTo(date)) {
+    } else if (date < WallClock.EARLIEST) {
       // The dates go on at the pace of the monotonic clock, so that they still tell ages.
       boolean continues =
           latest.end == Era.OPEN && clock.now() + latest.offset >= lastDate - ShardTime.TOLERANCE;
@@ -92,20 +85,10 @@ public final class Timeline {
 
   /** Dates a message of a mirror or a restore, if possible as its origin did. */
   public long copy(long sequence, long original) {
-    boolean stepsBack = original < lastDate - MIN_COPIED_STEP && stepsBackTo(original);
+    boolean stepsBack = original < lastDate - MIN_COPIED_STEP && original >= WallClock.EARLIEST;
     long date = stepsBack ? original : Math.max(original, lastDate + 1);
     add(sequence, date, offsetOfPast(date));
     return date;
-  }
-
-  private boolean stepsBackTo(long date) {
-    if (date < WallClock.EARLIEST || clock.now() < nextGateCheck) {
-      return false;
-    }
-    boolean isSupported = mayStepBack.getAsBoolean();
-    nextGateCheck =
-        isSupported ? 0 : clock.now() + ShardTime.TOLERANCE; // too costly for each publish
-    return isSupported;
   }
 
   /**

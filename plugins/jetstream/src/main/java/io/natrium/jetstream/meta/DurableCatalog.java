@@ -14,8 +14,7 @@ import java.util.Optional;
  * The definitions of durable consumers, from which a stream gets them back when all its replicas
  * have lost their state. The leader of each stream keeps its part up to date.
  *
- * <p>Older releases leave the catalog out of their snapshots. So it is open only while all members
- * support it, and starts empty each time it opens. The lock of {@link MetaState} guards it.
+ * <p>It starts empty each time it opens. The lock of {@link MetaState} guards it.
  */
 final class DurableCatalog {
   static final String SINCE = "durables_since";

@@ -46,9 +46,9 @@ public final class MetaChange {
     return add(DurableCatalog.STREAMS, DurableCatalog.fields(stream, put, removed));
   }
 
-  /** Empties the catalog of durable consumers, and opens or closes it. */
-  MetaChange resetDurables(boolean isOpen) {
-    return add("reset_durables", Map.of("open", isOpen));
+  /** Empties the catalog of durable consumers, and opens it. */
+  MetaChange resetDurables() {
+    return add("reset_durables", Map.of("open", true));
   }
 
   /** Forgets the tombstones that a server has obeyed: those up to a revision. */

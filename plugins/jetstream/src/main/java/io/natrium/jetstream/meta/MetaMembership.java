@@ -366,29 +366,17 @@ public final class MetaMembership {
     return change;
   }
 
-  /**
-   * Opens the catalog of durable consumers once all members support it, and closes it on a
-   * downgrade.
-   */
+  /** Opens the catalog of durable consumers once all members have been heard. */
   private void reviewDurables(List<Peer> voters, MetaChange change) {
     long since = state.durablesSince();
-    if (voters.stream().anyMatch(peer -> peer.protocol() < Peer.PROTOCOL)) {
-      if (since > 0) {
-        change.resetDurables(false);
-      }
-      return;
-    }
-    // A server that has run an older release meanwhile may have dropped its copy.
+    // A store that an older release has written may lack the catalog.
     boolean hasDiverged =
         voters.stream()
             .map(Peer::meta)
             .anyMatch(part -> part.discarded() >= since && part.durablesSince() != since);
-    if ((since == 0 || hasDiverged) && state.members().stream().allMatch(this::isUpgraded)) {
-      change.resetDurables(true);
+    if ((since == 0 || hasDiverged)
+        && state.members().stream().allMatch(member -> peers.get(member.id()).isPresent())) {
+      change.resetDurables();
     }
-  }
-
-  private boolean isUpgraded(KnownServer member) {
-    return peers.get(member.id()).filter(peer -> peer.protocol() >= Peer.PROTOCOL).isPresent();
   }
 }

@@ -138,7 +138,10 @@ final class ArchiveRestore {
     if (config.isRestoring()) {
       config = config.toBuilder().subjects(List.of(config.name())).build();
     }
-    NewStream stream = new NewStream(store, number, manifest.account(), manifest.created(), config);
+    // The chunks may be older than an update that has raised first_seq.
+    StreamConfig fromStart = config.toBuilder().firstSeq(0).build();
+    NewStream stream =
+        new NewStream(store, number, manifest.account(), manifest.created(), fromStart);
     stream.archive(manifest.lineage(), manifest.location(), manifest.unused().entries());
     List<ChunkState> chunks = manifest.chunks();
     ArrayDeque<CompletableFuture<byte[]>> footers = new ArrayDeque<>();
@@ -164,6 +167,9 @@ final class ArchiveRestore {
     }
     if (config.mirror().isEmpty()) { // a mirror copies the rest from its origin again
       stream.skipTo(manifest.lastSequence());
+    }
+    if (!config.equals(fromStart)) {
+      stream.configure(config);
     }
     return stream.count();
   }

@@ -5,6 +5,7 @@ import io.natrium.jetstream.options.ForeignStorePolicy;
 import io.natrium.jetstream.options.JetStreamOptions;
 import io.natrium.shared.log.encryption.Encryption;
 import io.natrium.shared.log.tool.StoreBackup;
+import io.natrium.spi.store.PrivateFiles;
 import io.natrium.spi.store.SegmentFiles;
 import io.natrium.spi.wire.Quoted;
 import java.io.IOException;
@@ -122,7 +123,7 @@ public final class ForeignStore {
       StoreBackup.clear(staging);
     }
     LOG.info("Importing the streams of nats-server in {}", root);
-    Path copy = Files.createDirectory(staging).resolve("natrium");
+    Path copy = PrivateFiles.createDirectory(staging).resolve("natrium");
     try {
       new StoreImport(root, false, ForeignStore::logImported).copyTo(copy, Encryption.NONE);
       Files.move(copy, store, StandardCopyOption.ATOMIC_MOVE);

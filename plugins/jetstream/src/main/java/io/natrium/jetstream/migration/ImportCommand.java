@@ -1,11 +1,11 @@
 package io.natrium.jetstream.migration;
 
 import io.natrium.shared.log.encryption.Encryption;
+import io.natrium.shared.log.tool.Arguments;
 import io.natrium.spi.plugin.OfflineCommand;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 
 /** {@code natrium import-store}: copies the streams of a nats-server. Stateless. */
@@ -13,7 +13,6 @@ public final class ImportCommand implements OfflineCommand {
 
   private static final int FAILED = 1;
   private static final int MISUSED = 2;
-  private static final String SKIP = "--skip-damaged";
   private static final String USAGE =
       """
       usage: natrium import-store [--skip-damaged] DIRECTORY [TARGET]
@@ -27,8 +26,9 @@ public final class ImportCommand implements OfflineCommand {
 
   @Override
   public int run(List<String> arguments, PrintStream out, PrintStream err) {
-    List<String> paths = new ArrayList<>(arguments);
-    boolean skipsDamage = paths.remove(SKIP);
+    Arguments parsed = Arguments.parse(arguments, List.of("skip-damaged"));
+    List<String> paths = parsed.operands();
+    boolean skipsDamage = !parsed.switches().isEmpty();
     if (paths.isEmpty()
         || paths.size() > 2
         || paths.stream().anyMatch(path -> path.startsWith("-"))) {

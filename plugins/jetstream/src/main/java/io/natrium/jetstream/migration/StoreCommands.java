@@ -3,6 +3,7 @@ package io.natrium.jetstream.migration;
 import io.natrium.jetstream.cold.Buckets;
 import io.natrium.jetstream.repair.Salvage;
 import io.natrium.shared.log.encryption.Encryption;
+import io.natrium.shared.log.tool.Arguments;
 import io.natrium.spi.config.GoDuration;
 import io.natrium.spi.plugin.OfflineCommand;
 import io.natrium.spi.store.Archive;
@@ -13,13 +14,11 @@ import java.io.PrintStream;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.ServiceLoader;
-import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -32,8 +31,8 @@ public final class StoreCommands implements OfflineCommand {
   private static final int FAILED = 1;
   private static final int MISUSED = 2;
   private static final int THREADS = 20; // more than the requests in flight, for their timers
-  private static final Map<String, Set<String>> FLAGS =
-      Map.of("archived", Set.of(), "restore", Set.of("--take-over"), "prune", Set.of("--dry-run"));
+  private static final Map<String, List<String>> FLAGS =
+      Map.of("archived", List.of(), "restore", List.of("take-over"), "prune", List.of("dry-run"));
 
   private static final String USAGE =
       """
@@ -63,14 +62,13 @@ public final class StoreCommands implements OfflineCommand {
       return status;
     }
     List<String> names = new ArrayList<>();
-    Set<String> flags = new HashSet<>();
+    Arguments parsed = Arguments.parse(arguments.subList(1, arguments.size()), FLAGS.get(verb));
+    List<String> flags = parsed.switches();
     Map<String, String> options = new LinkedHashMap<>();
-    for (String argument : arguments.subList(1, arguments.size())) {
+    for (String argument : parsed.operands()) {
       if (argument.matches("(?s)[a-z_]+=.*")) {
         int at = argument.indexOf('=');
         options.put(argument.substring(0, at), argument.substring(at + 1));
-      } else if (FLAGS.get(verb).contains(argument)) {
-        flags.add(argument);
       } else {
         names.add(argument);
       }

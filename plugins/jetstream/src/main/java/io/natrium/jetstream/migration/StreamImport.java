@@ -81,12 +81,20 @@ final class StreamImport {
       config = config.toBuilder().subjects(List.of(config.name())).build();
     }
     stream =
-        new NewStream(store, number, folder.account(), Timestamp.nanos(files.createdAt()), config);
+        new NewStream(
+            store,
+            number,
+            folder.account(),
+            Timestamp.nanos(files.createdAt()),
+            config.forHistory());
     for (String name : paths.keySet()) {
       files.messages(name, content(name), this::message);
     }
     stream.skipTo(files.lastSequence());
     writeSources(Long.MAX_VALUE);
+    if (!config.equals(config.forHistory())) {
+      stream.configure(config);
+    }
     List<ConsumerSnapshot> consumers = files.consumers();
     for (ConsumerSnapshot each : consumers) {
       int replicas = Math.min(1, each.config().numReplicas());

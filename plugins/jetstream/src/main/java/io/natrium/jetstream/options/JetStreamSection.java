@@ -311,6 +311,9 @@ public final class JetStreamSection implements ConfigSection<JetStreamOptions> {
   /** A plugin names its kind of journal only once it has started, so only ours are known here. */
   @Override
   public void test(JetStreamOptions own, ConfigView all, Problems problems) {
+    if (own.enabled()) {
+      SaferDefaults.report(own, all.root(), problems);
+    }
     Set<String> plugins = all.providers(JournalProvider.class);
     String kind = own.journal();
     if (!own.enabled()

@@ -1,6 +1,5 @@
 package io.natrium.jetstream.peer;
 
-import io.natrium.jetstream.config.Feature;
 import io.natrium.jetstream.config.Storage;
 import io.natrium.spi.json.JsonObject;
 import io.natrium.spi.json.JsonOut;
@@ -17,8 +16,7 @@ import java.util.Locale;
  * @param cluster name of its cluster
  * @param tags its {@code server_tags} in lower case
  * @param level its level of the API
- * @param protocol which calls and meta records it knows; see {@link #PROTOCOL}
- * @param features the keys of the {@link Feature}s that it supports
+ * @param features the {@link #FEATURES} of its release
  * @param memory its room for streams in memory
  * @param storage its room for streams in files
  * @param meta its part in the meta group
@@ -31,16 +29,35 @@ public record Peer(
     String cluster,
     List<String> tags,
     int level,
-    int protocol,
     List<String> features,
     Room memory,
     Room storage,
     Meta meta,
     boolean isLeaving) {
-  /**
-   * The protocol that records durable consumers and reports usage in bulk. Before it there was 0.
-   */
-  public static final int PROTOCOL = 1;
+  /** A server of 0.7.0 uses each of these only once the other servers announce it. */
+  public static final List<String> FEATURES =
+      List.of(
+          "natrium.adopted_segments",
+          "natrium.archive",
+          "natrium.archive_ledger",
+          "natrium.balance",
+          "natrium.clock_steps",
+          "natrium.incomplete",
+          "natrium.open_offers",
+          "natrium.order_by",
+          "natrium.relay",
+          "natrium.reload_turns",
+          "natrium.replica_checksums",
+          "natrium.usage_reports",
+          "natrium.schedule_ends",
+          "natrium.standby",
+          "natrium.versions");
+
+  /** The feature that release 0.7.0 has added. */
+  private static final String OLDEST_ACCEPTED = "natrium.incomplete";
+
+  /** A server of 0.7.0 records durable consumers only while all others announce this number. */
+  private static final int PROTOCOL = 1;
 
   /** Is in each {@link Meta#store}, and in no {@link #run}. */
   public static final String STORE_SEPARATOR = ".";
@@ -125,8 +142,9 @@ public record Peer(
     return kind == Storage.MEMORY ? memory : storage;
   }
 
-  public boolean supports(Feature feature) {
-    return features.contains(feature.key());
+  /** Whether it runs a release that cannot share a cluster with this one. */
+  boolean isTooOld() {
+    return !features.contains(OLDEST_ACCEPTED);
   }
 
   public boolean hasTag(String tag) {
@@ -146,7 +164,7 @@ public record Peer(
     out.name("max_storage").value(storage.most()).name("storage").value(storage.used());
     out.optional("group", meta.group()).optional("may_found", meta.mayFound());
     out.optional("used", meta.isUsed()).optional("discarded", meta.discarded());
-    out.name("protocol").value(protocol).optional("durables_since", meta.durablesSince());
+    out.name("protocol").value(PROTOCOL).optional("durables_since", meta.durablesSince());
     out.optional("features", features).name("disk_free").value(storage.available());
     out.optional("removed", meta.removed().peers())
         .optional("removed_as_of", meta.removed().revision());
@@ -164,13 +182,9 @@ public record Peer(
         beat.text("cluster"),
         beat.texts("tags"),
         (int) beat.number("level"),
-        (int) beat.number("protocol"),
         beat.texts("features"),
         new Room(beat.number("max_memory"), beat.number("memory"), Long.MAX_VALUE),
-        new Room(
-            beat.number("max_storage"),
-            beat.number("storage"),
-            beat.has("disk_free") ? beat.number("disk_free") : Long.MAX_VALUE),
+        new Room(beat.number("max_storage"), beat.number("storage"), beat.number("disk_free")),
         new Meta(
             beat.text("group"),
             beat.flag("may_found"),

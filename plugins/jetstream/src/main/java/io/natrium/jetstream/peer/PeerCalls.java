@@ -172,6 +172,7 @@ public final class PeerCalls {
   }
 
   private CompletionStage<Map<String, Object>> run(JsonObject call) {
+    ErrorCode.CLUSTER_NOT_AVAILABLE.when(peers.isRefused(call.text("from")));
     Service service = services.get(call.text("call"));
     ErrorCode.REQUIRED_API_LEVEL.when(service == null || call.number("format") > FORMAT);
     return service.answer(call.object("arguments"));

@@ -1,6 +1,5 @@
 package io.natrium.jetstream.peer;
 
-import io.natrium.jetstream.config.Feature;
 import io.natrium.spi.json.JsonObject;
 import java.time.Duration;
 import java.util.HashMap;
@@ -76,7 +75,6 @@ public final class PeerTable<K, V> {
     Deadline deadline = peers.environment().deadline(PATIENCE);
     return CompletableFuture.allOf(
             peers.online().stream()
-                .filter(peer -> peer.supports(Feature.USAGE_REPORTS))
                 .map(Peer::id)
                 .filter(isChosen)
                 .map(peer -> fetch(peer, deadline).toCompletableFuture())

@@ -20,9 +20,14 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The servers with JetStream that this server hears, itself included. Each sends heartbeats in the
- * system account. Owner: the control thread; any thread may ask.
+ * system account. A server of a release that is too old is refused, and never counts as online.
+ * Owner: the control thread; any thread may ask.
  */
 public final class Peers {
+
+  /** What an operator does about a {@link #refusal}. */
+  public static final String UPGRADE_REMEDY =
+      "upgrade all servers to 0.7.0 first, or stop them all and then start them with this release";
 
   private static final Logger LOG = LoggerFactory.getLogger(Peers.class);
   private static final long LONGEST_SILENCE = TimeUnit.SECONDS.toNanos(5);
@@ -36,6 +41,7 @@ public final class Peers {
   private final Environment environment;
   private final Map<String, Heard> heard = new ConcurrentHashMap<>();
   private final Set<String> online = ConcurrentHashMap.newKeySet();
+  private final Map<String, Heard> refused = new ConcurrentHashMap<>();
   private Supplier<Peer> own;
   private long lastCheck;
   private long awakeSince;
@@ -93,11 +99,38 @@ public final class Peers {
         LOG.error(
             "Another server with JetStream has the name {}: change one server_name", peer.name());
       }
-    } else if (!peer.name().isEmpty()
-        && (heard.size() < MOST_PEERS || heard.containsKey(id))
-        && note(id, peer)) {
-      beat(); // so that a server that has just come need not wait
+    } else if (peer.name().isEmpty()) {
+      LOG.debug("JetStream ignores a heartbeat without a name");
+    } else if (peer.isTooOld()) {
+      refuse(id, peer);
+    } else {
+      refused.remove(id);
+      if ((heard.size() < MOST_PEERS || heard.containsKey(id)) && note(id, peer)) {
+        beat(); // so that a server that has just come need not wait
+      }
     }
+  }
+
+  private void refuse(String id, Peer peer) {
+    online.remove(id);
+    if ((refused.size() < MOST_PEERS || refused.containsKey(id))
+        && refused.put(id, new Heard(peer, environment.now())) == null) {
+      LOG.error("JetStream {}: {}", refusal(peer), UPGRADE_REMEDY);
+    }
+  }
+
+  private static String refusal(Peer peer) {
+    return "refuses server " + peer.name() + ", which runs a Natrium release before 0.7.0";
+  }
+
+  /** Whether a server is running a release that is too old. */
+  public boolean isRefused(String id) {
+    return refused.containsKey(id);
+  }
+
+  /** Names a server that {@link #isRefused}, and the reason. */
+  public Optional<String> refusal() {
+    return refused.values().stream().map(last -> refusal(last.peer())).sorted().findFirst();
   }
 
   /** Marks the servers offline that are silent, or whose route is closed. */
@@ -108,10 +141,15 @@ public final class Peers {
     }
     lastCheck = now;
     online.removeIf(id -> !id.equals(self) && isGone(id, heard.get(id), now));
+    refused.values().removeIf(last -> isSilent(last, now));
+  }
+
+  private boolean isSilent(Heard last, long now) {
+    return Math.min(now - last.at(), now - awakeSince) > LONGEST_SILENCE;
   }
 
   private boolean isGone(String id, Heard last, long now) {
-    return Math.min(now - last.at(), now - awakeSince) > LONGEST_SILENCE
+    return isSilent(last, now)
         || (last.peer().cluster().equals(own().cluster()) && !system.hasInterest(subjectOf(id)));
   }
 

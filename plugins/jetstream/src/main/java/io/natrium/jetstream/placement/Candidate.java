@@ -14,7 +14,6 @@ import java.util.Locale;
  * @param hasRoom whether both the reservation and the messages of the stream fit
  * @param streams how many streams it has
  * @param replicated how many of them have several replicas
- * @param hasFeatures whether it is known to support the features that the stream uses
  */
 public record Candidate(
     String id,
@@ -25,16 +24,14 @@ public record Candidate(
     long free,
     boolean hasRoom,
     int streams,
-    int replicated,
-    boolean hasFeatures) {
+    int replicated) {
 
   public Candidate {
     tags = List.copyOf(tags);
   }
 
   Candidate withRoom() {
-    return new Candidate(
-        id, cluster, tags, isOnline, level, free, true, streams, replicated, hasFeatures);
+    return new Candidate(id, cluster, tags, isOnline, level, free, true, streams, replicated);
   }
 
   boolean has(String tag) {

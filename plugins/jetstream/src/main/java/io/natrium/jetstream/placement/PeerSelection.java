@@ -30,8 +30,7 @@ public final class PeerSelection {
     OPTED_OUT("exclude tag set"),
     STORAGE("insufficient storage"),
     SAME_ZONE("server tag not unique"),
-    LIMIT("miscellaneous issue"),
-    FEATURE("peer not known to support a feature of the stream");
+    LIMIT("miscellaneous issue");
 
     private final String text;
 
@@ -145,7 +144,6 @@ public final class PeerSelection {
   private boolean fits(Candidate server) {
     return passes(!server.has(OPT_OUT), Obstacle.OPTED_OUT)
         && hasTags(server)
-        && passes(server.hasFeatures(), Obstacle.FEATURE)
         && passes(server.hasRoom(), Obstacle.STORAGE)
         && passes(mayReplicate(server), Obstacle.LIMIT)
         && passes(server.level() >= Versions.requiredLevel(config.metadata()), Obstacle.LIMIT);

@@ -3,6 +3,7 @@ package io.natrium.jetstream.repair;
 import io.natrium.jetstream.config.StreamConfig;
 import io.natrium.jetstream.ingest.PublishHeader;
 import io.natrium.jetstream.ingest.PublishHeaders;
+import io.natrium.jetstream.messages.Ranges;
 import io.natrium.jetstream.messages.Removal;
 import io.natrium.jetstream.stream.StreamState;
 import io.natrium.shared.log.Record;
@@ -132,8 +133,8 @@ final class StoredStream {
   }
 
   private void takeState(StreamState found, Place place) {
-    for (int range = 0; range < found.erased().count(); range++) {
-      erased.add(found.erased().first(range), found.erased().last(range));
+    for (Ranges.Cursor range = found.erased().cursor(); range.next(); ) {
+      erased.add(range.first(), range.last());
     }
     isShared |= found.archive().length > 0;
     if (place == Place.CHECKPOINT) {

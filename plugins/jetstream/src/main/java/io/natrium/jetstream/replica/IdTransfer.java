@@ -11,16 +11,12 @@ import io.natrium.shared.raft.Records;
 
 /**
  * The duplicate window in a snapshot. A follower says in its wish how far its window goes, and each
- * piece brings the next ids. Older releases ignore that part of a wish and send none; with them the
- * newest ids travel in the last state record. Owner: the shard.
+ * piece brings the next ids. Owner: the shard.
  */
 final class IdTransfer {
 
   /** The sequence of a {@code GROUP_DATA} record with ids; that of a manifest is 0. */
   static final long IDS = 1;
-
-  /** How many ids an older follower gets, because they have to fit into one piece. */
-  private static final int MAX_IN_STATE = 1 << 19;
 
   private static final int MIN_IN_PIECE = 64;
 
@@ -32,15 +28,13 @@ final class IdTransfer {
    */
   record Wish(long last, long hash) {
 
-    /**
-     * Reads the part behind the ranges of a wish, whose last one is open; null if there is none.
-     */
+    /** Reads the part behind the ranges of a wish, whose last one is open. */
     static Wish read(byte[] wish) {
       Packed from = behindRanges(wish);
-      return from.hasMore() ? new Wish(from.get(), from.getSigned()) : null;
+      return new Wish(from.get(), from.getSigned());
     }
 
-    /** Appends to ranges that end with an open one. That range absorbs it for an older reader. */
+    /** Appends to ranges that end with an open one. */
     void write(Packed ranges) {
       ranges.put(last);
       ranges.putSigned(hash);
@@ -92,14 +86,6 @@ final class IdTransfer {
     return end == from ? wish : new Wish(window.sequence(end - 1), window.hash(end - 1));
   }
 
-  /** The ids for the state record of a follower whose wish says nothing of ids. */
-  byte[] newest() {
-    long end = window.appliedEnd();
-    Packed to = new Packed();
-    window.write(to, Math.max(window.start(), end - MAX_IN_STATE), end);
-    return to.toArray();
-  }
-
   /** Takes a record that {@link #serve} has added. */
   void install(Record record) {
     Packed from = Packed.payloadOf(record);
@@ -115,7 +101,7 @@ final class IdTransfer {
     window.append(from);
   }
 
-  /** Takes the last state record of a snapshot, which has ids if the leader is an older release. */
+  /** Takes the last state record of a snapshot, which has ids in the log of an older release. */
   void install(StreamState state) {
     Packed from = new Packed(state.ids(), 0, state.ids().length);
     if (from.hasMore()) {

@@ -121,12 +121,10 @@ final class RelaySender {
     };
   }
 
-  /** Begins to hold requests, unless a replica runs a release that takes no relay. */
+  /** Begins to hold requests. */
   void hold() {
-    if (junction.isSupported()) {
-      held = new ArrayList<>();
-      become(State.HOLDING);
-    }
+    held = new ArrayList<>();
+    become(State.HOLDING);
   }
 
   /** Takes a request that this replica does not serve; false if there is no relay. */

@@ -54,6 +54,9 @@ final class StreamSnapshot {
   /** The sequences of the manifest in the present piece, null before it. */
   private Ranges listed;
 
+  /** For the present piece; null in a salvage, which does not say what the sender's limits are. */
+  private ReplacedValues replaced;
+
   StreamSnapshot(Stream stream, StreamTable table, ConsumerReplica consumers, RecordLog log) {
     this.stream = stream;
     this.table = table;
@@ -119,10 +122,9 @@ final class StreamSnapshot {
    * for the disk.
    */
   void dropAllCorrupt() {
-    Ranges suspects = lost();
-    for (int range = 0; range < suspects.count(); range++) {
-      long from = suspects.first(range);
-      while (messages.blocking().next(from, entry) && entry.sequence <= suspects.last(range)) {
+    for (Ranges.Cursor suspects = lost().cursor(); suspects.next(); ) {
+      long from = suspects.first();
+      while (messages.blocking().next(from, entry) && entry.sequence <= suspects.last()) {
         ReadResult read = messages.readBlocking(entry.sequence, record);
         if (read == ReadResult.CORRUPT) {
           messages.remove(entry.sequence, false);
@@ -140,11 +142,10 @@ final class StreamSnapshot {
    */
   private void dropLoadedCorrupt() {
     MessageQueries queries = messages.queries();
-    Ranges suspects = lost();
-    for (int range = 0; range < suspects.count(); range++) {
-      long from = suspects.first(range);
+    for (Ranges.Cursor suspects = lost().cursor(); suspects.next(); ) {
+      long from = suspects.first();
       while (!suspectWaiter.isWaiting()
-          && queries.next(from, suspects.last(range), entry, suspectWaiter) == Lookup.FOUND) {
+          && queries.next(from, suspects.last(), entry, suspectWaiter) == Lookup.FOUND) {
         long sequence = entry.sequence;
         if (messages.reader().readOwnCopy(sequence, record, suspectWaiter) == ReadResult.CORRUPT
             && queries.prepareRemoval(sequence, suspectWaiter) == Lookup.FOUND) {
@@ -162,8 +163,8 @@ final class StreamSnapshot {
   }
 
   private void remove(Ranges gone, boolean erase) {
-    for (int range = 0; range < gone.count(); range++) {
-      remove(gone.first(range), gone.last(range), erase);
+    for (Ranges.Cursor range = gone.cursor(); range.next(); ) {
+      remove(range.first(), range.last(), erase);
     }
   }
 
@@ -207,17 +208,14 @@ final class StreamSnapshot {
 
     private void add(Records piece, IdTransfer.Wish wantedIds) {
       piece.add(StreamState.ofSnapshot(stream).write(record, 0, 0, 0));
-      IdTransfer.Wish moreIds = wantedIds == null ? null : ids.serve(wantedIds, piece, full);
+      IdTransfer.Wish moreIds = ids.serve(wantedIds, piece, full);
       wanted.addTo(piece);
-      if (wanted.isComplete() && (moreIds == null || ids.hasAll(moreIds))) {
+      if (wanted.isComplete() && ids.hasAll(moreIds)) {
         chunks.list(piece);
         piece.add(wanted.manifest().write().asPayload(record.set(RecordType.GROUP_DATA, 0, 0, 0)));
-        piece.add(
-            stream
-                .applied()
-                .state(record, wantedIds == null ? ids.newest() : new byte[0], new byte[0]));
+        piece.add(stream.applied().state(record, new byte[0], new byte[0]));
         consumers.write(piece::add);
-      } else if (moreIds != null && wantedChunks.hasSentNone()) {
+      } else if (wantedChunks.hasSentNone()) {
         // Only the receiver knows which sequences a chunk takes from its wish.
         Packed next = wanted.unread().write();
         moreIds.write(next);
@@ -263,9 +261,10 @@ final class StreamSnapshot {
     StreamState state = StreamState.read(stored);
     Ranges before = present(state.config().equals(stream.config()) ? new Ranges() : state.erased());
     table.put(stream, stored, position);
+    replaced = new ReplacedValues(messages, state);
     Ranges gone = before.without(present(before));
-    for (int range = 0; range < gone.count(); range++) {
-      for (long sequence = gone.first(range); sequence <= gone.last(range); sequence++) {
+    for (Ranges.Cursor range = gone.cursor(); range.next(); ) {
+      for (long sequence = range.first(); sequence <= range.last(); sequence++) {
         log.eraseCopies(stream.number(), sequence);
       }
     }
@@ -287,6 +286,8 @@ final class StreamSnapshot {
       stream.applied().restore(stored, position);
       if (stored.sequence() <= messages.lastSequence()) {
         messages.losses().gapFilled(stored.sequence());
+      } else if (replaced != null) {
+        replaced.removeFor(stored);
       }
     }
     messages.losses().remove(stored.sequence());
@@ -312,8 +313,7 @@ final class StreamSnapshot {
   }
 
   private void adopt(StreamState state) {
-    Ranges own = Ranges.of(messages);
-    Ranges gone = own.without(listed);
+    Ranges gone = Ranges.of(messages).without(listed);
     remove(gone.without(state.erased()), false);
     remove(gone, true);
     messages.erased(state.erased());
@@ -331,6 +331,7 @@ final class StreamSnapshot {
     endMessages();
     boolean isComplete = listed != null && missing.count() == 0 && chunks.isComplete();
     listed = null;
+    replaced = null;
     return isComplete;
   }
 }

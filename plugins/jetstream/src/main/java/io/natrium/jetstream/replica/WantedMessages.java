@@ -22,6 +22,7 @@ final class WantedMessages implements PieceSource {
 
   private final StreamMessages messages;
   private final Ranges wanted;
+  private final Ranges.Cursor range;
   private final int maxBytes;
   private final Records read = new Records();
   private final Record record = new Record();
@@ -34,7 +35,7 @@ final class WantedMessages implements PieceSource {
   private Runnable onLoaded = () -> {};
   private final Waiter waiter = Waiter.failing(() -> onLoaded.run());
   private boolean hasAllChunks = true;
-  private int range;
+  private boolean hasRange;
   private long from;
 
   /** Begins to read; it takes no more messages once it has {@code maxBytes}. */
@@ -44,6 +45,8 @@ final class WantedMessages implements PieceSource {
     this.messages = messages;
     this.maxBytes = maxBytes;
     wanted = Ranges.read(sequences);
+    range = wanted.cursor();
+    hasRange = range.next();
     this.sequences = new SequenceRuns(messages.pages());
   }
 
@@ -69,8 +72,8 @@ final class WantedMessages implements PieceSource {
   }
 
   private Outcome readMessages(Runnable whenLoaded) {
-    for (; range < wanted.count(); range++) {
-      from = Math.max(from, wanted.first(range));
+    for (; hasRange; hasRange = range.next()) {
+      from = Math.max(from, range.first());
       for (Lookup next = findNext(); next != Lookup.ABSENT; next = findNext()) {
         if (read.size() >= maxBytes) {
           return Outcome.FILLED;
@@ -103,7 +106,7 @@ final class WantedMessages implements PieceSource {
   /** If it is pending, the read of that sequence loads the index, and reports its failure. */
   private Lookup findNext() {
     Lookup next = messages.pages().index().next(from, entry);
-    return entry.sequence > wanted.last(range) ? Lookup.ABSENT : next;
+    return entry.sequence > range.last() ? Lookup.ABSENT : next;
   }
 
   /** Loads what {@link #manifest} needs. Call it after {@link #read}. */
@@ -124,7 +127,7 @@ final class WantedMessages implements PieceSource {
 
   /** Whether no wanted message is left for another piece. */
   boolean isComplete() {
-    return hasAllChunks && range == wanted.count();
+    return hasAllChunks && !hasRange;
   }
 
   /** The wanted sequences behind those that were read. */

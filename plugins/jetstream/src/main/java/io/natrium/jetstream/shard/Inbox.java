@@ -1,5 +1,6 @@
 package io.natrium.jetstream.shard;
 
+import io.natrium.jetstream.ingest.MqttHeaders;
 import io.natrium.jetstream.ingest.Parcel;
 import io.natrium.jetstream.ingest.Receiver;
 import io.natrium.jetstream.work.FairQueue;
@@ -203,7 +204,7 @@ final class Inbox {
       return false;
     }
     boolean isAnswered = receiver.tellsRefusal(message);
-    if (isAnswered && (hasRoom || canRetry(receiver.stream()))) {
+    if (isAnswered && (hasRoom || canRetry(receiver.stream(), message))) {
       return false;
     }
     StreamQueue queue = entrance.queue;
@@ -213,8 +214,10 @@ final class Inbox {
         .borrow(overload.backpressure(), queue, length + OVERHEAD, isAnswered);
   }
 
-  private static boolean canRetry(String stream) {
-    return !stream.startsWith(MQTT_STREAMS) && !stream.startsWith(OBJECT_BUCKETS);
+  private static boolean canRetry(String stream, Message message) {
+    return !MqttHeaders.isOfDevice(message)
+        && !stream.startsWith(MQTT_STREAMS)
+        && !stream.startsWith(OBJECT_BUCKETS);
   }
 
   /** Refuses or drops a message; true if a refusal waits for the shard. */

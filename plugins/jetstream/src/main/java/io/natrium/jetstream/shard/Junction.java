@@ -95,7 +95,6 @@ public final class Junction {
   private final AtomicLong room;
   private final Map<Kind, MessageSink> sinks = new EnumMap<>(Kind.class);
   private volatile State state = State.OPEN;
-  private volatile BooleanSupplier isSupported = () -> false;
   private BooleanSupplier isEarly = () -> false;
   private Set<Waiting> waiting = Set.of();
   private Map<Long, ArrayDeque<Waiting>> byFingerprint = Map.of();
@@ -109,15 +108,6 @@ public final class Junction {
   /** Takes the bytes that all transfers of the shard may still hold. */
   Junction(AtomicLong room) {
     this.room = room;
-  }
-
-  /** Sets what tells whether all replicas of the stream can take a relay. */
-  public void supportedIf(BooleanSupplier condition) {
-    isSupported = condition;
-  }
-
-  public boolean isSupported() {
-    return isSupported.getAsBoolean();
   }
 
   /** Names the sink for relayed messages of a kind, and returns the one to subscribe with. */

@@ -6,6 +6,7 @@ import io.natrium.jetstream.config.AckPolicy;
 import io.natrium.jetstream.config.ConsumerConfig;
 import io.natrium.jetstream.config.ConsumerConfigJson;
 import io.natrium.jetstream.config.DeliverPolicy;
+import io.natrium.jetstream.config.MqttQueues;
 import io.natrium.jetstream.config.StreamSource;
 import io.natrium.jetstream.stream.CopyingStream;
 import io.natrium.jetstream.stream.SourcePosition;
@@ -30,9 +31,6 @@ record ConsumerRequest(CopyingStream copying, Origin origin, String domain) {
   static final int LEVEL = 5;
 
   private static final int LEVEL_OF_SOURCING = 4;
-
-  /** The server itself gives this stream its sources. */
-  private static final String MQTT_MESSAGES = "$MQTT_msgs";
 
   /** The router keeps deliveries on {@code $JS.S._…} from subscriptions with wildcards. */
   private static final String PRIVATE = "_";
@@ -107,7 +105,9 @@ record ConsumerRequest(CopyingStream copying, Origin origin, String domain) {
   private ConsumerConfig config(SourcePosition position, boolean isKnown, Duration inactive) {
     String name = origin.consumer(copying.config(), copying.account(), domain);
     String id = AccountHash.of(UUID.randomUUID().toString());
-    String mark = copying.config().name().equals(MQTT_MESSAGES) ? PRIVATE : "";
+    boolean isOfMqtt =
+        copying.config().name().equals(MqttQueues.STREAM) && MqttQueues.isOwn(origin.source());
+    String mark = isOfMqtt ? PRIVATE : "";
     ConsumerConfig.Builder config =
         ConsumerConfig.builder()
             .name(isKnown ? name : name + '_' + id)

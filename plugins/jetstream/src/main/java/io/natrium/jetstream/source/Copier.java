@@ -3,6 +3,7 @@ package io.natrium.jetstream.source;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.natrium.jetstream.config.ApiError;
+import io.natrium.jetstream.config.MqttQueues;
 import io.natrium.jetstream.ingest.Outbox;
 import io.natrium.jetstream.stream.CopyingStream;
 import io.natrium.jetstream.stream.CopyingStream.Copied;
@@ -50,6 +51,9 @@ final class Copier {
   /** The last message that was copied, in effect or not. */
   private long copied;
 
+  /** Likewise, but without the sequences that a new consumer has begun behind. */
+  private long lastStored;
+
   /** The identity of the stream that had that message. */
   private String copiedFrom;
 
@@ -83,6 +87,7 @@ final class Copier {
   void resume() {
     SourcePosition stored = copying.position(origin.name());
     copied = origin.isMirror() ? copying.next() - 1 : stored.sequence();
+    lastStored = copied;
     copiedFrom = stored.identity();
   }
 
@@ -133,6 +138,7 @@ final class Copier {
       refusal = origin.failed(ANEW);
     } else {
       copied = 0;
+      lastStored = 0;
       copiedFrom = "";
     }
   }
@@ -186,8 +192,11 @@ final class Copier {
   }
 
   private Outcome takeDelivery(Message message, long now) {
-    if (!delivery.read(message) || !delivery.isOf(consumer) || delivery.deliveries() != 1) {
+    if (!delivery.read(message) || !delivery.isOf(consumer) || delivery.deliveries() > 1) {
       return Outcome.FINE; // of a former one
+    }
+    if (delivery.deliveries() == 0) {
+      return takeDropped(message, now);
     }
     long number = delivery.number();
     long sequence = delivery.sequence();
@@ -205,6 +214,17 @@ final class Copier {
       behind(delivery.pending());
     }
     return outcome;
+  }
+
+  /** A publish for MQTT that the origin has dropped since, or has refused, and so has no time. */
+  private Outcome takeDropped(Message message, long now) {
+    if (delivery.number() != delivered) {
+      return Outcome.MISSED;
+    }
+    boolean isNew = delivery.time() == 0 || delivery.sequence() > lastStored;
+    return isNew && copying.config().name().equals(MqttQueues.STREAM)
+        ? store(message, Math.max(lastStored, delivery.sequence()), now)
+        : Outcome.FINE;
   }
 
   private boolean wasCopied(Message message, long sequence) {
@@ -234,6 +254,10 @@ final class Copier {
             : copying.source(copy.sourced(message, subject, sequence), now);
 
     refusal = result == Copied.REFUSED ? copying.refusal() : null;
+    if (result == Copied.STORED) {
+      lastStored = sequence;
+      copied = Math.max(sequence, copied);
+    }
     return switch (result) {
       case STORED -> Outcome.FINE;
       case WAIT -> Outcome.WAIT;

@@ -22,6 +22,8 @@ final class Copy {
   private static final byte[] VERSION = "NATS/1.0\r\n".getBytes(US_ASCII);
   private static final byte[] LINE_END = {'\r', '\n'};
 
+  private static final long UNNUMBERED = -1;
+
   private final ScratchBuffer scratch;
 
   /** The array of the copy, while it is made. */
@@ -52,7 +54,7 @@ final class Copy {
    * @param renamed the subject of the copy, null for that of the message
    */
   Message mirrored(Message message, byte[] renamed) {
-    return renamed != null || hasControls(message) ? make(message, renamed, 0) : message;
+    return renamed != null || hasControls(message) ? make(message, renamed, UNNUMBERED) : message;
   }
 
   /** A copy for a source likewise, which names the sequence of the message in the origin. */
@@ -73,7 +75,7 @@ final class Copy {
     } else {
       put(renamed, 0, subjectLength);
     }
-    if (message.headerLength() > 0 || sequence > 0) {
+    if (message.headerLength() > 0 || sequence != UNNUMBERED) {
       putHeaders(message, sequence);
     }
     int headers = end - subjectLength;
@@ -91,12 +93,12 @@ final class Copy {
     int line = lineEnd(from, message.headerOffset(), to);
     while (line < to) {
       int next = lineEnd(from, line, to);
-      if (next - line > LINE_END.length && !isControl(from, line, next, sequence > 0)) {
+      if (next - line > LINE_END.length && !isControl(from, line, next, sequence != UNNUMBERED)) {
         put(from, line, next - line);
       }
       line = next;
     }
-    if (sequence > 0) {
+    if (sequence != UNNUMBERED) {
       put(SOURCE, 0, SOURCE.length);
       put(stream, 0, stream.length);
       end = Answer.putNumber(bytes, end, sequence);

@@ -1,5 +1,6 @@
 package io.natrium.jetstream.source;
 
+import io.natrium.jetstream.config.MqttQueues;
 import io.natrium.jetstream.config.StreamConfig;
 import io.natrium.jetstream.config.StreamSource;
 import io.natrium.jetstream.messages.SourceInfo;
@@ -109,6 +110,9 @@ public final class HostedSources implements ShardSources {
   @Override
   public Set<String> addedWithStart(StreamConfig former, StreamConfig changed) {
     Set<String> names = new HashSet<>();
+    if (changed.name().equals(MqttQueues.STREAM)) {
+      return names; // it keeps no copies once sessions have them, and must get none twice
+    }
     for (StreamSource source : changed.sources()) {
       if (source.optStartSeq() > 0 || source.optStartTime().isPresent()) {
         names.add(Origin.of(source, false).name());

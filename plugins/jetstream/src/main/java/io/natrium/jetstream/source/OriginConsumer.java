@@ -18,6 +18,7 @@ import io.natrium.spi.session.HeaderBlock;
 import io.natrium.spi.session.Message;
 import io.natrium.spi.session.Subscription;
 import io.natrium.spi.subject.Subjects;
+import io.natrium.spi.time.Backoff;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -385,7 +386,7 @@ final class OriginConsumer {
    * overtake a large message. So each consumer that brings nothing leaves the next one more time.
    */
   private long patience(long limit) {
-    return Math.max(limit, SILENCE << Math.min(fruitless, MAX_DOUBLINGS));
+    return Math.max(limit, Backoff.delay(SILENCE, SILENCE << MAX_DOUBLINGS, fruitless + 1));
   }
 
   private static long silenceLimit(long heartbeat) {
@@ -499,7 +500,7 @@ final class OriginConsumer {
     }
     error = why;
     disconnect();
-    askAt(now + Math.min(LATEST, SOON << Math.min(failures, 10)));
+    askAt(now + Backoff.delay(2 * SOON, LATEST, failures));
   }
 
   private void askAt(long time) {

@@ -285,6 +285,10 @@ public final class AppliedState {
     }
     boolean isTighter = state.config().maxMsgsPerSubject() != config.maxMsgsPerSubject();
     sources.read(state.sources());
+    if (messages.lastSequence() > 0 && endsHistory(config, state.config())) {
+      SourcePosition end = new SourcePosition(messages.lastSequence(), "");
+      sources.read(SourcePositions.of(SourcePositions.HISTORY, end));
+    }
     derive(state);
     if (isTighter && config.maxMsgsPerSubject() > 0 && !isStandby) {
       messages.keepOfEach(config.maxMsgsPerSubject());
@@ -292,6 +296,16 @@ public final class AppliedState {
     if (config.discard() == Discard.OLD && !isStandby) {
       messages.keepWithin(config.maxMsgs(), config.maxBytes());
     }
+  }
+
+  private static boolean endsHistory(StreamConfig former, StreamConfig changed) {
+    return (!takesPublishes(former) && takesPublishes(changed))
+        || (former.retention() != Retention.LIMITS && changed.retention() == Retention.LIMITS)
+        || (former.subjectTransform().isPresent() && changed.subjectTransform().isEmpty());
+  }
+
+  private static boolean takesPublishes(StreamConfig stream) {
+    return !stream.isStandby() && !stream.subjects().isEmpty();
   }
 
   /** The stream is deleted. */

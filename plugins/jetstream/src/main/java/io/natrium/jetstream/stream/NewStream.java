@@ -90,6 +90,12 @@ public final class NewStream {
     store.add(noted.write(record, number, 0, state.created()));
   }
 
+  /** Writes another configuration, which holds for the messages after those that were written. */
+  public void configure(StreamConfig config) throws IOException {
+    StreamState changed = StreamState.of(state.account(), state.created(), config);
+    store.add(changed.write(record, number, 0, state.created()));
+  }
+
   /** Number of messages that were written. */
   public long count() {
     return count;

@@ -397,7 +397,7 @@ final class Schedules {
       return;
     }
     if (next > 0 && answer.error() != null) {
-      ingest.drops().dropped(1, answer.error().description()); // a single one is tried again
+      ingest.drops().dropped(1, answer.error().reason()); // a single one is tried again
     }
     move(sequence, Math.max(next, clock.date() + SECOND));
   }

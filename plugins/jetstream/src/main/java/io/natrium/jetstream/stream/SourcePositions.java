@@ -20,6 +20,9 @@ final class SourcePositions {
    */
   static final String CREATED = "natrium created";
 
+  /** Likewise, the entry for {@link HostedStream#historyEnd}. */
+  static final String HISTORY = "natrium history";
+
   /** Blanks in the header before the identity of the origin. */
   private static final int FIELDS = 5;
 
@@ -71,7 +74,8 @@ final class SourcePositions {
 
   /** Whether the stream has copied another one, at any time. */
   boolean hasOrigins() {
-    return byName.size() > (byName.containsKey(CREATED) ? 1 : 0);
+    return byName.keySet().stream()
+        .anyMatch(name -> !name.equals(CREATED) && !name.equals(HISTORY));
   }
 
   /** Where a source is. */

@@ -11,7 +11,9 @@ import io.natrium.spi.account.ReadLimit;
 import io.natrium.spi.session.HeaderBlock;
 import io.natrium.spi.session.Message;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -23,16 +25,19 @@ public final class StandbyIntake {
   /** The subject of a batch, before the name of the stream. */
   public static final String SUBJECT = "$JS.API.STANDBY.APPEND.";
 
-  // A message of max_payload bytes does not fit into one publish with its subject and sequence.
+  // A stored message may be larger than a publish, so a batch can come in parts.
   private static final byte WHOLE = 0;
   private static final byte FIRST_PART = 1;
-  private static final byte SECOND_PART = 2;
+  private static final byte LAST_PART = 2;
+  private static final byte MIDDLE_PART = 3;
 
-  private static final byte[] NONE = {};
+  /** The largest {@code max_payload}, and room for what a server adds. */
+  private static final int MAX_BYTES = 65 << 20;
 
   private final Stream stream;
   private final byte[] subject;
-  private byte[] firstPart = NONE;
+  private final List<byte[]> parts = new ArrayList<>();
+  private int partBytes;
 
   StandbyIntake(Stream stream) {
     this.stream = stream;
@@ -48,7 +53,7 @@ public final class StandbyIntake {
 
   /** Bytes of heap that it holds. */
   long memory() {
-    return firstPart.length;
+    return partBytes;
   }
 
   /** False if the batch has to come again once what is in flight is applied. */
@@ -59,7 +64,7 @@ public final class StandbyIntake {
       }
       stream.ingest().answer(publish, stream.lastGiven(), null, answers);
     } catch (ApiException refusal) {
-      firstPart = NONE;
+      dropParts();
       stream.ingest().answer(publish, 0, refusal.error(), answers);
     }
     stream.count();
@@ -68,30 +73,42 @@ public final class StandbyIntake {
 
   private boolean store(Message publish, long now) {
     // As in a restore, nobody checks what the schedules among the messages will read.
-    if (ReadLimit.in(HeaderBlock.of(publish)).isPresent()) {
-      throw new ApiException(Reads.refusal(">"));
-    }
+    ReadLimit.in(HeaderBlock.of(publish))
+        .ifPresent(limit -> new Reads(limit).require(List.of(">"), stream.config()));
     ErrorCode.STREAM_FAILED.when(!stream.lifecycle().isStandby(), "stream is not on standby");
     StandbyBatch.refuse(publish.payloadLength() <= Integer.BYTES, "it is cut off");
     ByteBuffer in =
         ByteBuffer.wrap(publish.buffer(), publish.payloadOffset(), publish.payloadLength());
     byte part = in.get();
     int checksum = in.getInt();
-    if (part == FIRST_PART) {
+    StandbyBatch.refuse(part < WHOLE || part > MIDDLE_PART, "its kind is unknown");
+    if (part == WHOLE || part == FIRST_PART) {
+      dropParts();
+    } else { // a former leader may have got the first part
+      ErrorCode.STREAM_WRONG_LAST_SEQUENCE.when(parts.isEmpty(), stream.lastGiven());
+    }
+    StandbyBatch.refuse(partBytes + (long) in.remaining() > MAX_BYTES, "it is too large");
+    if (part == FIRST_PART || part == MIDDLE_PART) {
       stream.heap().require(in.remaining());
-      firstPart = new byte[in.remaining()];
-      in.get(firstPart);
+      partBytes += in.remaining();
+      parts.add(Arrays.copyOfRange(in.array(), in.position(), in.limit()));
       return true;
     }
-    StandbyBatch.refuse(part != WHOLE && part != SECOND_PART, "its kind is unknown");
-    if (part == SECOND_PART) {
-      // A former leader may have got the first part.
-      ErrorCode.STREAM_WRONG_LAST_SEQUENCE.when(firstPart.length == 0, stream.lastGiven());
-      in = ByteBuffer.allocate(firstPart.length + in.remaining()).put(firstPart).put(in).flip();
+    if (part == LAST_PART) {
+      ByteBuffer whole = ByteBuffer.allocate(partBytes + in.remaining());
+      parts.forEach(whole::put);
+      in = whole.put(in).flip();
     }
     boolean isStored = store(StandbyBatch.read(in, checksum), now);
-    firstPart = isStored ? NONE : firstPart;
+    if (isStored) {
+      dropParts();
+    }
     return isStored;
+  }
+
+  private void dropParts() {
+    parts.clear();
+    partBytes = 0;
   }
 
   /** A batch may overlap what the stream has, so it can be repeated, but must leave no gap. */

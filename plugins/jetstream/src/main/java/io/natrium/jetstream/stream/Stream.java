@@ -481,11 +481,16 @@ public final class Stream implements PublishTarget {
     publishing.reset(applied.lastId());
   }
 
+  /** Its own time stays, because a cluster tells a copy from an earlier one by it. */
+  @Override
+  public long shownCreated() {
+    long inherited = copying.position(SourcePositions.CREATED).sequence();
+    return inherited > 0 ? inherited : created;
+  }
+
   /** The stream at this moment. */
   public StreamInfo info(boolean isNew, int consumers, List<SourceInfo> copied) {
-    // Its own time stays, because a cluster tells a copy from an earlier one by it.
-    long inherited = copying.position(SourcePositions.CREATED).sequence();
-    Instant since = Instant.ofEpochSecond(0, inherited > 0 ? inherited : created);
+    Instant since = Instant.ofEpochSecond(0, shownCreated());
     StreamInfo.State state = messages.info(consumers);
     return new StreamInfo(config, since, isNew, state, copied, versions.counts(), isLatest());
   }

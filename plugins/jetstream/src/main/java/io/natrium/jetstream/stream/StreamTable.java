@@ -266,7 +266,8 @@ public final class StreamTable implements RecordLog.Applier {
         stream.number(),
         stream.config(),
         stream.messages().queries(),
-        stream.heap());
+        stream.heap(),
+        () -> stream.copying().position(SourcePositions.HISTORY).sequence());
   }
 
   /** Sets a stream up again that has lost its group or has another name. */

@@ -1,5 +1,6 @@
 package io.natrium.jetstream.stream;
 
+import io.natrium.jetstream.config.Standby;
 import io.natrium.jetstream.config.StreamConfig;
 import io.natrium.jetstream.ingest.HeapBudget;
 import io.natrium.jetstream.ingest.StorageUsage;
@@ -11,6 +12,10 @@ final class StreamUsage {
   private final StorageUsage account;
   private final AtomicLong published = new AtomicLong();
   private long counted;
+
+  /** The bytes beside those, which count only for the server; see {@link Standby#allowance}. */
+  private long unbilled;
+
   private int tier;
   private boolean isBehind;
 
@@ -32,8 +37,13 @@ final class StreamUsage {
   /** Brings the account up to date. The tier changes only while nothing is counted. */
   void count(StreamConfig config, long bytes) {
     tier = counted == 0 ? StorageUsage.tierOf(config) : tier;
-    account.add(config.storage(), tier, bytes - counted);
-    counted = bytes;
+    long free = Math.min(bytes, Standby.allowance(config));
+    if (free != unbilled) {
+      account.addUnbilledFileBytes(free - unbilled);
+      unbilled = free;
+    }
+    account.add(config.storage(), tier, bytes - free - counted);
+    counted = bytes - free;
     isBehind = false;
     published.lazySet(bytes);
   }

@@ -49,7 +49,7 @@ public final class ClockSteps implements Runnable {
     left.putLong(0, minSetting);
   }
 
-  /** The buffer for that. It stays the same one, unless a build of 0.5.0 or earlier runs. */
+  /** The buffer for that. It stays the same one. */
   public static ByteBuffer left(Handover handover) {
     ByteBuffer left =
         handover.exchange(LEFT, List.of()).stream()

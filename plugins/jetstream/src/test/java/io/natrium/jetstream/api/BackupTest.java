@@ -17,7 +17,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.concurrent.BlockingDeque;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingDeque;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
@@ -26,6 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Streams come back from their backups as they were. */
 class BackupTest {
@@ -69,8 +72,8 @@ class BackupTest {
   }
 
   /** The window has one chunk, so the backup waits for {@link #receive}. */
-  private BlockingQueue<Message> beginBackup(String stream) throws Exception {
-    BlockingQueue<Message> chunks = new LinkedBlockingQueue<>();
+  private BlockingDeque<Message> beginBackup(String stream) throws Exception {
+    BlockingDeque<Message> chunks = new LinkedBlockingDeque<>();
     client.subscribe("backup", null, message -> chunks.add(message.copy()));
     ask(API + "SNAPSHOT." + stream, "{\"deliver_subject\":\"backup\",\"window_size\":1}");
     return chunks;
@@ -137,7 +140,8 @@ class BackupTest {
     for (int key = 1; key <= 5; key++) {
       ask(Message.of("s." + key, null, null, value));
     }
-    BlockingQueue<Message> chunks = beginBackup("S");
+    BlockingDeque<Message> chunks = beginBackup("S");
+    chunks.addFirst(chunks.poll(30, TimeUnit.SECONDS)); // the backup has begun
     ask("s.1", "new");
     ask("s.5", "new");
     List<byte[]> backup = receive(chunks);
@@ -146,7 +150,7 @@ class BackupTest {
     JsonObject state = send(backup, beginRestore("S", config)).object("state");
 
     assertEquals(5, state.number("messages"));
-    assertEquals(7, state.number("last_seq"));
+    assertEquals(5, state.number("last_seq"));
   }
 
   @Test
@@ -160,6 +164,63 @@ class BackupTest {
 
     assertEquals(1, restored.object("state").number("messages"));
     assertEquals(10054, ask("S", "long").object("error").number("err_code"));
+  }
+
+  @Test
+  void shouldNotApplyARollupThatTheStreamHasIgnored() throws Exception {
+    BlockingQueue<String> copied = new LinkedBlockingQueue<>();
+    client.subscribe("copied", null, message -> copied.add(message.subject()));
+    String config =
+        "{'name':'S','sources':[{'name':'FIRST'}],'republish':{'src':'FIRST','dest':'copied'}}";
+    ask(API + "CREATE.FIRST", "{\"name\":\"FIRST\",\"allow_rollup_hdrs\":true}");
+    ask(API + "CREATE.S", config.replace('\'', '"'));
+    byte[] rollup = "NATS/1.0\r\nNats-Rollup: all\r\n\r\n".getBytes(UTF_8);
+    for (int count = 1; count <= 3; count++) {
+      ask(Message.of("FIRST", null, rollup, new byte[1]));
+      assertEquals("copied", copied.poll(30, TimeUnit.SECONDS));
+    }
+    List<byte[]> backup = backup("S");
+    ask(API + "DELETE.S", "");
+
+    send(backup, beginRestore("S", "{\"allow_rollup_hdrs\":true}"));
+
+    assertEquals(3, messages());
+    stop();
+    start();
+    assertEquals(3, messages());
+    ask(Message.of("S", null, rollup, new byte[1]));
+    assertEquals(1, messages());
+  }
+
+  private long messages() throws Exception {
+    return ask(API + "INFO.S", "").object("state").number("messages");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "'max_consumers':1",
+        "'consumer_limits':{'max_ack_pending':1,'inactive_threshold':1000000000}",
+        "'subjects':['S','to.*']",
+        "'mirror_direct':true",
+        "'metadata':{'natrium.compression':'best','natrium.local_age':'1h'}",
+        "'max_msg_size':5,'sources':[{'name':'LARGE'}]"
+      })
+  void shouldRestoreWhatANewStreamOrConsumerCouldNotBe(String fields) throws Exception {
+    ask(API + "CREATE.LARGE", "{\"name\":\"LARGE\",\"max_msg_size\":9}");
+    ask(API + "CREATE.S", "{\"name\":\"S\"}");
+    String consumer =
+        "{'stream_name':'S','config':{'durable_name':'%s','ack_policy':'all','deliver_subject':'to.%<s'}}"
+            .replace('\'', '"');
+    ask("$JS.API.CONSUMER.CREATE.S.A", consumer.formatted("A"));
+    JsonObject before = ask("$JS.API.CONSUMER.CREATE.S.B", consumer.formatted("B"));
+    List<byte[]> backup = backup("S");
+    ask(API + "DELETE.S", "");
+
+    JsonObject restored = send(backup, beginRestore("S", '{' + fields.replace('\'', '"') + '}'));
+
+    assertEquals(2, restored.object("state").number("consumer_count"), restored.toString());
+    assertEquals(before.object("config"), ask("$JS.API.CONSUMER.INFO.S.B", "").object("config"));
   }
 
   private long errorOf(String request, String body) throws Exception {

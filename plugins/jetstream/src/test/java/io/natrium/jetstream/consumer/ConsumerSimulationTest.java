@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Timeout;
  * failed writes and crashes, with a clock of the test, against {@link ModelConsumer}. The seed of a
  * failure gives it again.
  */
+@Tag("slow")
 class ConsumerSimulationTest {
 
   private static final int SEEDS = Integer.getInteger("natrium.test.seeds", 1500);

@@ -90,6 +90,7 @@ final class KeyOrderSimulation implements Outlet, ConsumerEvents {
     random = new Random(seed * 0x9E3779B97F4A7C15L);
     retention = Retention.values()[(int) (seed % 3)];
     stream.settled = this::onSettled;
+    stream.resolution = SimpleStream.TIME_RESOLUTION;
     stream.isCold = () -> seed % 2 == 0 && random.nextInt(4) == 0;
     stream.stepsPerMiss = WorkMeter.ROUND / 8;
   }

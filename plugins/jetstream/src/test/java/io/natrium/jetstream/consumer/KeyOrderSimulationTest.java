@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Test;
  * purges, updates, resets, backups, failed writes and crashes that lose steps, against {@link
  * KeyOrderModel}. The seed of a failure gives it again.
  */
+@Tag("slow")
 class KeyOrderSimulationTest {
 
   private static final int SEEDS = Integer.getInteger("natrium.test.seeds", 400);

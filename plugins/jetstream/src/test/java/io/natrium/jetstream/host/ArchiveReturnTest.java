@@ -13,9 +13,11 @@ import java.nio.file.Files;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A store is copied after its stream has left an archive, and both streams then archive again. */
+@Tag("slow")
 class ArchiveReturnTest {
   private static final String TYPO = "typo/";
 

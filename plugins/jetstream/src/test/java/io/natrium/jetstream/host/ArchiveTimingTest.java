@@ -13,9 +13,11 @@ import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** When a stream writes to its archive, in simulated time with an {@code upload_delay} of 2 s. */
+@Tag("slow")
 class ArchiveTimingTest {
   private final SimulatedWorld world = new SimulatedWorld(1);
   private final ArchiveSite site = new ArchiveSite(world, "a", new SimulatedStore(world));

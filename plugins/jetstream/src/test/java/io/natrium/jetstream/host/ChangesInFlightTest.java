@@ -35,12 +35,14 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Requests that meet a change whose fsync has not ended, with one replica and with three. */
+@Tag("slow")
 class ChangesInFlightTest {
 
   private static final AccountStreams.Purge ALL = new AccountStreams.Purge("", 0, 0);

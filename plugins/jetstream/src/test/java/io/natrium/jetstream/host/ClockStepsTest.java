@@ -24,11 +24,13 @@ import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A replicated stream on simulated servers whose wall clocks are wrong. */
+@Tag("slow")
 class ClockStepsTest {
   private static final long HOUR = 3600 * SECOND;
   private static final long YEAR = 365 * 24 * HOUR;
@@ -184,21 +186,6 @@ class ClockStepsTest {
     assertAfter(20, 1L, 2L, 3L, 4L);
     assertAfter(25, 3L, 4L);
     assertAfter(60);
-  }
-
-  @Test
-  void keepsDatesAscendingUntilAllReplicasCanSearchOthers() {
-    found(3, 30);
-    leader().hasOlderPeers = true;
-    step(leader(), HOUR);
-    long ahead = publish("");
-    step(leader(), 0);
-    world.pass(20 * SECOND);
-    assertTrue(publish("") > ahead);
-    assertAfter(25, 2L);
-    assertAfter(6);
-    leader().hasOlderPeers = false;
-    assertDated(0, publish(""));
   }
 
   @Test

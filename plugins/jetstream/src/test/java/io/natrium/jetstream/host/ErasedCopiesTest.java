@@ -9,11 +9,13 @@ import io.natrium.shared.raft.GroupHost;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** An erasure also reaches the copies of a message that a replica has dropped. */
+@Tag("slow")
 class ErasedCopiesTest {
   private static final String SECRET = "a secret";
   private static final int SEQUENCE = 4;

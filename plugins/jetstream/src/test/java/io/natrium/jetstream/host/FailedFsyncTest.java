@@ -18,9 +18,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A restart can recover a record whose fsync has failed, so its answer must be no refusal. */
+@Tag("slow")
 class FailedFsyncTest {
 
   @AutoClose private final SimulatedWorld world = new SimulatedWorld(1);

@@ -14,9 +14,11 @@ import io.natrium.spi.session.Message;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Gets that the requester's thread answers for an idle replica, without a round of its shard. */
+@Tag("slow")
 class GuestGetsTest {
 
   @AutoClose private final SimulatedWorld world = new SimulatedWorld(1);

@@ -10,11 +10,13 @@ import io.natrium.shared.raft.GroupHost;
 import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** No frame exceeds {@code max_pending}, however large a piece or an entry is. */
+@Tag("slow")
 class LargeMessagesTest {
   private static final int MAX_PENDING = 64 << 10;
 

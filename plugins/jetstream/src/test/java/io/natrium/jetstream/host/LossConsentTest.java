@@ -17,12 +17,14 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Streams wait for the stores that had their messages, until an operator gives those up. */
+@Tag("slow")
 class LossConsentTest {
   @AutoClose private final SimulatedWorld world = new SimulatedWorld(1);
   private final LossReports reports = new LossReports(world);

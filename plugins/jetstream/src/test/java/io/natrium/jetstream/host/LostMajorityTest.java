@@ -9,9 +9,11 @@ import io.natrium.shared.raft.GroupHost;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Streams whose leader hears no majority. */
+@Tag("slow")
 class LostMajorityTest {
   @AutoClose private final SimulatedWorld world = new SimulatedWorld(1);
   private final SimulatedClients clients = new SimulatedClients(world);

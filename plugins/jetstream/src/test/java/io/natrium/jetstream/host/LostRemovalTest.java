@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -21,6 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /**
  * A majority returns on stores from before the removal of a server, or removes one that knows more.
  */
+@Tag("slow")
 class LostRemovalTest {
   @AutoClose private final SimulatedWorld world = new SimulatedWorld(1);
   private final LossReports reports = new LossReports(world);

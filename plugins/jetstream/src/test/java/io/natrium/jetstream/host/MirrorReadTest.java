@@ -14,11 +14,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Direct gets that meet a copy whose fsync has not ended, with one replica and with three. */
+@Tag("slow")
 class MirrorReadTest {
 
   @AutoClose private final SimulatedWorld world = new SimulatedWorld(1);

@@ -15,10 +15,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** A stream that is updated before its servers have opened it. */
+@Tag("slow")
 class NewStreamTest {
   @AutoClose private final SimulatedWorld world = new SimulatedWorld(1);
   private final LossReports reports = new LossReports(world);

@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Copies of a stream in one bucket. {@link Seeds#orChosen} repeats a failure. */
+@Tag("slow")
 class OwnershipSimulationTest {
   private static final Seeds FIXED = new Seeds(1, 40);
 

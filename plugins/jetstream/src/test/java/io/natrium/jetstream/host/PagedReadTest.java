@@ -33,6 +33,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -41,6 +42,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * Every kind of request on a stream whose index is paged out, with a cache for one chunk. A read
  * that blocks the shard succeeds at once here, so it shows as an answer that comes too early.
  */
+@Tag("slow")
 class PagedReadTest {
 
   private static final int RUN = 1500;

@@ -24,6 +24,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Replicas that have the same log and different messages. */
+@Tag("slow")
 class ReplicaScrubTest {
   private static final int MESSAGES = 10;
 

@@ -9,11 +9,13 @@ import io.natrium.shared.raft.GroupHost;
 import java.time.Duration;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** The duplicate window of a replicated stream that keeps none of the messages. */
+@Tag("slow")
 class ReplicatedIdsTest {
 
   private static final long SECOND = SimulatedWorld.SECOND;

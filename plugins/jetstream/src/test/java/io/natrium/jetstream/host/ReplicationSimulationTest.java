@@ -19,6 +19,7 @@ import org.slf4j.LoggerFactory;
  * the real log, streams, consumers, archives and Raft library. Even seeds run the {@link
  * RecoveryScenario}. {@link Seeds#orChosen} repeats a failure or runs another range.
  */
+@Tag("slow")
 class ReplicationSimulationTest {
 
   /** With the next seed, enough to reach every {@link Event}. */

@@ -6,8 +6,10 @@ import io.natrium.jetstream.host.ShardPlacement.Name;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class ShardPlacementTest {
 
   private final ShardPlacement placement = new ShardPlacement(3);

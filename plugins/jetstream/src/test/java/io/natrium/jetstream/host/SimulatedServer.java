@@ -70,9 +70,6 @@ final class SimulatedServer implements SimulatedWorld.Node, ShardSetting {
   /** Null unless the meta group manages the replicas. */
   final SimulatedHost host;
 
-  /** Whether another replica runs a release without the gated features. */
-  boolean hasOlderPeers;
-
   /** Whether this server may lead from a damaged replica. */
   boolean allowsUncleanElection = true;
 
@@ -409,8 +406,7 @@ final class SimulatedServer implements SimulatedWorld.Node, ShardSetting {
                 of,
                 account -> streams,
                 () -> options,
-                new OpenBatches(options.limits()::batches, memory()),
-                (account, stream, feature) -> !hasOlderPeers)),
+                new OpenBatches(options.limits()::batches, memory()))),
         this);
   }
 
@@ -422,7 +418,7 @@ final class SimulatedServer implements SimulatedWorld.Node, ShardSetting {
     long started = world.now();
     PeerExchange exchange =
         new PeerExchange(
-            new LocalPeer(name, world.client(this), SimulatedWorld.FRAMES, LocalPeer.HEARTBEAT),
+            new LocalPeer(name, world.client(this), SimulatedWorld.FRAMES),
             () -> world.now() - started,
             world.random);
     GroupHost groups = new GroupHost(exchange, of, world.random, limits, MemoryBudget.of(1L << 40));

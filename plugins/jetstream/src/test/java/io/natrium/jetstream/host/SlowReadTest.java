@@ -25,9 +25,11 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Every reader of stored messages, on a server whose loads end when the test says so. */
+@Tag("slow")
 class SlowReadTest {
 
   private static final long SECOND = SimulatedWorld.SECOND;
@@ -179,16 +181,12 @@ class SlowReadTest {
   }
 
   @Test
-  void answersNoGetAfterItHasStoppedLeading() {
+  void failsAGetOfTheApiAfterItHasStoppedLeading() {
     foundWithMessages();
-    server.hasOlderPeers = true; // so nothing is relayed
-
-    request(GET + ".s.0", "", "");
     CompletionStage<Long> get =
         server.ask(server.streams.get("S", new AccountStreams.Get(1, "", "", 0), Record::sequence));
     transferAway();
     endLoads();
-    assertEquals(List.of(), answers());
     assertTrue(get.toCompletableFuture().isCompletedExceptionally());
   }
 

@@ -8,11 +8,13 @@ import io.natrium.spi.session.Message;
 import java.util.List;
 import java.util.TreeMap;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A stream that keeps its group although it has no other replica, so that no peer repairs it. */
+@Tag("slow")
 class SoleReplicaTest {
 
   private static final String PADDING = "x".repeat(200);

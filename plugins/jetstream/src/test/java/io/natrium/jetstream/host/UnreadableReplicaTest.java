@@ -17,9 +17,11 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Replicas whose reads fail or whose messages are corrupt, on simulated servers. */
+@Tag("slow")
 class UnreadableReplicaTest {
 
   private static final long SECOND = SimulatedWorld.SECOND;

@@ -18,9 +18,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Changes of a stream's servers that are reversed or interrupted before they have settled. */
+@Tag("slow")
 class UnsettledChangeTest {
 
   @AutoClose private final SimulatedWorld world = new SimulatedWorld(1);

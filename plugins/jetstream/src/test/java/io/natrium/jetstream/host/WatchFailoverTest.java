@@ -21,11 +21,13 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Which consumers of a replicated stream wait for a commit, and what the next leader has. */
+@Tag("slow")
 class WatchFailoverTest {
 
   @AutoClose private final SimulatedWorld world = new SimulatedWorld(1);

@@ -111,7 +111,7 @@ class MetaStateTest {
     commit(new MetaChange().put(stream(1, "{}", "a")));
     commit(both);
     assertEquals(Map.of(), state.durables(ID), "not all members support them yet");
-    commit(new MetaChange().resetDurables(true));
+    commit(new MetaChange().resetDurables());
     commit(both);
     commit(new MetaChange().durables(ID, List.of(), List.of("X")));
     commit(new MetaChange().put(stream(2, "{}", "a")));
@@ -126,7 +126,7 @@ class MetaStateTest {
   @Test
   void shouldTellAnOldDiskFromACatalogThatWasEmptied() {
     DurableConsumer worker = new DurableConsumer("W", 7, "{}");
-    commit(new MetaChange().put(stream(1, "{}", "a")).resetDurables(true));
+    commit(new MetaChange().put(stream(1, "{}", "a")).resetDurables());
     commit(new MetaChange().durables(ID, List.of(worker), List.of()));
     MetaState returning = copy();
     returning.recovered();
@@ -136,7 +136,7 @@ class MetaStateTest {
     commit(new MetaChange().durables(ID, List.of(), List.of("W")));
     returning.restore(state.snapshot());
     assertEquals(Optional.of(Map.of("W", worker)), returning.outdatedDurables(ID));
-    commit(new MetaChange().resetDurables(true));
+    commit(new MetaChange().resetDurables());
     returning.restore(state.snapshot());
     assertEquals(Optional.empty(), returning.outdatedDurables(ID));
   }

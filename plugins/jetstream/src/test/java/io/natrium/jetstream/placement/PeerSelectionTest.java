@@ -21,8 +21,7 @@ class PeerSelectionTest {
         free,
         free >= 10,
         streams,
-        streams,
-        !id.endsWith("-old"));
+        streams);
   }
 
   private static StreamConfig stream(int replicas, String... tags) {
@@ -65,14 +64,6 @@ class PeerSelectionTest {
         choose(stream(3), "", server("b1", 99, 1), server("b2", 99, 2), server("b3-off", 99, 0)));
     assertEquals(
         "peer offline", choose(stream(2), "", server("b1", 99, 1), server("b3-off", 99, 0)));
-  }
-
-  @Test
-  void shouldPassOverAServerThatLacksAFeature() {
-    Candidate[] servers = {server("b1-old", 99, 0), server("b2", 99, 5)};
-    assertEquals("b2", choose(stream(1), "", servers));
-    assertEquals(
-        "peer not known to support a feature of the stream", choose(stream(2), "", servers));
   }
 
   @Test

@@ -2,7 +2,6 @@ package io.natrium.jetstream.replica;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNull;
 
 import io.natrium.jetstream.messages.Ranges;
 import io.natrium.jetstream.stream.StreamFixture;
@@ -27,10 +26,5 @@ class IdTransferTest {
       assertArrayEquals(wanted.write().toArray(), Ranges.read(wish.toArray()).write().toArray());
       assertEquals(id + 1, IdTransfer.Wish.read(wish.toArray()).last());
     }
-  }
-
-  @Test
-  void shouldFindNoIdsInTheWishOfAnOlderRelease() {
-    assertNull(IdTransfer.Wish.read(wanted.write().toArray()));
   }
 }

@@ -115,8 +115,7 @@ class ShardTest {
         return null;
       }
       PeerExchange exchange =
-          new PeerExchange(
-              new LocalPeer("a", client("$SYS"), "_", LocalPeer.HEARTBEAT), () -> 0, new Random(1));
+          new PeerExchange(new LocalPeer("a", client("$SYS"), "_"), () -> 0, new Random(1));
       GroupHost groups =
           new GroupHost(
               exchange, of, new Random(1), new GroupHost.Limits(0, 500), MemoryBudget.of(1L << 40));

@@ -3,10 +3,12 @@ package io.natrium.jetstream.shard;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Tag("slow")
 class ThroughputTest {
   private static final long MAX = 8 << 20;
   private static final long MILLISECOND = 1_000_000;

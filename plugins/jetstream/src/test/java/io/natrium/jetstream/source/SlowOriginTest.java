@@ -13,12 +13,14 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The test is the link between a source and its origin, and holds requests up. */
 @Timeout(60)
+@Tag("slow")
 class SlowOriginTest {
 
   private final BlockingQueue<Message> requests = new LinkedBlockingQueue<>();

@@ -95,7 +95,6 @@ class SchedulesTest {
   @Test
   void shouldEndAScheduleThatAnotherOneSendsTo() {
     sendToASchedule();
-    it.stream.scheduleEnds().gate(() -> false);
     it.pass(20 * SECOND);
     assertEquals("1 3", it.messages());
   }
@@ -128,9 +127,9 @@ class SchedulesTest {
 
   @Test
   void shouldGoOnWithAScheduleThatGotACopyBeforeTheUpgrade() {
-    it.stream.scheduleEnds().gate(() -> false);
+    it.stream.scheduleEnds().schedules(_ -> false); // so the copy gets no mark
     sendToASchedule();
-    it.stream.scheduleEnds().gate(() -> true);
+    it.restart();
     it.pass(5 * SECOND);
     it.pass(10 * SECOND);
     assertEquals("1 3 4 5", it.messages());

@@ -74,7 +74,8 @@ public record LeafAccess(List<UserSpec> users, String account, Duration timeout)
     return new UserSpec(
         accounts.read(fields, "account"),
         name,
-        fields.text("pass", "password").orElse(""),
+        fields.password(
+            !name.isEmpty() || !nkey.isEmpty() || fields.has("users"), "pass", "password"),
         name.isEmpty() ? nkey : "",
         Optional.empty(),
         Set.of(),

@@ -3,6 +3,7 @@ package io.natrium.leafnode.config;
 import io.natrium.spi.auth.Grant;
 import io.natrium.spi.config.ConfigFields;
 import io.natrium.spi.config.ConfigMap;
+import io.natrium.spi.config.LookAlikes;
 import io.natrium.spi.nkey.PublicNkey;
 import io.natrium.spi.subject.AccountHash;
 import io.natrium.spi.subject.Subjects;
@@ -110,6 +111,7 @@ record RemoteReader(ConfigFields fields, LocalAccounts accounts) {
   private List<String> subjects(String... names) {
     List<String> subjects = fields.texts(names).orElse(List.of());
     for (String subject : subjects) {
+      LookAlikes.refuseInRule(subject, fields.positionOf(names), fields.problems());
       try {
         if (!Subjects.isValid(AccountHash.fillForLeaf(subject, "", ""))) {
           error("subject " + Quoted.of(subject) + " is not a valid subject", names);

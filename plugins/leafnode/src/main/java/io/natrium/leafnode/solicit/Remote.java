@@ -7,7 +7,7 @@ import io.natrium.leafnode.link.LocalServer;
 import io.natrium.leafnode.tunnel.HttpTunnel;
 import io.natrium.leafnode.tunnel.ProxyTunnel;
 import io.natrium.leafnode.tunnel.WebsocketTunnel;
-import io.natrium.shared.link.Backoff;
+import io.natrium.shared.link.DialAttempts;
 import io.natrium.shared.link.DialThread;
 import io.natrium.spi.config.ConfigMap;
 import io.natrium.spi.config.GoDuration;
@@ -58,7 +58,7 @@ final class Remote {
   private final DialThread thread;
   private final LeaderHandover leaders;
   private final HubAddresses addresses;
-  private final Backoff attempts = new Backoff();
+  private final DialAttempts attempts = new DialAttempts();
   private boolean askedForAccount;
   private long firstFailure;
   private long nextHandover = System.nanoTime();
@@ -180,7 +180,7 @@ final class Remote {
 
   private void failed(RemoteUrl url, String why) {
     if (attempts.awaitsReload()) {
-      thread.after(Backoff.reloadPauseMillis(), this::dial);
+      thread.after(DialAttempts.reloadPauseMillis(), this::dial);
       return;
     }
     attempts.failed();
@@ -238,7 +238,7 @@ final class Remote {
           attempts.lost(over);
           long pause =
               attempts.awaitsReload()
-                  ? Backoff.reloadPauseMillis()
+                  ? DialAttempts.reloadPauseMillis()
                   : server.options().reconnect().toMillis();
           thread.after(pause + penalty.toMillis(), this::dial);
         });

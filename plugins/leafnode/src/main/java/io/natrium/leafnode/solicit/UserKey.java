@@ -1,22 +1,13 @@
 package io.natrium.leafnode.solicit;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.natrium.leafnode.config.RemoteOptions;
 import io.natrium.spi.config.TextFile;
 import io.natrium.spi.json.JsonOut;
-import io.natrium.spi.nkey.PublicNkey;
+import io.natrium.spi.nkey.SeedSigner;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.KeyPair;
-import java.security.KeyPairGenerator;
-import java.security.SecureRandom;
-import java.security.Signature;
-import java.security.spec.NamedParameterSpec;
-import java.util.Arrays;
-import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -29,27 +20,16 @@ import java.util.regex.Pattern;
  */
 final class UserKey {
 
-  private static final String ALGORITHM = "Ed25519";
-  private static final int KEY_BYTES = 32;
   private static final Pattern BLOCK =
-      Pattern.compile("(?m)^\\s*---.*---\\s*\\n\\s*([\\w.=-]+)\\s*\\n\\s*---.*---");
+      Pattern.compile("(?m)^\\s*---.*---\\s*\\R\\s*([\\w.=-]+)\\s*\\R\\s*---.*---");
   private static final Pattern VARIABLE = Pattern.compile("\\$\\{(\\w+)\\}|\\$(\\w+)");
 
   private final String jwt;
-  private final KeyPair pair;
+  private final SeedSigner signer;
 
   private UserKey(String jwt, String seed) throws GeneralSecurityException {
-    byte[] secret =
-        PublicNkey.decodeSeed(seed, PublicNkey.Kind.USER)
-            .orElseThrow(
-                () ->
-                    new GeneralSecurityException(
-                        PublicNkey.postQuantumProblem(seed)
-                            .orElse("the credentials have a malformed seed")));
-    KeyPairGenerator generator = KeyPairGenerator.getInstance(ALGORITHM);
-    generator.initialize(NamedParameterSpec.ED25519, new Seed(secret));
     this.jwt = jwt;
-    this.pair = generator.generateKeyPair();
+    this.signer = SeedSigner.of(seed);
   }
 
   /** The key of a remote, empty if it has none. Each call reads the file, which may be renewed. */
@@ -94,37 +74,8 @@ final class UserKey {
   /** Adds the user and the signature of a nonce to a CONNECT. */
   void prove(String nonce, JsonOut connect) throws GeneralSecurityException {
     if (jwt.isEmpty()) {
-      byte[] encoded = pair.getPublic().getEncoded();
-      connect
-          .name("nkey")
-          .value(
-              PublicNkey.encode(
-                  PublicNkey.Kind.USER,
-                  Arrays.copyOfRange(encoded, encoded.length - KEY_BYTES, encoded.length)));
+      connect.name("nkey").value(signer.publicKey());
     }
-    Signature signature = Signature.getInstance(ALGORITHM);
-    signature.initSign(pair.getPrivate());
-    signature.update(nonce.getBytes(UTF_8));
-    connect
-        .optional("jwt", jwt)
-        .name("sig")
-        .value(Base64.getUrlEncoder().withoutPadding().encodeToString(signature.sign()));
-  }
-
-  /** The JDK derives a public key only while it generates a pair, from what it takes as random. */
-  private static final class Seed extends SecureRandom {
-
-    private static final long serialVersionUID = 1;
-
-    private final byte[] secret;
-
-    Seed(byte[] secret) {
-      this.secret = secret;
-    }
-
-    @Override
-    public void nextBytes(byte[] bytes) {
-      System.arraycopy(secret, 0, bytes, 0, bytes.length);
-    }
+    connect.optional("jwt", jwt).name("sig").value(signer.sign(nonce));
   }
 }

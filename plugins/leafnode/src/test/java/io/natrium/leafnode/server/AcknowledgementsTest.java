@@ -14,6 +14,7 @@ import io.natrium.testkit.RawClient;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -23,6 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Streams and consumers of the same names on both sides of leaf node connections. */
 @Timeout(120)
+@Tag("slow")
 class AcknowledgementsTest {
 
   private static final String PULL = "CONSUMER.MSG.NEXT.JOBS.work";

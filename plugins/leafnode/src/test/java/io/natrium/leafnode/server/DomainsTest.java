@@ -24,6 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** JetStream on both sides of a leaf node connection. */
 @Timeout(120)
+@Tag("slow")
 class DomainsTest {
 
   @RegisterExtension final Servers servers = new Servers();

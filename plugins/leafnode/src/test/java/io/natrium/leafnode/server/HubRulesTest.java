@@ -12,12 +12,14 @@ import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Whom a hub refuses, and what it tells the leaf nodes that it admits of each other. */
 @Timeout(60)
+@Tag("slow")
 class HubRulesTest {
 
   private static final String LOGIN = "'user':'l','pass':'l','version':'2.15.3'";

@@ -8,12 +8,14 @@ import io.natrium.testkit.Frame;
 import io.natrium.testkit.RawClient;
 import java.io.IOException;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Answers of an imported service whose inbox is at another server than the request. */
 @Timeout(120)
+@Tag("slow")
 class ImportedRepliesTest {
 
   private static final String ACCOUNTS =

@@ -15,6 +15,7 @@ import io.natrium.testkit.RawClient;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** What another plugin learns of the leaf node connections. */
 @Timeout(120)
+@Tag("slow")
 class LeafDomainsTest {
   private static final Reach NOTHING = new Reach(List.of(), false, false);
   private static final Reach AWAY = new Reach(List.of(), true, false);

@@ -19,12 +19,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A hub with a small memory budget. */
 @Timeout(60)
+@Tag("slow")
 class LeafMemoryTest {
 
   private static final int BUDGET = 32 << 20;

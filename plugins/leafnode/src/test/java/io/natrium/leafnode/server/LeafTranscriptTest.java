@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
@@ -32,6 +33,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * end. With {@code -Dnatrium.reference=PROGRAM} the test records the answers of that server anew.
  */
 @Timeout(60)
+@Tag("slow")
 class LeafTranscriptTest {
 
   private static final Path RECORDED = Path.of("src/test/resources/golden/leafnodes");

@@ -8,12 +8,14 @@ import io.natrium.testkit.Frame;
 import io.natrium.testkit.RawClient;
 import java.io.IOException;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Who gets the ordinary traffic of a leaf node whose user has few permissions. */
 @Timeout(60)
+@Tag("slow")
 class RestrictedLeafTest {
 
   private static final String ONE = "'user':'one','pass':'p'";

@@ -11,7 +11,7 @@ import java.util.List;
 import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class UserKeyTest {
 
@@ -28,9 +28,10 @@ class UserKeyTest {
       """;
 
   @ParameterizedTest
-  @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
-  void readsCredentialsWithAByteOrderMark(String charset, @TempDir Path folder) throws Exception {
-    String saved = '\uFEFF' + CREDENTIALS.replace("\n", "\r\n");
+  @CsvSource({"UTF-8,\\r\\n", "UTF-16LE,\\r\\n", "UTF-16BE,\\n", "UTF-8,\\r"})
+  void readsCredentialsWithAByteOrderMark(String charset, String lineEnd, @TempDir Path folder)
+      throws Exception {
+    String saved = '\uFEFF' + CREDENTIALS.replace("\n", lineEnd.translateEscapes());
     Path file = Files.writeString(folder.resolve("user.creds"), saved, Charset.forName(charset));
     RemoteOptions.Name remote = new RemoteOptions.Name(List.of(), "", file.toString(), "");
     JsonOut connect = new JsonOut().beginObject();

@@ -97,6 +97,7 @@ record AlertMetrics(Gauges gauges, Labels server) {
   private void standby(Labels account, JsonObject standby) {
     gauges.add("standby_age_seconds", account, standby.number("age") / 1e9);
     gauges.add("standby_incomplete_streams", account, standby.number("incomplete"));
+    gauges.add("standby_aside_streams", account, standby.number("aside"));
   }
 
   private void usage(Labels stream, long used, long limit) {

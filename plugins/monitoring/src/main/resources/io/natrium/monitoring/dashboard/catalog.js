@@ -68,7 +68,7 @@ const namesSource = (client, { search = '', buckets }) => ({
   },
 });
 
-/** Asks the API about consumers. An older release ignores the headers. */
+/** Asks the API about consumers. nats-server ignores the headers. */
 async function withDelays(client, what, body, patience) {
   const headers = [['Natrium-Delay', 'true'], ['Natrium-Activity', what.startsWith('INFO')]];
   const answer = (await client.request('$JS.API.CONSUMER.' + what, JSON.stringify(body), { patience, headers })).json();

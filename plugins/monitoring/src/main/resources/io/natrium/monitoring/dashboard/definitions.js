@@ -97,15 +97,18 @@ function definitionsIn(value, defaultStream) {
   return [define({ stream }, config), ...consumers.map(one => consumerIn(one, stream))];
 }
 
-/** Windows PowerShell redirects output as UTF-16. The decoder drops the BOM. */
+/** Unlike file.text(), FileReader honours a byte order mark, such as that of Windows PowerShell's UTF-16. */
 async function textIn(file) {
   if (file.size > MAX_FILE_MB * 2 ** 20) throw new Error(`It is larger than ${MAX_FILE_MB} MB.`);
-  const data = new Uint8Array(await file.arrayBuffer());
-  try {
-    return new TextDecoder({ 0xff: 'utf-16le', 0xfe: 'utf-16be' }[data[0]] ?? 'utf-8', { fatal: true }).decode(data);
-  } catch (error) {
-    throw new Error('It is not text in UTF-8 or UTF-16.', { cause: error });
-  }
+  const reader = new FileReader();
+  await new Promise(resolve => {
+    reader.onloadend = resolve;
+    reader.readAsText(file, 'utf-8');
+  });
+  if (reader.error) throw reader.error;
+  const misread = reader.result.split('\n').findIndex(line => line.includes('\ufffd'));
+  if (misread >= 0) throw new Error(`Line ${misread + 1} is not text in UTF-8 or UTF-16. Save the file as UTF-8.`);
+  return reader.result;
 }
 
 /** The definitions in some files, each behind those that it may need: streams, then mirrors and sourcing streams, then consumers. */

@@ -24,7 +24,7 @@ function ranges(sequences) {
 /** What the server says that a consumer waits for. */
 export const waitsFor = consumer => consumer.delivered?.waits_for ?? consumer.config?.metadata?.['natrium.waits_for'] ?? '';
 
-/** The server's verdict. An older release gives none. */
+/** The server's verdict. nats-server gives none. */
 export const delayOf = consumer => consumer.delivered?.delay;
 
 /** What the leader adds about a single consumer: {ack_subject, pulls, backlog}. */

@@ -23,7 +23,7 @@ async function listKeys({ client, stream, name }, search, offset) {
     return null;
   });
   let [subjects, total] = [Object.entries(info?.state.subjects ?? {}), info?.total ?? 0];
-  if (!info || info.limit > PAGE) { // the leader runs an older release
+  if (!info || info.limit > PAGE) { // the stream is on nats-server, behind a leaf node
     const all = await client.api('STREAM.INFO.' + stream, { ...request, offset: 0 });
     const found = Object.entries(all.state.subjects ?? {}).filter(([subject]) => subject.slice(prefix.length).toLowerCase().includes(text.toLowerCase()));
     [subjects, total] = [found.slice(offset, offset + PAGE), found.length];

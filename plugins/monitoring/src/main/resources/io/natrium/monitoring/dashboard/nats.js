@@ -3,6 +3,7 @@
 import { encode, parse } from './json.js';
 import { read } from './server.js';
 import { sign } from './nkeys.js';
+import { tokenProtocols } from './link-token.js';
 
 const PATIENCE = 5000;
 const GATHER_PATIENCE = 2000;
@@ -78,7 +79,7 @@ export class Client {
 
   #open(credentials) {
     const url = new URL('dashboard/client', document.baseURI);
-    this.#socket = new WebSocket(url.href.replace(/^http/, 'ws'), `${credentials.ticket ? 'resume' : 'keep'}.${this.kept.ticket}`);
+    this.#socket = new WebSocket(url.href.replace(/^http/, 'ws'), [`${credentials.ticket ? 'resume' : 'keep'}.${this.kept.ticket}`, ...tokenProtocols()]);
     this.#socket.binaryType = 'arraybuffer';
     this.#socket.onmessage = event => this.#take(new Uint8Array(event.data));
     return new Promise((resolve, reject) => {
@@ -243,7 +244,7 @@ export class Client {
     return (await this.#collect(subject, payload, options, () => 0))[0];
   }
 
-  /** Who this is. Other servers up to 0.3.0 answer too, about their own connection with the same id. */
+  /** Who this is. Other servers may answer too. */
   async userInfo() {
     const own = answers => answers.map(answer => answer.json()).find(one => one.server?.id === this.info.server_id);
     const found = own(await this.#collect('$SYS.REQ.USER.INFO', '', {}, answers => (own(answers) ? 0 : undefined)));

@@ -24,7 +24,7 @@ export async function mergedPage(sources, offsets, limit, compare) {
   return { rows, next, failed, answers, total: sum(answers, 'total') };
 }
 
-const why = error => (error.noResponders ? 'it has just stopped, or runs an earlier release.' : error.message);
+const why = error => (error.noResponders ? 'it has just stopped.' : error.message);
 
 export const sum = (all, field) => all.reduce((total, one) => total + (one[field] ?? 0), 0);
 

@@ -1,6 +1,7 @@
 // Asks for the credentials of a user, and offers a login where an action needs one.
 
 import { Field, FormDialog, Icon, h, useState } from './ui.js';
+import { live } from './server.js';
 import { readCredentials } from './nkeys.js';
 import { session, useSession } from './session.js';
 
@@ -39,6 +40,7 @@ export function SignIn() {
     send: async fields => session.signIn({ ...await credentials(way, fields), inboxPrefix: fields.inbox.trim() }),
   },
   h('p', { class: 'hint' }, 'Messages and changes need a user of the server. You may do here what that user may do. Each account can have a login at the same time.'),
+  (!live.varz?.auth_required || way === 'none') && h('p', { class: 'hint' }, 'To connect without credentials, open the link that the server has written to its log. Each start makes a new one.'),
   h(Field, { label: 'Sign in with' }, h('select', { value: way, onChange: event => setWay(event.target.value) },
     Object.entries(WAYS).map(([name, title]) => h('option', { key: name, value: name }, title)))),
   way === 'password' && [

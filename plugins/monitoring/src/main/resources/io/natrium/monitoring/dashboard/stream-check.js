@@ -77,11 +77,10 @@ function advance(client, failed) {
   return rounds.get(client).advance(client).catch(error => (failed.push(`${client.account}: ${error.message}`), new Round()));
 }
 
-/** What missing servers do to streams. An older release lists each such stream in place of counting it. */
-function outageOf({ answers, rows }) {
-  const names = [...new Set([...answers.flatMap(answer => answer.unavailable_names ?? []), ...rows.filter(lacksQuorum).map(one => one.name)])];
-  const degraded = rows.filter(one => offlineIn(one.cluster).length && !lacksQuorum(one));
-  return { names, unavailable: Math.max(names.length, sum(answers, 'unavailable')), degraded: Math.max(degraded.length, sum(answers, 'degraded')) };
+/** What missing servers do to streams. */
+function outageOf({ answers }) {
+  const names = [...new Set(answers.flatMap(answer => answer.unavailable_names ?? []))];
+  return { names, unavailable: Math.max(names.length, sum(answers, 'unavailable')), degraded: sum(answers, 'degraded') };
 }
 
 /** {notes, standbys, outage, more, known, everywhere, failed, checked, total}; `more` streams have problems beyond the notes. */

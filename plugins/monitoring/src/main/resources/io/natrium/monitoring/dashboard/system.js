@@ -78,7 +78,7 @@ function Logins({ logins }) {
     h(Table, { rows, sort: ['place', false], empty: 'No authenticator is loaded.', columns: [
       { name: 'place', title: 'Asked' },
       { name: 'plugin', title: 'Authenticator', show: one => h('span', {}, h('b', {}, one.plugin), detail(one) && h('small', {}, detail(one))) },
-      { name: 'state', title: 'State', show: one => h(Pill, { tone: one.state === 'away' || one.fault ? 'bad' : '' }, state(one)) },
+      { name: 'state', title: 'State', show: one => h(Pill, { tone: one.state === 'away' || one.state === 'unloaded' || one.fault ? 'bad' : '' }, state(one)) },
       { name: 'order', title: 'Order', numeric: true }] }),
     h('p', { class: 'hint' }, logins.anonymous + '.'));
 }

@@ -61,13 +61,19 @@ class AlertMetricsTest {
         json(
             """
             {'account_details':[{'name':'APP','stream_detail':[
-              {'name':'COPY'},{'name':'LEDGER','standby':{'age':1500000000,'incomplete':2}}]}]}
+              {'name':'COPY'},{'name':'LEDGER','standby':{'age':1500000000,'incomplete':2,'aside':3}}]}]}
             """));
 
     List<MetricSnapshot> all = new ArrayList<>();
     gauges.addTo(all);
     assertEquals(
-        Map.of("natrium_standby_age_seconds", 1.5, "natrium_standby_incomplete_streams", 2.0),
+        Map.of(
+            "natrium_standby_age_seconds",
+            1.5,
+            "natrium_standby_incomplete_streams",
+            2.0,
+            "natrium_standby_aside_streams",
+            3.0),
         all.stream()
             .collect(
                 Collectors.toMap(

@@ -21,11 +21,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** The page at the root, its connection as a client, and the login before all of it. */
 @Timeout(60)
+@Tag("slow")
 class DashboardTest {
 
   private static final String TOKEN = "Bearer guest";

@@ -33,12 +33,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Assertions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What peers may do to the monitoring port, and how it does without harm to clients. */
 @Timeout(60)
+@Tag("slow")
 class HttpConnectionTest {
 
   private static final String HTTP = "port: -1\nhttp: \"127.0.0.1:-1\"\n";

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Timeout;
 /** Lists more connections than a test may have descriptors for, so they are in the process. */
 @Tag("long")
 @Timeout(600)
+@Tag("slow")
 class ManyConnectionsTest {
   private static final int CONNECTIONS = 100_000;
   private static final int PAGE = 1000;
@@ -72,7 +73,7 @@ class ManyConnectionsTest {
     ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
     return Thread.getAllStackTraces().keySet().stream()
         .filter(thread -> thread.getName().contains("monitoring-documents"))
-        .mapToLong(thread -> threads.getThreadAllocatedBytes(thread.getId()))
+        .mapToLong(thread -> threads.getThreadAllocatedBytes(thread.threadId()))
         .sum();
   }
 }

@@ -50,7 +50,7 @@ class MonitoringTest {
     HttpResponse<String> answer = get(path);
     assertEquals(200, answer.statusCode(), answer::body);
     assertEquals("application/json", answer.headers().firstValue("Content-Type").orElseThrow());
-    assertEquals("*", answer.headers().firstValue("Access-Control-Allow-Origin").orElseThrow());
+    assertTrue(answer.headers().firstValue("Access-Control-Allow-Origin").isEmpty());
     return answer.body();
   }
 

@@ -4,6 +4,7 @@ import io.natrium.mqtt.retained.RetainedMessages;
 import io.natrium.mqtt.time.Monotonic;
 import io.natrium.spi.Registration;
 import io.natrium.spi.account.Accounts;
+import io.natrium.spi.time.Backoff;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -41,7 +42,7 @@ final class AccountDiscovery {
     private final List<Registration> watches;
     private boolean wildcard;
     private long askAt;
-    private long pause;
+    private int attempts;
 
     Candidate(String name) {
       this.name = name;
@@ -58,14 +59,14 @@ final class AccountDiscovery {
         subscribed.remove(this);
       }
       askAt = Monotonic.millis();
-      pause = MIN_PAUSE_MILLIS;
+      attempts = 1;
     }
 
     private void ask(long now) {
       if (now >= askAt + (wildcard ? DOUBT_MILLIS : 0) && accounts.spec(name).isPresent()) {
-        askAt = now + pause;
+        askAt = now + Backoff.delay(MIN_PAUSE_MILLIS, MAX_PAUSE_MILLIS, attempts);
         MqttAccount account = open.apply(name);
-        pause = account.isWatched() ? MIN_PAUSE_MILLIS : Math.min(2 * pause, MAX_PAUSE_MILLIS);
+        attempts = account.isWatched() ? 1 : attempts + 1;
         account.watch();
       }
     }

@@ -44,8 +44,7 @@ public final class ClientIdentifiers {
   private static final String ALL_SERVERS = "all";
 
   /**
-   * A server subscribes to this behind its own subject to show that its answers have its name. Up
-   * to 0.5.0 they are empty, as are those of many a subscriber of {@code >}.
+   * Without a subscription to this behind its subject, 0.7.0 takes an empty answer for a server's.
    */
   private static final String SIGNS = ".signs";
 
@@ -249,13 +248,8 @@ public final class ClientIdentifiers {
   }
 
   private CompletionStage<Boolean> ask(String holder, byte[] claim, Duration timeout) {
-    boolean isUnsigned =
-        isOtherRunning(holder) && !client.hasLiteralInterest(prefix + holder + SIGNS);
-    Predicate<Message> isOfHolder =
-        reply ->
-            reply.payloadLength() == 0
-                ? isUnsigned
-                : holder.equals(new String(reply.payload(), UTF_8));
+    // A subscriber of ">" may answer too.
+    Predicate<Message> isOfHolder = reply -> holder.equals(new String(reply.payload(), UTF_8));
     return requests
         .send(prefix + holder, null, claim, timeout, isOfHolder)
         .handle(

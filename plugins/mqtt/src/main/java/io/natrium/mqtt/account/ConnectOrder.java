@@ -6,8 +6,8 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Orders connections across servers with a hybrid logical clock: a connection follows all that its
- * server has heard of, whatever the clocks say. While they agree, its number is the date in ms, as
- * earlier releases expect. Thread: any.
+ * server has heard of, whatever the clocks say. While they agree, its number is the date in ms.
+ * Thread: any.
  */
 public final class ConnectOrder {
   /**

@@ -61,7 +61,7 @@ public final class Encoders {
 
   /** The one to lock and use now. */
   public Encoder mine() {
-    return all[(int) Thread.currentThread().getId() & COUNT - 1];
+    return all[(int) Thread.currentThread().threadId() & COUNT - 1];
   }
 
   /** Frees the last packets of those that nobody has used since the last call. */

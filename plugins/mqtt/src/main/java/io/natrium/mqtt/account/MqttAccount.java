@@ -10,11 +10,14 @@ import io.natrium.mqtt.session.SessionRecord;
 import io.natrium.mqtt.session.StoredSession;
 import io.natrium.mqtt.session.SurvivingSessions;
 import io.natrium.mqtt.stream.ApplicationStreams;
+import io.natrium.mqtt.stream.InterestWatcher;
 import io.natrium.mqtt.stream.LoopPublisher;
 import io.natrium.mqtt.stream.MqttStreams;
+import io.natrium.mqtt.stream.RejectedPublishes;
 import io.natrium.mqtt.stream.Requests;
 import io.natrium.mqtt.stream.StreamApi;
 import io.natrium.mqtt.stream.StreamException;
+import io.natrium.mqtt.stream.StreamPubAcks;
 import io.natrium.mqtt.time.Monotonic;
 import io.natrium.mqtt.will.WillHeap;
 import io.natrium.mqtt.will.Wills;
@@ -47,7 +50,8 @@ public final class MqttAccount {
   private static final Duration CLOSING = Duration.ofSeconds(1);
 
   /** The ways to the JetStream of the account. */
-  record Clients(InternalClient own, InternalClient onBehalf, boolean isSandbox) {}
+  record Clients(
+      InternalClient own, InternalClient onBehalf, InterestWatcher watcher, boolean isSandbox) {}
 
   private final String name;
   private final boolean isSandbox;
@@ -60,6 +64,7 @@ public final class MqttAccount {
   private final StreamApi api;
   private final RetainedMessages retained;
   private final ApplicationStreams applicationStreams;
+  private final RejectedPublishes rejects;
   private final Wills wills;
   private final SharedGroups groups;
   private final QueueLimits queues;
@@ -69,6 +74,7 @@ public final class MqttAccount {
   private volatile boolean open = true;
   private volatile boolean hasLostMessages;
   private final Map<IoLoop, LoopPublisher> publishers = new ConcurrentHashMap<>();
+  private final Map<IoLoop, StreamPubAcks> pubAcks = new ConcurrentHashMap<>();
   private final AtomicReference<CompletableFuture<String>> ready = new AtomicReference<>();
 
   /**
@@ -96,7 +102,8 @@ public final class MqttAccount {
     requests = new Requests(client, newInbox(), thread);
     api = new StreamApi(requests, domain, this::timeout);
     retained = new RetainedMessages(onBehalf, api, server, heap.retained(), thread);
-    applicationStreams = new ApplicationStreams(api);
+    applicationStreams = new ApplicationStreams(api, clients.watcher(), thread);
+    rejects = new RejectedPublishes(api);
     groups = new SharedGroups(name, client, api, options, thread);
     queues = new QueueLimits(name, client, api, options, thread, isSandbox);
     wills = new Wills(client, onBehalf, api, retained, new WillHeap(heap.wills()), server, thread);
@@ -108,6 +115,14 @@ public final class MqttAccount {
     watch.add(orphans);
     watch.add(new GroupRecords(groups));
     watch.add(new TakenSessions(identifiers, new ServerProbe(api, server), thread));
+    client.subscribe(
+        "$MQTT.sub.subjects",
+        null,
+        notice -> {
+          if (hasHadClient()) {
+            applicationStreams.onNewSubjects(notice);
+          }
+        });
     for (String event : List.of("CREATED.", "UPDATED.", "DELETED.", "RESTORE_COMPLETE.")) {
       String prefix = ADVISORY + event;
       client.subscribe(
@@ -123,7 +138,11 @@ public final class MqttAccount {
   }
 
   private static String newInbox() {
-    return "$MQTT.JSA." + AccountHash.of(UUID.randomUUID().toString());
+    return "$MQTT.JSA." + newToken();
+  }
+
+  private static String newToken() {
+    return AccountHash.of(UUID.randomUUID().toString());
   }
 
   private Duration timeout() {
@@ -131,6 +150,9 @@ public final class MqttAccount {
   }
 
   private void onStreamEvent(String event, String stream) {
+    if (event.equals("RESTORE_COMPLETE.")) {
+      streams().onRestored(stream);
+    }
     if (stream.equals(MqttStreams.MESSAGES)) {
       queues.onStreamChanged();
       if (event.equals("DELETED.")) {
@@ -293,7 +315,12 @@ public final class MqttAccount {
     return retained;
   }
 
-  /** The streams that store messages of NATS publishers. */
+  /** The publishes that no stream will take. */
+  public RejectedPublishes rejects() {
+    return rejects;
+  }
+
+  /** The streams of applications. */
   public ApplicationStreams applicationStreams() {
     return applicationStreams;
   }
@@ -316,11 +343,15 @@ public final class MqttAccount {
     return current;
   }
 
-  private CompletionStage<String> open() {
+  private MqttStreams streams() {
     MqttOptions.Sessions now = options.get().sessions();
     SurvivingSessions survivors =
         new SurvivingSessions(name, api, now, shared -> groups.prepare(shared, false));
-    return new MqttStreams(api, now.replicas(), survivors, isSandbox)
+    return new MqttStreams(api, now.replicas(), survivors, isSandbox);
+  }
+
+  private CompletionStage<String> open() {
+    return streams()
         .open(hasLostMessages)
         .thenComposeAsync(
             messages ->
@@ -350,6 +381,12 @@ public final class MqttAccount {
         first ->
             new LoopPublisher(
                 client, newInbox(), loop, this::timeout, isPatient, requests::domain));
+  }
+
+  /** The inbox of a loop for the PubAcks of applications' streams. Thread: that loop. */
+  public StreamPubAcks pubAcks(IoLoop loop) {
+    return pubAcks.computeIfAbsent(
+        loop, first -> new StreamPubAcks(client, newToken(), loop, this::timeout, isPatient));
   }
 
   /** Thread: the plugin's. */
@@ -395,6 +432,7 @@ public final class MqttAccount {
   void abandon() {
     stop(Duration.ZERO);
     thread.execute(retained::abandon);
+    applicationStreams.close();
     client.close();
     onBehalf.close();
     requests.cancelAll();

@@ -200,6 +200,7 @@ public final class MqttAccounts {
     out.name("takeovers").value(sum(account -> account.identifiers().takeovers()));
     out.name("retained_messages").value(sum(account -> account.retained().size()));
     out.name("dropped_messages").value(sum(account -> account.queues().dropped()));
+    out.name("rejected_messages").value(sum(account -> account.rejects().count()));
     out.name("delayed_wills").value(sum(account -> account.orphans().delayedWills()));
   }
 
@@ -261,7 +262,10 @@ public final class MqttAccounts {
             name,
             server,
             new MqttAccount.Clients(
-                sessions.internal(name, "mqtt"), sessions.onBehalf(name, "mqtt"), false),
+                sessions.internal(name, "mqtt"),
+                sessions.onBehalf(name, "mqtt"),
+                (subject, listener) -> known.watch(name, subject, null, Runnable::run, listener),
+                false),
             options,
             this::isPatient,
             shares,

@@ -75,7 +75,7 @@ public final class Rehearsal {
         new MqttAccount(
             NAME,
             NAME,
-            new MqttAccount.Clients(client, client, true),
+            new MqttAccount.Clients(client, client, (subject, listener) -> () -> {}, true),
             () -> MqttOptions.NONE,
             () -> false,
             AccountHeap.of(MemoryBudget.of(16 << 20)),

@@ -34,7 +34,6 @@ import io.natrium.spi.auth.ClientDescription;
 import io.natrium.spi.auth.Credentials;
 import io.natrium.spi.session.CloseReason;
 import io.natrium.spi.session.Message;
-import io.natrium.spi.session.PeerRights;
 import io.natrium.spi.subject.AccountHash;
 import io.natrium.spi.transport.PeerInfo;
 import io.natrium.spi.wire.Quoted;
@@ -272,54 +271,24 @@ final class Login implements Occupant {
   private CompletionStage<Optional<StoredSession>> load() {
     return record
         .load(user(), accounts.options().sessions())
+        .thenCompose(found -> access().check(record, found).thenApply(allowed -> found))
         .thenApply(
             found -> {
               if (ended) { // a device may have given up this attempt, and be connected elsewhere
                 throw new CancellationException("the connection has ended");
               }
-              if (found.isPresent() && !mayTake(found.get())) {
-                throw new SecurityException(
-                    "the client identifier belongs to another user"
-                        + (accounts.options().strictOwner()
-                            ? ""
-                            : "; a clean session replaces that session"));
-              }
               return found;
             });
   }
 
-  /** A session that has ended with its server belongs to nobody. */
-  private boolean mayTake(StoredSession session) {
-    if (session.expiry() == 0 && !account.identifiers().isOtherRunning(session.server())) {
-      return true;
-    }
-    return session.clientId().equals(id) && (isOwn(session) || mayTakeFrom(session.owner()));
-  }
-
-  private boolean isOwn(StoredSession session) {
-    return session.owner().user().equals(user());
-  }
-
-  private boolean mayTakeFrom(SessionOwner other) {
-    return !accounts.options().strictOwner()
-        && (connect.clean() || other.yieldsTo(owner(), this::isConfigured));
-  }
-
-  private SessionOwner owner() {
-    PeerRights rights = connection.session().rights();
-    String name =
-        rights.tokenName().isEmpty() ? "" : rights.tokenIssuer() + ' ' + rights.tokenName();
-    return new SessionOwner(user(), name, isConfigured(user()), !rights.hasUser());
-  }
-
-  private boolean isConfigured(String user) {
-    return accounts.isConfigured(connection.session().rights().account(), user);
+  private SessionAccess access() {
+    return new SessionAccess(accounts, account, connection.session().rights(), id, connect.clean());
   }
 
   /** A server does not hand over the session of a connected client to another user. */
   private Optional<StoredSession> requireHandedOver(Optional<StoredSession> found) {
     if (found.isPresent()
-        && !isOwn(found.get())
+        && !access().isOwn(found.get())
         && account.identifiers().isOtherRunning(found.get().server())) {
       throw new SecurityException("the client identifier is in use by another user");
     }
@@ -375,7 +344,9 @@ final class Login implements Occupant {
         will.filter(it -> MessageOrigin.isRetained(it.message()))
             .map(it -> new DeviceStatus(account.retained(), fresh, it));
     StoredSession session =
-        former.map(it -> it.ownedBy(owner())).orElseGet(() -> StoredSession.empty(id, owner()));
+        former
+            .map(it -> it.ownedBy(access().owner()))
+            .orElseGet(() -> StoredSession.empty(id, access().owner()));
     StoredSession state =
         session
             .keptFor(connect.sessionExpiry())
@@ -531,7 +502,7 @@ final class Login implements Occupant {
     CompletionStage<?> left = connected == null ? step : connected.leave();
     if (claim != null) {
       Optional<AllowedWill> will = connected == null ? formerWill : lastWill();
-      SessionOwner owner = owner();
+      SessionOwner owner = access().owner();
       left =
           step.thenCompose(done -> depart(owner, will, reason))
               .thenCombine(left, (stored, released) -> null);

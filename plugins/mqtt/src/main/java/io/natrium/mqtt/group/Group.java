@@ -187,7 +187,7 @@ final class Group {
     return consumer.isTight(inFlight) ? consumer.keep(inFlight).thenRun(() -> {}) : DONE;
   }
 
-  /** A leader of an earlier release checks no revision, so a slow review ends nothing. */
+  /** nats-server checks no revision, so a slow review ends nothing. */
   private CompletionStage<Void> end(JsonObject info) {
     dueAt = Monotonic.nanos();
     return isLocal() || stored.has(name) || dueAt - reviewedAt > INTERVAL

@@ -138,6 +138,17 @@ public final class SharedGroups {
         : with(subscription, Group::review);
   }
 
+  /** Whether messages wait in a group that has no connected member. Thread: any. */
+  public CompletionStage<Boolean> hasUnattendedMessages(TopicSubscription subscription) {
+    return new GroupConsumer(context, GroupConsumer.nameOf(subscription.filter()))
+        .find()
+        .thenApply(
+            info ->
+                info.filter(it -> !it.flag("push_bound"))
+                    .filter(it -> it.number("num_pending") + it.number("num_ack_pending") > 0)
+                    .isPresent());
+  }
+
   private void announce(String subject, String name) {
     context.client().publish(subject, name.getBytes(US_ASCII));
   }

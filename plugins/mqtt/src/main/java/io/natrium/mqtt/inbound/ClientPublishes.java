@@ -9,6 +9,7 @@ import io.natrium.mqtt.codec.PacketReader;
 import io.natrium.mqtt.codec.PacketType;
 import io.natrium.mqtt.codec.PublishProperties;
 import io.natrium.mqtt.codec.ReasonCode;
+import io.natrium.mqtt.inbound.StreamPublishes.Reach;
 import io.natrium.mqtt.message.MessageOrigin;
 import io.natrium.mqtt.message.PublishedMessage;
 import io.natrium.mqtt.message.Sender;
@@ -23,6 +24,7 @@ import io.natrium.spi.session.ClientSession;
 import io.natrium.spi.session.HeaderBlock;
 import io.natrium.spi.session.Message;
 import io.natrium.spi.session.PublishResult;
+import io.natrium.spi.session.RoutingGate;
 import java.util.ArrayDeque;
 import java.util.BitSet;
 import java.util.Optional;
@@ -61,7 +63,7 @@ public final class ClientPublishes implements LoopPublisher.Listener {
   private final TopicAliases aliases;
 
   /** What follows the verdict on each publish that interceptors hold. */
-  private final ArrayDeque<Consumer<PublishResult>> held = new ArrayDeque<>(0);
+  private final ArrayDeque<Held> held = new ArrayDeque<>(0);
 
   private final Runnable flushed = () -> flushing = false;
   private BitSet unreleased = new BitSet(0);
@@ -69,6 +71,19 @@ public final class ClientPublishes implements LoopPublisher.Listener {
   private int unreleasedCount;
   private boolean flushing;
   private boolean hasWarned;
+
+  /** The QoS of the publish that the server checks now, unless one is held. */
+  private int checkedQos;
+
+  /** Null until a publish has to wait for a stream. */
+  private StreamPublishes waiting;
+
+  /** What the gate has just taken over, and what it was told of that. */
+  private Message deferred;
+
+  private Reach reach;
+
+  private record Held(int qos, Consumer<PublishResult> next) {}
 
   /** Makes them for a client that has just connected. */
   public ClientPublishes(
@@ -83,9 +98,35 @@ public final class ClientPublishes implements LoopPublisher.Listener {
     answers = new PublishAnswers(client.wire());
     session.onJudged(
         result -> {
-          held.remove().accept(result);
+          held.remove().next().accept(result);
           flushLater();
         });
+    session.input().gate(this::defers);
+  }
+
+  private boolean defers(Message message, RoutingGate.Receivers receivers) {
+    int qos = held.isEmpty() ? checkedQos : held.element().qos();
+    reach = qos == 0 ? Reach.NONE : Reach.of(receivers);
+    boolean takes =
+        isWaitingForStream()
+            || reach == Reach.IMPORT
+            || (qos > 0
+                && client.account().applicationStreams().mayListen(message, reach == Reach.STREAM));
+    if (takes) {
+      deferred = message.copy();
+    }
+    return takes;
+  }
+
+  private boolean isWaitingForStream() {
+    return waiting != null && !waiting.isEmpty();
+  }
+
+  private void awaitStream(int qos, String messageId, StreamPublishes.Outcome outcome) {
+    Message message = deferred;
+    deferred = null;
+    waiting = waiting == null ? new StreamPublishes(client) : waiting;
+    waiting.add(message, qos, reach, messageId, outcome);
   }
 
   /** Takes a PUBLISH with this first byte. */
@@ -200,6 +241,7 @@ public final class ClientPublishes implements LoopPublisher.Listener {
   }
 
   private void route(Message live, int qos, int id, boolean retain) throws PacketException {
+    checkedQos = qos;
     PublishResult result = session.publish(live);
     if (endsConnection(result, qos)) {
       throw overQuota();
@@ -208,14 +250,16 @@ public final class ClientPublishes implements LoopPublisher.Listener {
       int ticket = ticket(qos, id, live);
       Message copy = live.copy();
       held.add(
-          verdict -> {
-            if (endsConnection(verdict, qos)) {
-              client.connection().refuse(overQuota());
-            } else {
-              finish(ticket, id, copy, verdict);
-            }
-          });
-    } else if (qos > 0 || retain || Sparkplug.isBirth(live)) {
+          new Held(
+              qos,
+              verdict -> {
+                if (endsConnection(verdict, qos)) {
+                  client.connection().refuse(overQuota());
+                } else {
+                  finish(ticket, id, copy, verdict);
+                }
+              }));
+    } else if (qos > 0 || retain || result == PublishResult.DEFERRED || Sparkplug.isBirth(live)) {
       finish(ticket(qos, id, live), id, live, result);
     }
   }
@@ -231,20 +275,26 @@ public final class ClientPublishes implements LoopPublisher.Listener {
         ReasonCode.QUOTA_EXCEEDED, reason.isEmpty() ? "quota exceeded" : reason);
   }
 
-  /** Stores a publish as its subscribers got it: after mappings and interceptors. */
   private void finish(int ticket, int id, Message published, PublishResult result) {
-    if (isRouted(result)) {
-      Message routed = session.input().routed();
-      if (MessageOrigin.qos(published) > 0) {
-        answers.addStep(ticket);
-        streams.store(memory.message().stored(routed), this, ticket);
-      }
-      CompletionStage<?> retained = retain(published, routed);
-      if (retained != null) {
-        answers.addStep(ticket);
-        client.connection().after(retained, stored -> answers.done(ticket));
-      }
-      answers.done(ticket);
+    int qos = MessageOrigin.qos(published);
+    boolean isRetained = MessageOrigin.isRetained(published);
+    if (result == PublishResult.DEFERRED) {
+      awaitStream(
+          qos,
+          "",
+          new StreamPublishes.Outcome() {
+            @Override
+            public void routed(Message message) {
+              store(ticket, qos, isRetained, message);
+            }
+
+            @Override
+            public void refused(StreamPublishes.Refusal refusal) {
+              onRefused(ticket, id, refusal);
+            }
+          });
+    } else if (isRouted(result)) {
+      store(ticket, qos, isRetained, session.input().routed());
     } else if (result == PublishResult.DROPPED) {
       answers.done(ticket);
     } else if (result == PublishResult.OVER_QUOTA) {
@@ -255,6 +305,41 @@ public final class ClientPublishes implements LoopPublisher.Listener {
           text.isEmpty() ? ReasonCode.NOT_AUTHORIZED : ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR;
       refuse(ticket, id, reason, text);
     }
+  }
+
+  /** Stores a publish as its subscribers got it: after mappings and interceptors. */
+  private void store(int ticket, int qos, boolean isRetained, Message routed) {
+    if (qos > 0) {
+      answers.addStep(ticket);
+      streams.store(memory.message().stored(routed), this, ticket);
+    }
+    CompletionStage<?> retained = retain(qos, isRetained, routed);
+    if (retained != null) {
+      answers.addStep(ticket);
+      client.connection().after(retained, stored -> answers.done(ticket));
+    }
+    answers.done(ticket);
+  }
+
+  /** Before a client is closed, its other publishes get their answers, or it would repeat them. */
+  private void onRefused(int ticket, int id, StreamPublishes.Refusal refusal) {
+    if (client.version() == 5 && refusal.isCertain()) {
+      int reason =
+          refusal.isPermanent()
+              ? ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR
+              : ReasonCode.QUOTA_EXCEEDED;
+      refuse(ticket, id, reason, refusal.text());
+    } else {
+      answers.withhold(ticket);
+      client
+          .connection()
+          .holdUntil(answers.drained(), all -> client.connection().refuse(causeOf(refusal)));
+    }
+  }
+
+  private static PacketException causeOf(StreamPublishes.Refusal refusal) {
+    return new PacketException(
+        refusal.isCertain() ? ReasonCode.QUOTA_EXCEEDED : ReasonCode.SERVER_BUSY, refusal.text());
   }
 
   private void refuse(int ticket, int id, int reason, String text) {
@@ -270,17 +355,15 @@ public final class ClientPublishes implements LoopPublisher.Listener {
   }
 
   /** Retains a publish, or the certificate of a birth; null if there is nothing to retain. */
-  private CompletionStage<?> retain(Message published, Message routed) {
-    boolean asked = MessageOrigin.isRetained(published);
+  private CompletionStage<?> retain(int qos, boolean asked, Message routed) {
     if (!asked && !Sparkplug.isBirth(routed)) {
       return null;
     }
     if (asked && status.isPresent() && status.get().isSetBy(routed)) {
-      return status.get().put(routed, MessageOrigin.qos(published));
+      return status.get().put(routed, qos);
     }
     Message kept = asked ? routed : Sparkplug.certificate(routed);
-    CompletionStage<?> stored =
-        client.account().retained().put(kept, MessageOrigin.qos(published), client.rights().user());
+    CompletionStage<?> stored = client.account().retained().put(kept, qos, client.rights().user());
     if (!asked) {
       client.account().client().publish(kept);
     }
@@ -322,8 +405,24 @@ public final class ClientPublishes implements LoopPublisher.Listener {
       Message live, String messageId, BiConsumer<CompletionStage<?>, String> next) {
     Consumer<PublishResult> judged =
         result -> {
-          if (isRouted(result)) {
-            next.accept(storeOnce(live, messageId), "");
+          if (result == PublishResult.DEFERRED) {
+            awaitStream(
+                2,
+                messageId,
+                new StreamPublishes.Outcome() {
+                  @Override
+                  public void routed(Message message) {
+                    next.accept(storeOnce(live, message, messageId), "");
+                  }
+
+                  @Override
+                  public void refused(StreamPublishes.Refusal refusal) {
+                    // PUBCOMP has no code for that, so the message stays for the next release.
+                    next.accept(CompletableFuture.failedStage(causeOf(refusal)), "");
+                  }
+                });
+          } else if (isRouted(result)) {
+            next.accept(storeOnce(live, session.input().routed(), messageId), "");
           } else if (result == PublishResult.OVER_QUOTA) {
             // The message has its PUBREC, so it stays stored until the client releases it again.
             next.accept(CompletableFuture.failedStage(overQuota()), "");
@@ -331,16 +430,16 @@ public final class ClientPublishes implements LoopPublisher.Listener {
             next.accept(CompletableFuture.completedStage(null), session.input().refusal());
           }
         };
+    checkedQos = 2;
     PublishResult result = session.publish(live);
     if (result == PublishResult.HELD) {
-      held.add(judged);
+      held.add(new Held(2, judged));
     } else {
       judged.accept(result);
     }
   }
 
-  private CompletionStage<?> storeOnce(Message published, String messageId) {
-    Message routed = session.input().routed();
+  private CompletionStage<?> storeOnce(Message published, Message routed, String messageId) {
     byte[] headers = HeaderBlock.with(HeaderBlock.of(routed), "Nats-Msg-Id", messageId);
     CompletionStage<Long> stored =
         client
@@ -351,7 +450,7 @@ public final class ClientPublishes implements LoopPublisher.Listener {
                 PublishedMessage.STORED + routed.subject(),
                 headers,
                 routed.payload());
-    CompletionStage<?> retained = retain(published, routed);
+    CompletionStage<?> retained = retain(2, MessageOrigin.isRetained(published), routed);
     return retained == null ? stored : retained.thenCompose(done -> stored);
   }
 
@@ -373,14 +472,17 @@ public final class ClientPublishes implements LoopPublisher.Listener {
     client.connection().fail("a publish was not stored: " + why);
   }
 
-  /** Completes when the publishes that are held now have their verdicts. */
+  /** Completes when the publishes so far have their verdicts, and subscribers have them. */
   public CompletionStage<?> judged() {
-    if (held.isEmpty()) {
-      return CompletableFuture.completedStage(null);
-    }
     CompletableFuture<PublishResult> last = new CompletableFuture<>();
-    held.add(held.removeLast().andThen(last::complete));
-    return last;
+    if (held.isEmpty()) {
+      last.complete(null);
+    } else {
+      Held newest = held.removeLast();
+      held.add(new Held(newest.qos(), newest.next().andThen(last::complete)));
+    }
+    return last.thenCompose(
+        all -> isWaitingForStream() ? answers.drained() : CompletableFuture.completedStage(null));
   }
 
   /** Whether the connection should not read until the streams have answered. */
@@ -408,6 +510,11 @@ public final class ClientPublishes implements LoopPublisher.Listener {
 
   /** The connection is closed; completes when no message is half released. */
   public CompletionStage<?> end() {
+    if (isWaitingForStream()) {
+      waiting.end();
+      session.flushTouched();
+      streams.flush();
+    }
     aliases.clear();
     memory.release();
     return incoming == null ? CompletableFuture.completedStage(null) : incoming.finishing();

@@ -12,13 +12,16 @@ import io.natrium.shared.jetstream.Stored;
 import io.natrium.spi.session.HeaderBlock;
 import io.natrium.spi.session.Message;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.BiConsumer;
 
 /**
@@ -29,6 +32,9 @@ import java.util.function.BiConsumer;
 final class IncomingMessages {
   private static final String SUBJECT = "Nmqtt-Subject";
   private static final String REPLY = "Nmqtt-Reply";
+
+  /** Names the connection that has stored a message. Sequences come again after a restore. */
+  private static final String WRITER = "Nmqtt-Writer";
 
   /** What the stream says of a packet identifier that it has already. */
   private static final String DUPLICATE = "maximum messages per subject exceeded";
@@ -57,6 +63,7 @@ final class IncomingMessages {
   private final StreamApi api;
   private final PublishAnswers answers;
   private final Router router;
+  private final String writer = '-' + Long.toHexString(ThreadLocalRandom.current().nextLong());
   private final ArrayDeque<Release> waiting = new ArrayDeque<>();
   private final Map<Integer, CompletionStage<Released>> releasing = new HashMap<>();
   private CompletionStage<?> lastStored = CompletableFuture.completedStage(null);
@@ -77,7 +84,7 @@ final class IncomingMessages {
   /** Keeps a message and answers with PUBREC; one that came before stays as it is. */
   void store(int id, Message live) {
     StoredSession session = client.lasting().state();
-    byte[] headers = with(live.headers(), SUBJECT, live.subject());
+    byte[] headers = with(with(live.headers(), SUBJECT, live.subject()), WRITER, writer);
     if (live.replyLength() > 0) {
       headers = with(headers, REPLY, live.reply());
     }
@@ -85,14 +92,42 @@ final class IncomingMessages {
       headers = with(headers, "Nats-TTL", MARGIN.toSeconds() + session.expiry() + "s");
     }
     int ticket = answers.add(PacketType.PUBREC, id, headers.length + live.payloadLength());
-    lastStored =
-        api.store(MqttStreams.INCOMING, subject(id), headers, live.payload())
-            .exceptionallyCompose(
-                failure ->
-                    failure.toString().contains(DUPLICATE)
-                        ? CompletableFuture.completedStage(0L)
-                        : CompletableFuture.failedStage(failure));
+    lastStored = store(subject(id), headers, live.payload());
     client.connection().after(lastStored, stored -> answers.done(ticket));
+  }
+
+  private CompletionStage<Long> store(String subject, byte[] headers, byte[] payload) {
+    return api.store(MqttStreams.INCOMING, subject, headers, payload)
+        .exceptionallyCompose(
+            failure ->
+                failure.toString().contains(DUPLICATE)
+                    ? replace(subject, headers, payload)
+                    : CompletableFuture.failedStage(failure));
+  }
+
+  /** What is there is the same message, unless a restore has brought back a finished one. */
+  private CompletionStage<Long> replace(String subject, byte[] headers, byte[] payload) {
+    CompletionStage<Instant> created =
+        api.fromLeader("STREAM.INFO." + MqttStreams.INCOMING)
+            .thenApply(info -> Instant.parse(info.text("created")));
+    return api.last(MqttStreams.INCOMING, subject)
+        .thenCombine(created, (found, since) -> found.filter(it -> isRestored(it, since)))
+        .thenCompose(
+            restored ->
+                restored.isEmpty()
+                    ? CompletableFuture.completedStage(0L)
+                    : api.delete(MqttStreams.INCOMING, restored.get().sequence())
+                        .thenCompose(
+                            deleted -> api.store(MqttStreams.INCOMING, subject, headers, payload)));
+  }
+
+  private boolean isRestored(Stored kept, Instant created) {
+    return !writerOf(kept).equals(writer) && Instant.parse(kept.time()).isBefore(created);
+  }
+
+  private static String writerOf(Stored kept) {
+    return Objects.requireNonNullElse(
+        HeaderBlock.value(HeaderBlock.of(kept.message()), WRITER), "");
   }
 
   private static byte[] with(byte[] headers, String name, String value) {
@@ -154,11 +189,12 @@ final class IncomingMessages {
             kept.message().payload());
     router.route(
         live,
-        client.lasting().state().key() + '-' + kept.sequence(),
+        client.lasting().state().key() + '-' + kept.sequence() + writerOf(kept),
         (stored, refusal) -> {
           CompletionStage<?> deleted =
               stored.thenCompose(done -> api.delete(MqttStreams.INCOMING, kept.sequence()));
-          finishing = finishing.thenCombine(deleted, (before, done) -> null);
+          finishing =
+              finishing.thenCombine(deleted.handle((done, told) -> null), (before, done) -> null);
           client.connection().after(deleted, done -> end(release, new Released(true, refusal)));
         });
   }

@@ -4,6 +4,8 @@ import io.natrium.mqtt.codec.AckPacket;
 import io.natrium.mqtt.codec.ConnectProperties;
 import io.natrium.mqtt.codec.ReasonCode;
 import io.natrium.spi.session.WireSink;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 
 /**
  * The answers that a client waits for, in the order of its publishes. Each has a ticket, and is
@@ -23,6 +25,9 @@ final class PublishAnswers {
   private int oldest;
   private int next;
   private long bytes;
+
+  /** Null unless somebody waits for all answers. */
+  private CompletableFuture<Void> drained;
 
   private static final class Answer {
     private int type;
@@ -98,6 +103,26 @@ final class PublishAnswers {
         wire.write(packet, 0, AckPacket.write(packet, answer.type, answer.id, answer.reason));
       }
     }
+    if (drained != null && oldest == next) {
+      CompletableFuture<Void> due = drained;
+      drained = null;
+      due.complete(null);
+    }
+  }
+
+  /** Ends the last step of an answer that the client is not to get. */
+  void withhold(int ticket) {
+    of(ticket).type = SILENT;
+    done(ticket);
+  }
+
+  /** Completes when no answer waits. */
+  CompletionStage<Void> drained() {
+    if (oldest == next) {
+      return CompletableFuture.completedStage(null);
+    }
+    drained = drained == null ? new CompletableFuture<>() : drained;
+    return drained;
   }
 
   /** Whether no answer waits in a ring that has grown for many. */

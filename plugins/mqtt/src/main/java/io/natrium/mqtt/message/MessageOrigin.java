@@ -51,14 +51,24 @@ public final class MessageOrigin {
 
   /**
    * The highest QoS for a message that a consumer brings, 0 if it reaches the client by another
-   * way. A message from a source counts only if it is not {@linkplain #isOriginal original}.
+   * way. An application's stream is the source only of messages that are not {@linkplain
+   * #isOriginal original}, and the stream of another account's devices only of theirs.
    */
   public static int storedQos(Message message, Sender client) {
-    if (!isBare(message)
-        && HeaderBlock.value(HeaderBlock.of(message), "Nats-Stream-Source") != null) {
-      return isOriginal(message) ? 0 : 2;
+    String source =
+        isBare(message) ? null : HeaderBlock.value(HeaderBlock.of(message), "Nats-Stream-Source");
+    if (source == null) {
+      return client.isForeign(message) ? 0 : qos(message);
     }
-    return client.isForeign(message) ? 0 : qos(message);
+    if (source.startsWith("$MQTT_msgs:")) {
+      return isOriginal(message) ? qos(message) : 0;
+    }
+    return isOriginal(message) ? 0 : 2;
+  }
+
+  /** Whether its publisher was told that the stream of its subject has refused it. */
+  public static boolean isRefused(Message message) {
+    return !isBare(message) && HeaderBlock.value(HeaderBlock.of(message), "Nmqtt-Refused") != null;
   }
 
   /** Whether the headers say nothing but how and by whom it was published. */

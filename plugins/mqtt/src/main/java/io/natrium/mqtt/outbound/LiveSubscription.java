@@ -8,12 +8,12 @@ import io.natrium.mqtt.message.MessageOrigin;
 import io.natrium.mqtt.session.Matched;
 import io.natrium.mqtt.session.SessionFilters;
 import io.natrium.mqtt.session.TopicSubscription;
-import io.natrium.mqtt.stream.ApplicationStreams;
+import io.natrium.mqtt.stream.StreamSources;
+import io.natrium.mqtt.stream.StreamSubject;
 import io.natrium.spi.session.ClientSession;
 import io.natrium.spi.session.Message;
 import io.natrium.spi.session.MessageSink;
 import io.natrium.spi.session.Subscription;
-import io.natrium.spi.subject.Subjects;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
@@ -21,7 +21,7 @@ import java.util.concurrent.CompletionStage;
  * One subscription in the router. It sends messages as they are published, except those that a
  * consumer brings. Owned by the loop; messages come on the threads of publishers.
  */
-final class LiveSubscription implements MessageSink {
+final class LiveSubscription implements MessageSink, StreamSources.Subscriber {
   private static final Overlap NO_STREAMS = new Overlap(0, List.of());
 
   private final MqttClient client;
@@ -34,7 +34,7 @@ final class LiveSubscription implements MessageSink {
   private volatile Overlap overlap = NO_STREAMS;
 
   /** The subjects of streams that overlap the filter, at one version of the streams. */
-  private record Overlap(int version, List<ApplicationStreams.StreamSubject> subjects) {}
+  private record Overlap(int version, List<StreamSubject> subjects) {}
 
   LiveSubscription(
       MqttClient client,
@@ -84,11 +84,23 @@ final class LiveSubscription implements MessageSink {
 
   /** Has the consumer get what NATS clients publish to streams. */
   CompletionStage<?> sourceStreams(boolean isNew) {
-    ApplicationStreams streams = client.account().applicationStreams();
-    return streams.source(streams.select(subscription::overlaps), subscription.since(), isNew);
+    StreamSources streams = client.account().applicationStreams().sources();
+    streams.add(this);
+    return streams.source(streams.select(this::overlaps), since(), isNew);
+  }
+
+  @Override
+  public boolean overlaps(byte[] subject) {
+    return hasConsumer() && subscription.overlaps(subject);
+  }
+
+  @Override
+  public long since() {
+    return subscription.since();
   }
 
   void close() {
+    client.account().applicationStreams().sources().remove(this);
     ClientSession session = client.connection().session();
     if (ofSubject != null) {
       session.unsubscribe(ofSubject, 0);
@@ -109,10 +121,10 @@ final class LiveSubscription implements MessageSink {
       int qos = matched.qos();
       if (qos > 0 || subscription.isShared()) {
         boolean original = MessageOrigin.isOriginal(message);
-        boolean inStream = !original && isInStream(message);
-        int published = inStream ? 2 : MessageOrigin.qos(message);
-        boolean stored =
-            inStream || (original && published > 0 && !client.sender().isForeign(message));
+        boolean isOwn = original && !client.sender().isForeign(message);
+        boolean hasCopy = !isOwn && isBroughtBySource(message, original);
+        int published = hasCopy && !original ? 2 : MessageOrigin.qos(message);
+        boolean stored = published > 0 && (isOwn || hasCopy);
         if (stored && hasConsumer()) {
           return;
         }
@@ -144,27 +156,23 @@ final class LiveSubscription implements MessageSink {
     return subscription.equals(matched.strongest());
   }
 
-  private boolean isInStream(Message message) {
-    List<ApplicationStreams.StreamSubject> stored = storedSubjects();
+  private boolean isBroughtBySource(Message message, boolean isOfDevice) {
+    List<StreamSubject> stored = storedSubjects();
     for (int i = 0; i < stored.size(); i++) {
-      if (Subjects.matches(
-          stored.get(i).subject(),
-          message.buffer(),
-          message.subjectOffset(),
-          message.subjectLength())) {
+      if (stored.get(i).brings(message, isOfDevice)) {
         return true;
       }
     }
     return false;
   }
 
-  private List<ApplicationStreams.StreamSubject> storedSubjects() {
-    ApplicationStreams streams = client.account().applicationStreams();
+  private List<StreamSubject> storedSubjects() {
+    StreamSources streams = client.account().applicationStreams().sources();
     Overlap known = overlap;
     if (known.version() != streams.version()) {
       known = new Overlap(streams.version(), streams.select(subscription::overlaps));
       overlap = known;
-      List<ApplicationStreams.StreamSubject> stored = known.subjects();
+      List<StreamSubject> stored = known.subjects();
       if (hasConsumer() && !stored.isEmpty()) {
         client.connection().later(() -> streams.source(stored, subscription.since(), false));
       }

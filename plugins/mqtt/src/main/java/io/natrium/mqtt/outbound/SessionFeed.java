@@ -45,6 +45,11 @@ final class SessionFeed implements MessageSink {
   private long last;
   private long sentBefore;
   private long reported;
+
+  /** A sequence, and a time in ms since 1970 by which the stream had stored it. */
+  private long knownSequence;
+
+  private long knownTime;
   private boolean rewinding;
   private boolean dropped;
 
@@ -61,6 +66,8 @@ final class SessionFeed implements MessageSink {
     synchronized (this) {
       rewinding = position.unacknowledged();
       sentBefore = position.sequence();
+      knownSequence = session.state().lastSequence();
+      knownTime = WallClock.millis();
       expected = rewinding ? REWOUND : position.number() + 1;
     }
     if (position.unacknowledged()) {
@@ -110,11 +117,16 @@ final class SessionFeed implements MessageSink {
           .connection()
           .later(
               () -> {
-                if (!deliveries.awaitRoom(this::rewind)) {
-                  rewind();
+                if (!deliveries.awaitRoom(this::recover)) {
+                  recover();
                 }
               });
     }
+  }
+
+  /** A server that was cut off has not heard of a restore, and would skip the new messages. */
+  private void recover() {
+    client.connection().after(session.requireSameStream(), same -> rewind());
   }
 
   /** Takes a delivery; false if the consumer has to be rewound. */
@@ -123,7 +135,11 @@ final class SessionFeed implements MessageSink {
       return true;
     }
     long sequence = place.sequence();
-    if ((place.number() != expected && place.number() != REWOUND)
+    boolean mayBeReused = sequence <= knownSequence && place.time() > knownTime;
+    knownSequence = Math.max(knownSequence, sequence);
+    knownTime = Math.max(knownTime, place.time());
+    if (mayBeReused
+        || (place.number() != expected && place.number() != REWOUND)
         || (sequence > last && deliveries.isFull())) {
       rewinding = true;
       return false;
@@ -168,7 +184,12 @@ final class SessionFeed implements MessageSink {
     // A message with QoS 2 does not expire once the client may hold its packet identifier.
     boolean begun = qos == 2 && place.sequence() <= sentBefore;
     long time = begun ? WallClock.millis() : place.time();
+    boolean isForOthers =
+        place.sequence() > sentBefore
+            && place.sequence() <= session.endAtLogin()
+            && MessageOrigin.isRefused(message);
     return qos > 0
+        && !isForOthers
         && client.rights().mayReceive(bytes, start, length)
         && encoder.write(message, PREFIX, client.version(), qos, time)
         && deliveries.fits(encoder.packets());
@@ -221,6 +242,7 @@ final class SessionFeed implements MessageSink {
         .with(
             new StoredSession.Progress(
                 Math.max(before.settled(), deliveries.settled()),
-                Math.max(before.received(), received)));
+                Math.max(before.received(), received),
+                before.asOf()));
   }
 }

@@ -48,7 +48,7 @@ record ImportedSession(StreamApi api, JsonObject fields) {
         subscriptions);
   }
 
-  private static byte[] filter(String subject) {
+  static byte[] filter(String subject) {
     byte[] bytes =
         subject
             .replaceAll("(?<![^.])\\*(?![^.])", "+")

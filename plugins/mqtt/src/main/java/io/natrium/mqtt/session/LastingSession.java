@@ -1,6 +1,8 @@
 package io.natrium.mqtt.session;
 
 import io.natrium.mqtt.stream.LatestRun;
+import io.natrium.mqtt.stream.MqttStreams;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -12,6 +14,7 @@ public final class LastingSession {
   private final SessionConsumer consumer;
   private final LatestRun writing = new LatestRun(this::write);
   private volatile StoredSession state;
+  private volatile long endAtLogin;
 
   /** Makes it; {@link #open} stores it. */
   public LastingSession(SessionRecord record, SessionConsumer consumer, StoredSession state) {
@@ -22,20 +25,40 @@ public final class LastingSession {
 
   /** Stores the session as that of this server, and gives the position of its consumer. */
   public CompletionStage<SessionConsumer.Position> open() {
-    if (state.subscriptions().isEmpty()) {
-      return open(SessionConsumer.Position.NONE);
-    }
-    return consumer.find().thenCompose(this::open);
+    CompletionStage<SessionConsumer.Position> found =
+        state.subscriptions().isEmpty()
+            ? CompletableFuture.completedStage(SessionConsumer.Position.NONE)
+            : consumer.find();
+    CompletionStage<StreamEnd> end = consumer.stream();
+    return found.thenCompose(position -> end.thenCompose(stream -> open(position, stream)));
   }
 
-  private CompletionStage<SessionConsumer.Position> open(SessionConsumer.Position position) {
-    if (consumer.isRebuilt()) {
-      // The record comes first, since the next write takes the mark from the consumer.
-      state = state.withoutSequences();
-      return record.save(state).thenCompose(saved -> save(state)).thenApply(saved -> position);
-    }
-    // Without a consumer the stream may be a new one, with other sequences.
-    return save(position.exists() ? state : state.withoutSequences()).thenApply(saved -> position);
+  private CompletionStage<SessionConsumer.Position> open(
+      SessionConsumer.Position position, StreamEnd stream) {
+    endAtLogin = stream.lastSequence();
+    boolean isValid = position.exists() && !consumer.isRebuilt() && state.hasSequencesOf(stream);
+    state = (isValid ? state : state.withoutSequences()).asOf(stream.created());
+    // The record comes first, since the next write takes the mark from the consumer.
+    CompletionStage<Void> first =
+        consumer.isRebuilt() ? record.save(state) : CompletableFuture.completedStage(null);
+    return first.thenCompose(saved -> save(state)).thenApply(saved -> position);
+  }
+
+  /** Fails if the stream of messages has been replaced since {@link #open}. */
+  public CompletionStage<Void> requireSameStream() {
+    StoredSession known = state;
+    return consumer.stream()
+        .thenAccept(
+            stream -> {
+              if (!known.hasSequencesOf(stream)) {
+                throw new IllegalStateException(MqttStreams.MESSAGES + " was replaced");
+              }
+            });
+  }
+
+  /** The last sequence that the stream of messages had at {@link #open}. */
+  public long endAtLogin() {
+    return endAtLogin;
   }
 
   /** The session as it is stored, or about to be. */

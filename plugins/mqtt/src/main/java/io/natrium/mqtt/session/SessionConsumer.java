@@ -1,23 +1,33 @@
 package io.natrium.mqtt.session;
 
+import io.natrium.mqtt.codec.PacketException;
 import io.natrium.mqtt.message.PublishedMessage;
 import io.natrium.mqtt.options.MqttOptions;
 import io.natrium.mqtt.stream.MqttStreams;
 import io.natrium.mqtt.stream.StreamApi;
+import io.natrium.mqtt.stream.StreamException;
 import io.natrium.shared.jetstream.ApiError;
 import io.natrium.spi.json.JsonObject;
 import io.natrium.spi.json.JsonOut;
+import io.natrium.spi.wire.Quoted;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The consumer that keeps messages with QoS 1 and 2 for one session, with the filters of all its
  * subscriptions. Thread: any; one change at a time.
  */
 public final class SessionConsumer {
+
+  private static final Logger LOG = LoggerFactory.getLogger(SessionConsumer.class);
+
   /** The consumer outlives its session by this much, since it also idles for a slow client. */
   private static final Duration MARGIN = Duration.ofMinutes(1);
 
@@ -99,11 +109,59 @@ public final class SessionConsumer {
         });
   }
 
-  /** Creates the consumer of a session that has one, and changes none that exists. */
-  CompletionStage<?> rebuild(StoredSession session) {
+  /**
+   * Creates the consumer of a session that needs one. One that exists is changed only if it is
+   * older than the record, as after a restore, and its client is absent.
+   *
+   * @return whether it was created or changed
+   */
+  CompletionStage<Boolean> rebuild(StoredSession session) {
+    return info(api, name)
+        .thenCompose(
+            found -> {
+              if (found.isEmpty()) {
+                return rebuild(session, "create");
+              }
+              adopt(found.get());
+              boolean hasFilters = inForce.filters().containsAll(settings(session, true).filters());
+              return found.get().flag("push_bound")
+                  ? CompletableFuture.completedStage(false)
+                  : stream()
+                      .thenCompose(
+                          stream ->
+                              hasFilters && session.lastSequence() <= stream.lastSequence()
+                                  ? CompletableFuture.completedStage(false)
+                                  : rebuild(withFormerFilters(session), "update"));
+            });
+  }
+
+  /** The sessions may be restored next, and want the messages of the present filters. */
+  private StoredSession withFormerFilters(StoredSession session) {
+    List<TopicSubscription> all = new ArrayList<>(session.subscriptions());
+    for (String subject : inForce.filters()) {
+      try {
+        byte[] filter = ImportedSession.filter(subject.replace(PublishedMessage.STORED, ""));
+        all.add(TopicSubscription.of(filter, 1, 0, 0));
+      } catch (PacketException foreign) {
+        LOG.debug("No MQTT subscription has the filter {}", Quoted.of(subject), foreign);
+      }
+    }
+    return session.with(all);
+  }
+
+  /** Whether a consumer was rebuilt for a session, by its information. */
+  static boolean isRebuilt(JsonObject info) {
+    return info.object("config").object("metadata").has(REBUILT);
+  }
+
+  private CompletionStage<Boolean> rebuild(StoredSession session, String action) {
     Settings wanted = settings(session, true);
-    return api.request(
-        operation("CREATE", name), out -> describe(out.name("action").value("create"), wanted));
+    return StreamApi.unless(
+            StreamException.CONSUMER_EXISTS,
+            api.request(
+                operation("CREATE", name),
+                out -> describe(out.name("action").value(action), wanted)))
+        .thenApply(Optional::isPresent);
   }
 
   /** Whether the one that was found has been rebuilt since its client was last connected. */
@@ -151,8 +209,23 @@ public final class SessionConsumer {
 
   /** Looks for the consumer of a session that is resumed. */
   CompletionStage<Position> find() {
-    return StreamApi.unless(ApiError.CONSUMER_NOT_FOUND, api.fromLeader(operation("INFO", name)))
-        .thenApply(info -> info.map(this::adopt).orElse(Position.NONE));
+    return info(api, name).thenApply(info -> info.map(this::adopt).orElse(Position.NONE));
+  }
+
+  private static CompletionStage<Optional<JsonObject>> info(StreamApi api, String key) {
+    return StreamApi.unless(ApiError.CONSUMER_NOT_FOUND, api.fromLeader(operation("INFO", key)));
+  }
+
+  static CompletionStage<Boolean> hasMessages(StreamApi api, String key) {
+    return info(api, key)
+        .thenApply(
+            info ->
+                info.filter(it -> it.number("num_pending") + it.number("num_ack_pending") > 0)
+                    .isPresent());
+  }
+
+  CompletionStage<StreamEnd> stream() {
+    return StreamEnd.read(api);
   }
 
   private Position adopt(JsonObject info) {
@@ -165,7 +238,7 @@ public final class SessionConsumer {
             config.number("ack_wait"),
             config.number("max_ack_pending"),
             config.flag("mem_storage"),
-            config.object("metadata").has(REBUILT));
+            isRebuilt(info));
     JsonObject delivered = info.object("delivered");
     return new Position(
         true,
@@ -180,8 +253,7 @@ public final class SessionConsumer {
   public CompletionStage<Long> end() {
     return inForce == null
         ? CompletableFuture.completedStage(0L)
-        : api.fromLeader("STREAM.INFO." + MqttStreams.MESSAGES)
-            .thenApply(info -> info.object("state").number("last_seq"));
+        : stream().thenApply(StreamEnd::lastSequence);
   }
 
   /** Has the consumer look for its subscriber now, which it does with each request. */

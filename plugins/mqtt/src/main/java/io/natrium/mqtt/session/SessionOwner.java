@@ -36,6 +36,17 @@ public record SessionOwner(String user, String tokenName, boolean configured, bo
         || (!tokenName.isEmpty() && tokenName.equals(other.tokenName));
   }
 
+  /**
+   * Whether the JWTs of two users have the same name, whichever keys of the account signed them.
+   */
+  public boolean hasNameOf(SessionOwner other) {
+    return !tokenName.isEmpty() && nameInToken().equals(other.nameInToken());
+  }
+
+  private String nameInToken() {
+    return tokenName.substring(tokenName.indexOf(' ') + 1);
+  }
+
   static SessionOwner read(JsonObject session) {
     return new SessionOwner(
         session.text("user"),

@@ -109,6 +109,9 @@ public final class SessionRecord {
       }
       StoredSession read = StoredSession.read(fields);
       StoredSession session = read.with(read.presence().vouchedBy(stored.message()));
+      if (!fields.has("as_of")) {
+        session = session.asOf(Instant.parse(stored.time()));
+      }
       if (session.presence().phase() == Presence.Phase.WILL_DELAYED) {
         leftAt = Instant.parse(stored.time()).toEpochMilli();
       }
@@ -203,6 +206,14 @@ public final class SessionRecord {
                     "STREAM.PURGE." + MqttStreams.INCOMING,
                     out -> out.name("filter").value(incoming(api, session) + '*')),
                 (deleted, purged) -> true));
+  }
+
+  /** Whether messages wait in the consumer of a session, or for its PUBREL. */
+  public CompletionStage<Boolean> hasMessages(StoredSession session) {
+    return SessionConsumer.hasMessages(api, session.key())
+        .thenCombine(
+            api.last(MqttStreams.INCOMING, incoming(api, session) + '*'),
+            (outgoing, unreleased) -> outgoing || unreleased.isPresent());
   }
 
   /** Deletes the record alone, which is all that a clean session with a will has. */

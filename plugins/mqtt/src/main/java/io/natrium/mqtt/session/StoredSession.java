@@ -7,6 +7,8 @@ import io.natrium.mqtt.codec.PacketException;
 import io.natrium.spi.json.JsonObject;
 import io.natrium.spi.json.JsonOut;
 import io.natrium.spi.subject.AccountHash;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -36,9 +38,11 @@ public record StoredSession(
    *
    * @param settled it has acknowledged all messages up to this sequence
    * @param received it has sent PUBREC for all messages with QoS 2 up to this sequence
+   * @param asOf these sequences and those of the subscriptions do not hold in a stream that was
+   *     created later, as a restored one is; the epoch if the record does not say
    */
-  public record Progress(long settled, long received) {
-    public static final Progress NONE = new Progress(0, 0);
+  public record Progress(long settled, long received, Instant asOf) {
+    public static final Progress NONE = new Progress(0, 0, Instant.EPOCH);
   }
 
   /** A new session. */
@@ -72,7 +76,10 @@ public record StoredSession(
         fields.text("key"),
         fields.number("expiry"),
         Presence.read(fields),
-        new Progress(fields.number("settled"), fields.number("received")),
+        new Progress(
+            fields.number("settled"),
+            fields.number("received"),
+            Instant.EPOCH.plusNanos(fields.number("as_of"))),
         subscriptions);
   }
 
@@ -134,6 +141,22 @@ public record StoredSession(
     return with(Progress.NONE).with(subscriptions.stream().map(each -> each.behind(0)).toList());
   }
 
+  /** The same with sequences of the stream that existed at a time. */
+  StoredSession asOf(Instant time) {
+    return with(new Progress(progress.settled(), progress.received(), time));
+  }
+
+  /** The highest sequence of the stream of messages that it has recorded, 0 for none. */
+  public long lastSequence() {
+    long after = subscriptions.stream().mapToLong(TopicSubscription::after).max().orElse(0);
+    return Math.max(after, Math.max(progress.settled(), progress.received()));
+  }
+
+  /** Whether its sequences are those of the stream of messages as it is now. */
+  boolean hasSequencesOf(StreamEnd stream) {
+    return !stream.created().isAfter(progress.asOf()) && lastSequence() <= stream.lastSequence();
+  }
+
   /** Whether it ends some time after its connection. */
   public boolean expires() {
     return expiry < ConnectProperties.FOR_EVER;
@@ -146,6 +169,7 @@ public record StoredSession(
     presence.write(out.name("expiry").value(expiry));
     out.optional("settled", progress.settled()).optional("received", progress.received());
 
+    out.optional("as_of", Instant.EPOCH.until(progress.asOf(), ChronoUnit.NANOS));
     out.name("subscriptions").beginArray();
     for (TopicSubscription each : subscriptions) {
       out.beginObject().name("filter").value(each.filter()).name("options").value(each.options());

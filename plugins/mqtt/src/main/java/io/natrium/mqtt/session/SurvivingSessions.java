@@ -27,9 +27,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Gives the stored sessions their consumers in a new stream of messages. Several servers may do so
- * at once. It writes no record, which would restart expiries and will delays. Used once; thread:
- * any, one step at a time.
+ * Gives the stored sessions their consumers in a new or restored stream of messages. Several
+ * servers may do so at once. It writes no record, which would restart expiries and will delays.
+ * Used once; thread: any, one step at a time.
  */
 @NullMarked
 public final class SurvivingSessions implements MqttStreams.Survivors {
@@ -47,6 +47,7 @@ public final class SurvivingSessions implements MqttStreams.Survivors {
   private final MqttOptions.Sessions options;
   private final Function<TopicSubscription, CompletionStage<Void>> prepareGroup;
   private final Map<String, CompletionStage<Void>> groups = new ConcurrentHashMap<>();
+  private final Set<String> keys = ConcurrentHashMap.newKeySet();
   private final AtomicLong rebuilt = new AtomicLong();
 
   private interface Step {
@@ -71,9 +72,7 @@ public final class SurvivingSessions implements MqttStreams.Survivors {
     Step step =
         (client, fields) -> {
           if (!fields.has("origin")) {
-            StoredSession session = StoredSession.read(fields);
-            last.accumulate(Math.max(session.progress().settled(), session.progress().received()));
-            session.subscriptions().forEach(each -> last.accumulate(each.after()));
+            last.accumulate(StoredSession.read(fields).lastSequence());
           }
           return DONE;
         };
@@ -83,11 +82,12 @@ public final class SurvivingSessions implements MqttStreams.Survivors {
   @Override
   public CompletionStage<?> rebuild() {
     return each(this::rebuild, 0, new ArrayList<>())
+        .thenCompose(done -> deleteUnowned(0))
         .thenRun(
             () -> {
               if (rebuilt.get() > 0 || !groups.isEmpty()) {
                 LOG.warn(
-                    "Rebuilt the consumers of {} MQTT sessions and {} shared subscriptions in account {}: {} was deleted with the messages that waited for them",
+                    "Rebuilt the consumers of {} MQTT sessions and {} shared subscriptions in account {}: {} may lack messages for them, since a stream was deleted or restored, or is in memory",
                     rebuilt.get(),
                     groups.size(),
                     Quoted.of(account),
@@ -103,6 +103,7 @@ public final class SurvivingSessions implements MqttStreams.Survivors {
           : new ImportedSession(api, fields).rebuild().thenRun(rebuilt::incrementAndGet);
     }
     StoredSession session = StoredSession.read(fields);
+    keys.add(session.key());
     CompletionStage<?> all =
         session.subscriptions().stream().anyMatch(SessionConsumer::serves)
             ? create(client, session)
@@ -120,17 +121,52 @@ public final class SurvivingSessions implements MqttStreams.Survivors {
 
   /** A session that has ended meanwhile must leave no consumer that keeps messages for ever. */
   private CompletionStage<?> create(String client, StoredSession session) {
-    CompletionStage<?> created =
-        new SessionConsumer(api, session.key(), options)
-            .rebuild(session)
-            .thenApply(info -> rebuilt.incrementAndGet());
-    return StreamApi.unless(StreamException.CONSUMER_EXISTS, created)
-        .thenCompose(done -> new SessionRecord(api, client).peek())
+    return new SessionConsumer(api, session.key(), options)
+        .rebuild(session)
+        .thenCompose(
+            isChanged -> {
+              if (!isChanged) {
+                return DONE;
+              }
+              rebuilt.incrementAndGet();
+              return deleteIfEnded(client, session.key());
+            });
+  }
+
+  /**
+   * Deletes what an earlier rebuild has made for sessions that a restore has removed since. It
+   * takes the later pages first, whose offsets a deletion would move.
+   */
+  private CompletionStage<Void> deleteUnowned(long offset) {
+    return api.request(
+            "CONSUMER.LIST." + MqttStreams.MESSAGES, out -> out.name("offset").value(offset))
+        .thenCompose(
+            page -> {
+              List<JsonObject> infos = page.objects("consumers");
+              List<String> unowned =
+                  infos.stream()
+                      .filter(SessionConsumer::isRebuilt)
+                      .map(info -> info.text("name"))
+                      .filter(key -> !keys.contains(key))
+                      .toList();
+              long next = offset + infos.size();
+              CompletionStage<Void> all =
+                  infos.isEmpty() || next >= page.number("total") ? DONE : deleteUnowned(next);
+              for (String key : unowned) {
+                all = all.thenCompose(done -> deleteIfEnded(key.replaceFirst("_.*", ""), key));
+              }
+              return all;
+            });
+  }
+
+  private CompletionStage<Void> deleteIfEnded(String client, String key) {
+    return new SessionRecord(api, client)
+        .peek()
         .thenCompose(
             now ->
-                now.filter(it -> it.key().equals(session.key())).isPresent()
+                now.filter(it -> it.key().equals(key)).isPresent()
                     ? DONE
-                    : SessionConsumer.delete(api, session.key()).thenRun(() -> {}));
+                    : SessionConsumer.delete(api, key).thenRun(() -> {}));
   }
 
   private CompletionStage<Void> each(Step step, long after, List<CompletableFuture<?>> open) {

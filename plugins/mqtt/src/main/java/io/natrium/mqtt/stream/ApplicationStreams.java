@@ -4,67 +4,118 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.natrium.mqtt.time.Monotonic;
 import io.natrium.shared.jetstream.ApiError;
+import io.natrium.shared.jetstream.Leadership;
 import io.natrium.spi.json.JsonObject;
-import java.time.Instant;
-import java.util.ArrayList;
+import io.natrium.spi.session.Message;
+import io.natrium.spi.subject.Subjects;
+import io.natrium.spi.time.Backoff;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Knows the subjects that the other streams of an account store. A NATS message on such a subject
- * has the QoS of each subscription. Sessions get it from {@link MqttStreams#MESSAGES}, which takes
- * the stream as a source once a session needs it. Thread: any.
+ * Follows the streams that applications have in an account, in the JetStream domain of MQTT. It
+ * tells publishers which of them listens on a subject, and keeps the {@link StreamSources} up to
+ * date. Thread: any.
  */
 public final class ApplicationStreams {
+
   private static final Logger LOG = LoggerFactory.getLogger(ApplicationStreams.class);
   private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(2);
   private static final long CHECK_NANOS = TimeUnit.SECONDS.toNanos(10);
-  private static final List<Map<String, String>> TRANSFORM =
-      List.of(Map.of("src", ">", "dest", "$MQTT.msgs.>"));
+  private static final long MAX_SEARCH_PAUSE_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+  private static final int MAX_CLEARED = 16_384;
 
   private final StreamApi api;
-  private final Map<String, List<byte[]>> subjects = new ConcurrentHashMap<>();
+  private final Executor thread;
+  private final StreamSources sources;
+  private final Set<String> names = ConcurrentHashMap.newKeySet();
+  private final Map<String, ListeningStream> listening = new ConcurrentHashMap<>();
 
-  /** The streams that sessions of this server need, and from where on. */
-  private final Map<String, SourceStart> needed = new ConcurrentHashMap<>();
+  /**
+   * The streams whose servers have been away since the start, so that their subjects are unknown.
+   */
+  private final Set<String> undescribed = ConcurrentHashMap.newKeySet();
+
+  /** Subjects on which none of those listens. */
+  private final Set<String> cleared = ConcurrentHashMap.newKeySet();
 
   /** The newest open request for each stream. The answer to an older one may arrive after it. */
-  private final Map<String, Object> newestRequests = new ConcurrentHashMap<>();
+  private final Map<String, CompletableFuture<Void>> newestRequests = new ConcurrentHashMap<>();
+
+  /** The streams that are about to be asked for again, since they have changed. */
+  private final Set<String> outdated = ConcurrentHashMap.newKeySet();
 
   /** For each running {@link #load}, the streams that its answers may be outdated about. */
   private final Map<Object, Set<String>> changedDuringLoads = new ConcurrentHashMap<>();
 
-  private final Set<String> gone = ConcurrentHashMap.newKeySet();
-  private final LatestRun updating = new LatestRun(this::updateSources);
   private final AtomicInteger version = new AtomicInteger();
-  private volatile Map<String, JsonObject> sources = Map.of();
+  private volatile Index index = new Index(0, new SubjectTree<>());
   private volatile boolean failed;
   private volatile long failedAt;
   private volatile long checkedAt = Monotonic.nanos();
+  private volatile long searchedAt = checkedAt;
+  private final AtomicInteger vainSearches = new AtomicInteger();
 
-  /** One subject of a stream. */
-  public record StreamSubject(String stream, byte[] subject) {}
+  /** The listening streams by their subjects, at one version of them. */
+  private record Index(int version, SubjectTree<ListeningStream> streams) {}
 
-  /** Makes it, without a stream. */
-  public ApplicationStreams(StreamApi api) {
+  /**
+   * Makes it, without a stream.
+   *
+   * @param thread the plugin's
+   */
+  public ApplicationStreams(StreamApi api, InterestWatcher watcher, Executor thread) {
     this.api = api;
+    this.thread = thread;
+    sources = new StreamSources(api, thread, watcher, this::askAgain, this::noteFailure);
+  }
+
+  /** Drops the answers that are on their way about a stream, and asks again. Does not block. */
+  private void askAgain(String stream) {
+    if (outdated.add(stream)) {
+      thread.execute(() -> describe(stream));
+    }
+  }
+
+  /**
+   * Takes what the leader of a stream tells when it subscribes to new subjects. Until the advisory,
+   * sessions would get their messages both live and from the source.
+   */
+  public void onNewSubjects(Message notice) {
+    JsonObject fields = JsonObject.read(new String(notice.payload(), UTF_8));
+    String name = fields.object("config").text("name");
+    if (fields.text("domain").equals(api.domain().name())
+        && !isOfMqtt(name)
+        && Subjects.isValidLiteral(name)) {
+      vainSearches.set(0);
+      synchronized (sources) {
+        names.add(name);
+        sources.learn(fields.object("config"), true, true);
+        askAgain(name);
+      }
+    }
+  }
+
+  /** What brings the messages of NATS clients to sessions. */
+  public StreamSources sources() {
+    return sources;
   }
 
   /** Reads the configurations of all streams. */
   public CompletionStage<Void> load() {
     Object load = new Object();
-    Set<String> unconfirmed = new HashSet<>(subjects.keySet());
+    Set<String> unconfirmed = new HashSet<>(names);
     changedDuringLoads.put(load, ConcurrentHashMap.newKeySet());
     return load(0, unconfirmed)
         .whenComplete((done, failure) -> unconfirmed.addAll(changedDuringLoads.remove(load)))
@@ -78,9 +129,15 @@ public final class ApplicationStreams {
               List<JsonObject> streams = page.objects("streams");
               for (JsonObject info : streams) {
                 unconfirmed.remove(info.object("config").text("name"));
-                learn(info.object("config"));
+                learn(info);
               }
-              page.texts("missing").forEach(unconfirmed::remove); // they exist, but do not answer
+              for (String silent : page.texts("missing")) { // they exist, but do not answer
+                unconfirmed.remove(silent);
+                if (!isOfMqtt(silent) && names.add(silent)) {
+                  undescribed.add(silent);
+                  cleared.clear();
+                }
+              }
               int next = offset + streams.size();
               return streams.isEmpty() || next >= page.number("total")
                   ? CompletableFuture.completedStage(null)
@@ -90,20 +147,51 @@ public final class ApplicationStreams {
 
   /** A stream was created, updated or deleted. */
   public void onChanged(String stream) {
-    if (MqttStreams.isOwn(stream) && !stream.equals(MqttStreams.MESSAGES)) {
-      return;
+    if (stream.equals(MqttStreams.MESSAGES) || !isOfMqtt(stream)) {
+      describe(stream);
     }
-    Object request = new Object();
-    newestRequests.put(stream, request);
+  }
+
+  private static boolean isOfMqtt(String stream) {
+    return MqttStreams.isOwn(stream) || stream.equals(RejectedPublishes.STREAM);
+  }
+
+  /** Completes when the answer is learned, or a later one. Fails if the stream has no leader. */
+  private CompletionStage<Void> describe(String stream) {
+    outdated.remove(stream);
+    CompletableFuture<Void> request = new CompletableFuture<>();
+    CompletableFuture<Void> former = newestRequests.put(stream, request);
+    if (former != null) {
+      request.whenComplete((done, failure) -> end(former, failure));
+    }
     changedDuringLoads.values().forEach(changed -> changed.add(stream));
     StreamApi.unless(ApiError.STREAM_NOT_FOUND, api.request("STREAM.INFO." + stream))
         .whenComplete(
             (info, failure) -> {
-              if (newestRequests.remove(stream, request) && failure == null) {
-                info.ifPresentOrElse(it -> learn(it.object("config")), () -> forget(stream));
+              synchronized (sources) {
+                if (outdated.contains(stream) || !newestRequests.remove(stream, request)) {
+                  return;
+                }
+                if (failure == null) {
+                  info.ifPresentOrElse(this::learn, () -> forget(stream));
+                }
               }
+              boolean isLeaderless =
+                  failure == null && info.filter(Leadership::isLeaderless).isPresent();
+              end(
+                  request,
+                  isLeaderless ? new IllegalStateException(stream + " has no leader") : failure);
             })
         .whenComplete(this::noteFailure);
+    return request;
+  }
+
+  private static void end(CompletableFuture<Void> request, Throwable failure) {
+    if (failure == null) {
+      request.complete(null);
+    } else {
+      request.completeExceptionally(failure);
+    }
   }
 
   /**
@@ -115,7 +203,7 @@ public final class ApplicationStreams {
     if (failed && now - failedAt > RETRY_NANOS) {
       failed = false;
       load().whenComplete(this::noteFailure);
-    } else if (!needed.isEmpty() && now - checkedAt > CHECK_NANOS) {
+    } else if (sources.isAnyNeeded() && now - checkedAt > CHECK_NANOS) {
       checkedAt = now;
       checkSources();
     }
@@ -130,9 +218,7 @@ public final class ApplicationStreams {
                 LOG.debug("Unable to check the sources of {}", MqttStreams.MESSAGES, failure);
                 return;
               }
-              if (mayNeedUpdate(sourcesOf(info.object("config")))) {
-                updating.ask();
-              }
+              sources.learnMessages(info.object("config"));
               for (JsonObject source : info.objects("sources")) {
                 if (source.object("error").number("err_code") == ApiError.STREAM_NOT_FOUND) {
                   onChanged(source.text("name"));
@@ -141,158 +227,122 @@ public final class ApplicationStreams {
             });
   }
 
-  private boolean mayNeedUpdate(Map<String, JsonObject> current) {
-    return !current.keySet().containsAll(needed.keySet())
-        || current.values().stream().anyMatch(SourceStart::canBeOutdated);
-  }
-
   private void noteFailure(Object result, Throwable failure) {
     if (failure != null && !StreamException.isCancelled(failure)) {
-      failedAt = Monotonic.nanos();
-      failed = true;
-      LOG.warn(
-          "Unable to follow the streams for MQTT subscribers: {}",
-          StreamException.reasonOf(failure));
+      if (!failed) {
+        retryLater();
+        LOG.warn(
+            "Unable to follow the streams for MQTT clients: {}", StreamException.reasonOf(failure));
+      }
     }
   }
 
-  private void learn(JsonObject config) {
+  private void retryLater() {
+    failedAt = Monotonic.nanos();
+    failed = true;
+  }
+
+  private void learn(JsonObject info) {
+    JsonObject config = info.object("config");
     String name = config.text("name");
     if (name.equals(MqttStreams.MESSAGES)) {
-      sources = sourcesOf(config);
-      if (mayNeedUpdate(sources) || !gone.isEmpty()) {
-        updating.ask(); // the update of another server may have replaced ours
-      }
-    } else if (canBeSource(config)) {
-      gone.remove(name);
-      subjects.put(
-          name, config.texts("subjects").stream().map(each -> each.getBytes(UTF_8)).toList());
-      version.incrementAndGet();
-      JsonObject source = sources.get(name);
-      if (source != null && SourceStart.canBeOutdated(source)) {
-        updating.ask();
-      }
-    } else {
-      forget(name);
-    }
-  }
-
-  /** A source would take messages from workers, and a transform changes their topics. */
-  private static boolean canBeSource(JsonObject config) {
-    return !MqttStreams.isOwn(config.text("name"))
-        && config.text("retention").equals("limits")
-        && !config.has("subject_transform")
-        && !config.flag("sealed");
-  }
-
-  /**
-   * The stream may be back already, and hold messages that subscriptions have left to their
-   * consumers. So it first loses its subjects, and stays a source until a later request misses it
-   * too.
-   */
-  private void forget(String stream) {
-    List<byte[]> former = subjects.replace(stream, List.of());
-    if (former != null && !former.isEmpty()) {
-      version.incrementAndGet();
-      onChanged(stream);
-    } else if (subjects.remove(stream) != null) {
-      if (needed.remove(stream) != null || sources.containsKey(stream)) {
-        gone.add(stream);
-        updating.ask();
-      }
-    }
-  }
-
-  /** A number that changes whenever {@link #select} may give another result; 0 without streams. */
-  public int version() {
-    return version.get();
-  }
-
-  /** The subjects of streams that pass a test. */
-  public List<StreamSubject> select(Predicate<byte[]> test) {
-    List<StreamSubject> found = new ArrayList<>(0);
-    subjects.forEach(
-        (stream, own) ->
-            own.stream().filter(test).forEach(each -> found.add(new StreamSubject(stream, each))));
-    return List.copyOf(found);
-  }
-
-  /**
-   * Makes streams sources, unless they are.
-   *
-   * @param since when the subscription began, in ms since 1970
-   * @param isNew whether it begins now, so that it wants none of the stored messages
-   */
-  public CompletionStage<Void> source(List<StreamSubject> wanted, long since, boolean isNew) {
-    if (wanted.isEmpty()) {
-      return CompletableFuture.completedStage(null);
-    }
-    Instant date = Instant.ofEpochMilli(since);
-    List<CompletableFuture<?>> missing = new ArrayList<>();
-    for (String stream : wanted.stream().map(StreamSubject::stream).distinct().toList()) {
-      if (sources.containsKey(stream)) {
-        need(stream, new SourceStart(date, 0));
+      sources.learnMessages(config);
+    } else if (!isOfMqtt(name)) {
+      names.add(name);
+      boolean isClosed = config.object("metadata").has("natrium.standby");
+      if (config.flag("no_ack") || isClosed || config.texts("subjects").isEmpty()) {
+        listening.remove(name);
       } else {
-        missing.add(
-            SourceStart.find(api, stream, date, isNew)
-                .thenAccept(start -> need(stream, start))
-                .toCompletableFuture());
+        listening.put(name, new ListeningStream(info, api.domain()));
       }
-    }
-    return missing.isEmpty()
-        ? CompletableFuture.completedStage(null)
-        : CompletableFuture.allOf(missing.toArray(CompletableFuture<?>[]::new))
-            .thenCompose(found -> updating.ask());
-  }
-
-  private void need(String stream, SourceStart start) {
-    if (subjects.containsKey(stream)) {
-      needed.merge(stream, start, SourceStart::orEarlier);
+      version.incrementAndGet();
+      onDescribed(name);
+      sources.learn(config, !Leadership.isLeaderless(info), false);
     }
   }
 
-  private CompletionStage<?> updateSources() {
-    Set<String> removed = Set.copyOf(gone);
-    return api.request("STREAM.INFO." + MqttStreams.MESSAGES)
+  private void onDescribed(String stream) {
+    if (undescribed.remove(stream) && undescribed.isEmpty()) {
+      cleared.clear();
+    }
+  }
+
+  private void forget(String stream) {
+    onDescribed(stream);
+    if (listening.remove(stream) != null) {
+      version.incrementAndGet();
+    }
+    if (sources.isFresh(stream)) {
+      retryLater();
+    } else {
+      names.remove(stream);
+      sources.forget(stream);
+    }
+  }
+
+  /** The stream that acknowledges the publishes on a message's subject, null if none is known. */
+  public ListeningStream find(Message message) {
+    Index known = index;
+    if (known.version() != version.get()) {
+      known = new Index(version.get(), new SubjectTree<>());
+      for (ListeningStream stream : listening.values()) {
+        for (byte[] subject : stream.subjects()) {
+          known.streams().put(subject, stream);
+        }
+      }
+      index = known;
+    }
+    int from = message.subjectOffset();
+    return known.streams().find(message.buffer(), from, from + message.subjectLength());
+  }
+
+  /** Whether a stream listens on a message's subject, or only a {@link #search} can tell. */
+  public boolean mayListen(Message message, boolean reachesStream) {
+    return find(message) != null
+        || (reachesStream && maySearch())
+        || (!undescribed.isEmpty() && !cleared.contains(message.subject()));
+  }
+
+  /**
+   * Whether it is worth asking for a stream that the router knows and this does not. That stream is
+   * new, or it is of another domain, and then each search makes the next one wait longer.
+   */
+  private boolean maySearch() {
+    return Monotonic.nanos() - searchedAt
+        >= Backoff.delay(1_000_000, MAX_SEARCH_PAUSE_NANOS, vainSearches.get());
+  }
+
+  /** Asks which stream listens on a message's subject. Fails if that has no leader. */
+  public CompletionStage<Void> search(Message message) {
+    ListeningStream known = find(message);
+    if (known != null) {
+      CompletableFuture<Void> open = newestRequests.get(known.name());
+      return open == null ? describe(known.name()) : open;
+    }
+    return api.request("STREAM.NAMES", out -> out.name("subject").value(message.subject()))
         .thenCompose(
-            info -> {
-              Map<String, JsonObject> all = sourcesOf(info.object("config"));
-              all.keySet().removeAll(removed);
-              needed.forEach((name, start) -> all.putIfAbsent(name, describe(name, start)));
-              return renew(all).thenCompose(done -> replaceSources(info, all));
-            })
-        .thenAccept(
-            info -> {
-              sources = sourcesOf(info.object("config"));
-              gone.removeAll(removed);
-            })
-        .whenComplete(this::noteFailure);
+            found ->
+                found.texts("streams").stream()
+                    .findFirst()
+                    .map(this::describe)
+                    .orElseGet(() -> CompletableFuture.completedStage(null)))
+        .whenComplete(
+            (done, failure) -> {
+              if (failure == null && !undescribed.isEmpty()) {
+                if (cleared.size() >= MAX_CLEARED) {
+                  cleared.clear();
+                }
+                cleared.add(message.subject());
+              }
+              if (find(message) == null && maySearch()) {
+                searchedAt = Monotonic.nanos();
+                vainSearches.incrementAndGet();
+              }
+            });
   }
 
-  private CompletionStage<?> renew(Map<String, JsonObject> all) {
-    CompletionStage<?> done = CompletableFuture.completedStage(null);
-    for (JsonObject source : List.copyOf(all.values())) {
-      done =
-          done.thenCombine(
-              SourceStart.renew(api, source), (former, it) -> all.put(it.text("name"), it));
-    }
-    return done;
-  }
-
-  private CompletionStage<JsonObject> replaceSources(JsonObject info, Map<String, JsonObject> all) {
-    JsonObject config = info.object("config");
-    return all.equals(sourcesOf(config))
-        ? CompletableFuture.completedStage(info)
-        : api.update(config, "sources", all.values().stream().map(JsonObject::members).toList());
-  }
-
-  private static JsonObject describe(String source, SourceStart start) {
-    return start.applyTo(Map.of("name", source, "subject_transforms", TRANSFORM));
-  }
-
-  private static Map<String, JsonObject> sourcesOf(JsonObject config) {
-    Map<String, JsonObject> byName = new TreeMap<>();
-    config.objects("sources").forEach(each -> byName.put(each.text("name"), each));
-    return byName;
+  /** The account is gone. */
+  public void close() {
+    sources.close();
   }
 }

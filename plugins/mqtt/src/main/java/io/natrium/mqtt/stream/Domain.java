@@ -24,6 +24,12 @@ public final class Domain {
     this.name = name;
     this.value = (name + '"').getBytes(UTF_8);
     MqttStreams.ALL.forEach(stream -> acks.put(stream, new StreamAcks(stream, name)));
+    acks.put(RejectedPublishes.STREAM, new StreamAcks(RejectedPublishes.STREAM, name));
+  }
+
+  /** Empty for none. */
+  String name() {
+    return name;
   }
 
   /** The name and a dot, to stand in a subject; empty without a name. */

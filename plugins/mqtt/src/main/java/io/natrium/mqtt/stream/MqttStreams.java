@@ -35,7 +35,6 @@ public final class MqttStreams {
 
   private static final Logger LOG = LoggerFactory.getLogger(MqttStreams.class);
   private static final int DEFAULT_REPLICAS = 3;
-  private static final String ALLOW_TTL = "allow_msg_ttl";
 
   private static final String MAX_QUEUED = "natrium.max_queued_messages";
   private static final String MAX_AGE = "natrium.max_queued_age";
@@ -50,9 +49,11 @@ public final class MqttStreams {
    * The subjects of {@link #MESSAGES} until the stored sessions have their consumers. It would
    * acknowledge and drop their messages, whichever server publishes them.
    */
-  private static final List<String> CLOSED = List.of("$MQTT.rebuilding");
+  static final List<String> CLOSED = List.of("$MQTT.rebuilding");
 
-  /** The metadata key with the creation time of the stream whose consumers were rebuilt. */
+  /**
+   * The metadata key with the creation times of the two streams whose consumers and sessions agree.
+   */
   private static final String REBUILT = "mqtt_rebuilt";
 
   /** The sessions that have outlasted {@link #MESSAGES}. */
@@ -60,7 +61,7 @@ public final class MqttStreams {
     /** The highest sequence of the former stream that any of them has recorded. */
     CompletionStage<Long> lastSequence();
 
-    /** Creates the consumers that they lack. */
+    /** Creates the consumers and filters that they lack. */
     CompletionStage<?> rebuild();
   }
 
@@ -136,43 +137,83 @@ public final class MqttStreams {
   private CompletionStage<JsonObject> open(
       Domain domain, Optional<JsonObject> sessions, boolean wasDeleted) {
     sessions.ifPresent(info -> api.onOpened(info.object("config")));
-    Optional<Instant> oldestSession =
-        sessions
-            .map(info -> info.object("state"))
-            .filter(state -> state.number("messages") > 0)
-            .map(state -> Instant.parse(state.text("first_ts")));
-    Consumer<JsonOut> latest =
-        out -> out.name(ALLOW_TTL).value(true).name("max_msgs_per_subject").value(1);
-    Consumer<JsonOut> first =
-        latest.andThen(
-            out -> out.name("discard").value("new").name("discard_new_per_subject").value(true));
+    Optional<Instant> oldestSession = sessions.flatMap(MqttStreams::oldestSession);
+    CompletableFuture<JsonObject> records =
+        openKeyed(SESSIONS, List.of("$MQTT.sess." + domain.token() + '>'));
     return CompletableFuture.allOf(
-            openWithTtl(SESSIONS, List.of("$MQTT.sess." + domain.token() + '>'), latest),
-            openWithTtl(RETAINED, List.of("$MQTT.rmsgs.>"), latest),
-            openWithTtl(INCOMING, IncomingSubjects.of(domain), first)
-                .thenCompose(this::widenIncoming))
-        .thenCombine(openMessages(oldestSession.isPresent()), (others, messages) -> messages)
+            records,
+            openKeyed(RETAINED, List.of("$MQTT.rmsgs.>")),
+            openKeyed(INCOMING, IncomingSubjects.of(domain))
+                .thenCompose(info -> widenIncoming(info.object("config"))))
+        .thenCombine(
+            openMessages(oldestSession.isPresent()).thenCompose(this::adopt),
+            (others, messages) -> messages)
+        .thenCompose(info -> reconcile(info, records.join(), oldestSession, wasDeleted));
+  }
+
+  private static Optional<Instant> oldestSession(JsonObject sessions) {
+    JsonObject state = sessions.object("state");
+    return state.number("messages") > 0
+        ? Optional.of(Instant.parse(state.text("first_ts")))
+        : Optional.empty();
+  }
+
+  /**
+   * Gives the sessions their consumers after a restore, since NATS clients may publish before the
+   * next login. It creates no stream, which may be restored next.
+   */
+  public void onRestored(String stream) {
+    if (!stream.equals(MESSAGES) && !stream.equals(SESSIONS)) {
+      return;
+    }
+    api.fromLeader("STREAM.INFO." + SESSIONS)
         .thenCompose(
-            info ->
-                isClosed(info)
-                        || oldestSession
-                            .filter(oldest -> isReplaced(info, oldest, wasDeleted))
-                            .isPresent()
-                    ? rebuild(info)
-                    : CompletableFuture.completedStage(info));
+            sessions -> {
+              api.onOpened(sessions.object("config"));
+              return api.fromLeader("STREAM.INFO." + MESSAGES)
+                  .thenCompose(info -> reconcile(info, sessions, oldestSession(sessions), true));
+            })
+        .exceptionally(
+            failure -> {
+              LOG.debug("The next login completes the restore of {}", stream, failure);
+              return null;
+            });
   }
 
-  /** Whether an operator or an earlier release has created the stream again. */
-  private static boolean isReplaced(JsonObject info, Instant oldestSession, boolean wasDeleted) {
-    String created = info.text("created");
-    return (wasDeleted || oldestSession.isBefore(Instant.parse(created)))
-        && !info.object("config").object("metadata").text(REBUILT).equals(created);
+  /** Gives the sessions their consumers if either stream was restored or created again. */
+  private CompletionStage<JsonObject> reconcile(
+      JsonObject messages,
+      JsonObject sessions,
+      Optional<Instant> oldestSession,
+      boolean wasDeleted) {
+    List<String> created = List.of(messages.text("created"), sessions.text("created"));
+    String mark = String.join(" ", created);
+    String found = messages.object("config").object("metadata").text(REBUILT);
+    boolean isReplaced =
+        !found.equals(mark)
+            && (wasDeleted
+                || !found.isEmpty()
+                || oldestSession
+                    .filter(
+                        oldest -> created.stream().map(Instant::parse).anyMatch(oldest::isBefore))
+                    .isPresent());
+    // A stream in memory can lose its contents and keep its configuration.
+    boolean isVolatile = messages.object("config").text("storage").equals("memory");
+    if (isClosed(messages) || (oldestSession.isPresent() && (isReplaced || isVolatile))) {
+      return survivors.rebuild().thenCompose(done -> mark(messages, mark));
+    }
+    return found.equals(mark)
+        ? CompletableFuture.completedStage(messages)
+        : mark(messages, mark)
+            .exceptionally(
+                failure -> {
+                  LOG.debug("Unable to mark {}, will try at the next start", MESSAGES, failure);
+                  return messages;
+                });
   }
 
-  private CompletionStage<JsonObject> rebuild(JsonObject before) {
-    return survivors
-        .rebuild()
-        .thenCompose(done -> api.request("STREAM.INFO." + MESSAGES))
+  private CompletionStage<JsonObject> mark(JsonObject before, String mark) {
+    return api.request("STREAM.INFO." + MESSAGES)
         .thenCompose(
             info -> {
               if (!info.text("created").equals(before.text("created"))) {
@@ -180,7 +221,9 @@ public final class MqttStreams {
               }
               JsonObject config = info.object("config");
               Map<String, Object> metadata = new TreeMap<>(config.object("metadata").members());
-              metadata.put(REBUILT, info.text("created"));
+              if (mark.equals(metadata.put(REBUILT, mark)) && !isClosed(info)) {
+                return CompletableFuture.completedStage(info);
+              }
               return api.update(
                       config,
                       Map.of(
@@ -225,21 +268,28 @@ public final class MqttStreams {
                     : CompletableFuture.failedStage(failure));
   }
 
-  /** nats-server creates these streams without a time to live for messages. */
-  private CompletableFuture<JsonObject> openWithTtl(
-      String name, List<String> subjects, Consumer<JsonOut> more) {
-    return open(name, subjects, more)
-        .thenCompose(
-            info ->
-                info.object("config").flag(ALLOW_TTL)
-                    ? CompletableFuture.completedStage(info)
-                    : api.update(info.object("config"), ALLOW_TTL, true))
+  /** Opens a stream that has one message for each subject. */
+  private CompletableFuture<JsonObject> openKeyed(String name, List<String> subjects) {
+    Map<String, Object> required = StreamRequirements.of(name);
+    return open(name, subjects, out -> required.forEach((key, value) -> out.name(key).tree(value)))
+        .thenCompose(this::adopt)
         .thenApply(
             info -> {
               api.onOpened(info.object("config"));
-              return info.object("config");
+              return info;
             })
         .toCompletableFuture();
+  }
+
+  /** An operator, a restore or nats-server may have created a stream with other settings. */
+  private CompletionStage<JsonObject> adopt(JsonObject info) {
+    JsonObject config = info.object("config");
+    Map<String, Object> changes = StreamRequirements.changes(config);
+    if (changes.isEmpty()) {
+      return CompletableFuture.completedStage(info);
+    }
+    LOG.info("Setting {} in MQTT stream {}", changes, config.text("name"));
+    return api.update(config, changes);
   }
 
   /** Earlier releases created the stream without the subjects that nats-server publishes on. */

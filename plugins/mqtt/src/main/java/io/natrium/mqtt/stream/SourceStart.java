@@ -98,8 +98,13 @@ record SourceStart(Instant date, long sequence) {
     return OffsetDateTime.parse(json.text(name)).toInstant();
   }
 
-  SourceStart orEarlier(SourceStart other) {
-    return sequence == 0 && other.date.isBefore(date) ? other : this;
+  /** Of two sources of one stream, the first unless the other has an earlier date. */
+  static JsonObject earlier(JsonObject first, JsonObject other) {
+    return first.number(SEQUENCE) == 0
+            && first.has(DATE)
+            && instant(other, DATE).isBefore(instant(first, DATE))
+        ? other
+        : first;
   }
 
   /** Gives the configuration of a source with this start. */

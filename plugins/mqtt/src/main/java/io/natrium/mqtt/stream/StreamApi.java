@@ -59,6 +59,10 @@ public final class StreamApi {
             });
   }
 
+  Domain domain() {
+    return requests.domain();
+  }
+
   /**
    * Whether JetStream has a domain, so that streams of other domains may take the same subjects.
    */

@@ -4,6 +4,7 @@ import io.natrium.mqtt.session.SessionRecord;
 import io.natrium.mqtt.session.StoredSession;
 import io.natrium.mqtt.stream.MqttStreams;
 import io.natrium.mqtt.stream.StreamException;
+import io.natrium.spi.time.Backoff;
 import io.natrium.spi.wire.Quoted;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -186,9 +187,8 @@ public final class Departure {
         wills.reportDelay(what(), session.clientId(), cause);
       }
       long pause =
-          Math.min(
-              MIN_PAUSE_MILLIS << Math.min(failures - 1, 10),
-              refused ? MAX_REFUSED_PAUSE_MILLIS : MAX_PAUSE_MILLIS);
+          Backoff.delay(
+              MIN_PAUSE_MILLIS, refused ? MAX_REFUSED_PAUSE_MILLIS : MAX_PAUSE_MILLIS, failures);
       retry = wills.enqueueAfter(this, pause);
     }
   }

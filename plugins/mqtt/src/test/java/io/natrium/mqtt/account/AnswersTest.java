@@ -48,12 +48,6 @@ class AnswersTest {
   }
 
   @Test
-  void shouldHearAServerOfAnEarlierRelease() {
-    other.subscribe("$MQTT.takeover.old", null, ping -> other.publish(ping.reply(), new byte[0]));
-    assertTrue(join("own", Runnable::run).ping("old").toCompletableFuture().getNow(false));
-  }
-
-  @Test
   void shouldCreateNoStreamWhileTheHubIsAwayOrSessionsHaveNoLeader() {
     assertUndecided();
     byte[] info =

@@ -33,6 +33,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -42,6 +43,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Who may connect, and what each may see: live, retained and replayed. */
 @Timeout(60)
+@Tag("slow")
 class AccessTest {
 
   private static final int NOT_AUTHORIZED = 5;
@@ -277,6 +279,15 @@ class AccessTest {
       assertEquals(2, service.asked().size());
       own.connect(5).as("device", "MQTT").open("meter-17").close();
       assertEquals("meter-17", List.copyOf(service.asked()).get(2).text("mqtt_id"));
+      MqttPeer owner = own.connect(4).as("device", "MQTT").keep(1).open("pump");
+      owner.subscribe("cmnd", 1);
+      owner.publish("cmnd", "on", 1, false);
+      owner.look();
+      owner.leave();
+      assertEquals(
+          NOT_AUTHORIZED, own.connect(4).as("guest", "MQTT").open("pump").connack().last());
+      assertEquals(
+          "on", own.connect(4).as("device", "MQTT").keep(1).open("pump").receive().payload());
     }
   }
 }

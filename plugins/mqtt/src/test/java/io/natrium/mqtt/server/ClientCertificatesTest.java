@@ -12,12 +12,14 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Each listener judges certificates by its own block {@code tls} (MQTT-11, MQTT-19, RLD-09). */
 @Timeout(60)
+@Tag("slow")
 class ClientCertificatesTest {
   private static final String USERS =
       "authorization { timeout: 30, users: [{user: 'CN=natrium-client'}, {user: other, password: p}] }\n";

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Clients that move between three servers with replicated streams (MQTT-05, MQTT-12). */
 @Timeout(120)
+@Tag("slow")
 class ClusteredSessionsTest {
 
   private static ClusterUnderTest cluster;

@@ -9,6 +9,7 @@ import io.natrium.testkit.LogLines;
 import io.natrium.testkit.MqttPeer;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -17,6 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** What becomes of absent sessions when their queues are deleted. */
 @Timeout(120)
+@Tag("slow")
 class DeletedMessagesTest {
   private static final String OLD =
       "{'durable_name':'old','ack_policy':'explicit','filter_subject':'$MQTT.msgs.a'}";

@@ -9,6 +9,7 @@ import io.natrium.spi.subject.Subjects;
 import io.natrium.testkit.MqttPeer;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -17,6 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** MQTT where JetStream has a domain (MQTT-12). */
 @Timeout(60)
+@Tag("slow")
 class DomainsTest {
   @TempDir private Path store;
 

@@ -11,12 +11,14 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What happens when retained topics or wills fill their share of the memory budget. */
 @Timeout(60)
+@Tag("slow")
 class MemoryBudgetTest {
   /** A stream stores a common prefix once, so the topics fill their share before it does. */
   private static final String PREFIX = "long".repeat(1000) + '/';

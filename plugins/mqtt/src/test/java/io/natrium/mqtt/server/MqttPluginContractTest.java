@@ -15,7 +15,9 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 
+@Tag("slow")
 class MqttPluginContractTest extends PluginContractTest {
   private static final String LISTEN = "listen: \"127.0.0.1:-1\", js_api_timeout: \"30s\"";
 

@@ -10,10 +10,12 @@ import io.natrium.spi.session.Message;
 import io.natrium.testkit.Await;
 import io.natrium.testkit.MqttPeer;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -22,6 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** MQTT clients beside streams, services, mappings, imports and Sparkplug B. */
 @Timeout(120)
+@Tag("slow")
 class NatsApplicationsTest {
 
   private static MqttServer server;
@@ -78,9 +81,8 @@ class NatsApplicationsTest {
     try (MqttPeer peer = server.connect(4).keep(1).open("early")) {
       peer.subscribe("later", 1);
       server.ask("$JS.API.STREAM.CREATE.LATER", "{'name':'LATER','subjects':['later']}");
-      do {
-        server.ask("later", "x");
-      } while (peer.receive().qos() == 0);
+      server.ask("later", "x");
+      assertEquals("later x 1", peer.receive().text());
     }
   }
 
@@ -139,6 +141,32 @@ class NatsApplicationsTest {
       assertEquals(List.of("new/1 x 1", "new/2 x 2", "new/3 x 1"), peer.receive(3));
       peer.subscribe("new/+", 0);
       assertEquals(List.of("new/2 x 0 retained", "new/3 x 0 retained"), peer.receive(2));
+    }
+  }
+
+  @Test
+  void shouldWaitForAStreamBehindAServiceImport(@TempDir Path store) throws Exception {
+    String accounts =
+        """
+        accounts {
+          CENTER { jetstream: on, exports: [{service: "site.>"}] }
+          SITE { jetstream: on, users: [{user: site, password: site}]
+                 imports: [{service: {account: CENTER, subject: "site.a.>"}, to: "up.>"}] }
+        }
+        """;
+    String config = "{'name':'ALL','subjects':['site.>'],'max_msgs':1,'discard':'new'}";
+    try (MqttServer own = MqttServer.start(store, "", accounts);
+        InternalClient center = own.nats().server().client("CENTER");
+        MqttPeer device = own.connect(5).as("site", "site").open("")) {
+      center
+          .request(
+              "$JS.API.STREAM.CREATE.ALL",
+              config.replace('\'', '"').getBytes(UTF_8),
+              Duration.ofSeconds(30))
+          .toCompletableFuture()
+          .join();
+      assertEquals(2, device.publish("up/1", "stored", 1, false).body().length);
+      assertEquals(0x97, device.publish("up/1", "refused", 1, false).at(2));
     }
   }
 

@@ -17,12 +17,14 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Reloads, restarts and deleted streams under MQTT clients. */
 @Timeout(120)
+@Tag("slow")
 class OperationsTest {
 
   @Test

@@ -7,12 +7,14 @@ import io.natrium.spi.session.InternalClient;
 import io.natrium.testkit.Bystander;
 import io.natrium.testkit.MqttPeer;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Only JetStream's own answers count, whoever else replies. */
 @Timeout(60)
+@Tag("slow")
 class OtherRepliesTest {
   @TempDir private Path store;
 

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** What expiry and the limits of queues do to the messages of absent sessions. */
 @Timeout(120)
+@Tag("slow")
 class QueueLimitsTest {
 
   private static final byte[] ONE_SECOND = {2, 0, 0, 0, 1};

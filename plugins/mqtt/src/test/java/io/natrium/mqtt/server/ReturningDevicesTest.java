@@ -9,12 +9,15 @@ import io.natrium.testkit.Await;
 import io.natrium.testkit.MqttPeer;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Devices with stored sessions that come back after something has changed at the server. */
 @Timeout(60)
+@Tag("slow")
 class ReturningDevicesTest {
 
   private static final int NOT_AUTHORIZED = 5;
@@ -57,7 +60,9 @@ class ReturningDevicesTest {
   void shouldLetACleanStartReplaceASessionThatIsNotConnected() throws Exception {
     try (MqttServer server =
         MqttServer.start(store, "strict_session_owner: true", users("ann", "bob"))) {
-      leaveWithAMessage(as(server, "ann").keep(1).open("pump"));
+      MqttPeer ann = as(server, "ann").keep(1).open("pump");
+      ann.subscribe("cmnd", 1);
+      ann.leave();
       assertEquals(NOT_AUTHORIZED, as(server, "bob").open("pump").connack().last());
       server.reload("", users("ann", "bob"));
       try (MqttPeer bob = as(server, "bob").open("pump")) {
@@ -66,6 +71,30 @@ class ReturningDevicesTest {
         assertTrue(bob.hasNothing());
       }
       assertEquals(0, server.state("$MQTT_msgs").number("consumer_count"));
+    }
+  }
+
+  @Test
+  void shouldKeepWaitingMessagesFromACleanStartOfAnotherUser() throws Exception {
+    try (MqttServer server = MqttServer.start(store, "", users("ann", "bob"))) {
+      leaveWithAMessage(as(server, "ann").keep(1).open("pump"));
+      MqttPeer worker = as(server, "ann").keep(1).open("worker");
+      worker.subscribe("$share/g/jobs", 1);
+      worker.leave();
+      MqttPeer meter = as(server, "ann").keep(1).open("meter");
+      meter.publish("jobs", "x", 1, false);
+      meter.send(0x34, new MqttPeer.Body().text("unreleased").number(7, 2).done());
+      meter.until(MqttPeer.PUBREC);
+      meter.leave();
+    }
+    try (MqttServer server = MqttServer.start(store, "", users("ann", "bob"))) {
+      for (String id : List.of("pump", "worker", "meter")) {
+        assertEquals(NOT_AUTHORIZED, as(server, "bob").open(id).connack().last(), id);
+      }
+      assertEquals("on", as(server, "ann").keep(1).open("pump").receive().payload());
+      assertEquals(0, as(server, "ann").open("meter").connack().last());
+      server.reload("", users("eve", "bob"));
+      assertEquals(0, as(server, "bob").open("worker").connack().last());
     }
   }
 

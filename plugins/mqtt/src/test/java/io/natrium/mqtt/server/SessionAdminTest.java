@@ -25,12 +25,14 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Operators look up and delete the sessions of a single server. */
 @Timeout(120)
+@Tag("slow")
 class SessionAdminTest {
   private static final String DELETE = "$MQTT.API.SESSION.DELETE";
   private static final String ACCOUNTS =

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.TreeSet;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -27,6 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** What is left of a client when its connection ends, and what it finds when it comes back. */
 @Timeout(60)
+@Tag("slow")
 class SessionsTest {
 
   private static final int TAKEN_OVER = 0x8e;

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Which member of a shared subscription gets a message, and when the group ends. */
 @Timeout(120)
+@Tag("slow")
 class SharedGroupsTest {
 
   private static MqttServer server;

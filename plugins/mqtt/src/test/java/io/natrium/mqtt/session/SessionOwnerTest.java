@@ -19,6 +19,13 @@ class SessionOwnerTest {
   }
 
   @Test
+  void shouldKnowItsNameUnderAnotherSigningKey() {
+    assertTrue(ofToken("UOLD", "AOLD pump 1").hasNameOf(ofToken("UNEW", "ANEW pump 1")));
+    assertFalse(ofToken("UOLD", "AOLD pump 1").hasNameOf(ofToken("UNEW", "AOLD valve 1")));
+    assertFalse(ofToken("UOLD", "").hasNameOf(ofToken("UNEW", "")));
+  }
+
+  @Test
   void shouldKeepTheOwnerThatAnEarlierReleaseHasStored() {
     SessionOwner bob = new SessionOwner("bob", "", true, false);
     assertFalse(SessionOwner.named("ann").yieldsTo(bob, "bob"::equals));

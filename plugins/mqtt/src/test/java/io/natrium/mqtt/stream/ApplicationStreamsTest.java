@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.natrium.kernel.NatsServer;
-import io.natrium.mqtt.stream.ApplicationStreams.StreamSubject;
 import io.natrium.mqtt.time.Monotonic;
 import io.natrium.spi.json.JsonObject;
 import io.natrium.spi.session.InternalClient;
@@ -28,7 +27,8 @@ class ApplicationStreamsTest {
   private static final int SEEDS = 1500;
   private static final String NOT_FOUND = "'error':{'code':404,'err_code':10059}";
   private static final String COMMANDS =
-      "{'config':{'name':'COMMANDS','retention':'limits','subjects':['command']}}";
+      "{'config':{'name':'COMMANDS','retention':'limits','subjects':['command']},"
+          + "'created':'2027-01-01T00:00:00Z'}";
 
   private final NatsServer server = NatsServer.builder().withoutListener().build().start();
 
@@ -39,7 +39,11 @@ class ApplicationStreamsTest {
 
     Member(InternalClient client, String inbox) {
       Requests requests = new Requests(client, inbox, Runnable::run);
-      streams = new ApplicationStreams(new StreamApi(requests, "", () -> Duration.ofMinutes(1)));
+      streams =
+          new ApplicationStreams(
+              new StreamApi(requests, "", () -> Duration.ofMinutes(1)),
+              (subject, listener) -> () -> {},
+              Runnable::run);
     }
 
     void reachNextCheck() {
@@ -47,7 +51,7 @@ class ApplicationStreamsTest {
     }
 
     List<StreamSubject> stored() {
-      return streams.select(any -> true);
+      return streams.sources().select(any -> true);
     }
   }
 
@@ -108,9 +112,9 @@ class ApplicationStreamsTest {
     void publish(Member member) {
       List<StreamSubject> stored = member.stored();
       isOwed |= exists && !stored.isEmpty();
-      if (member.seenVersion != member.streams.version()) {
-        member.seenVersion = member.streams.version();
-        inFlight.add(() -> member.streams.source(stored, 1, false));
+      if (member.seenVersion != member.streams.sources().version()) {
+        member.seenVersion = member.streams.sources().version();
+        inFlight.add(() -> member.streams.sources().source(stored, 1, false));
       }
     }
 

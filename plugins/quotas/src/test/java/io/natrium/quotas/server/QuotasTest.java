@@ -246,6 +246,56 @@ class QuotasTest {
     assertEquals(0, passed(ann, "S", 3));
   }
 
+  /** Sends requests with numbered subjects; gives how many the quotas did not refuse. */
+  private static int requests(RawClient client, String prefix, int count, int size)
+      throws IOException {
+    for (int i = 0; i < count; i++) {
+      client.send("PUB %s%d nobody %d\r\n%s\r\n".formatted(prefix, i, size, "x".repeat(size)));
+    }
+    return count - client.flush().size();
+  }
+
+  @Test
+  void appliesNoRateToCopiesAndRestores() throws IOException {
+    start(REFUSE, "{user: ann, messages_per_second: 2, bytes_per_second: 100}");
+    RawClient ann = connect("ann");
+    assertEquals(9, requests(ann, "$JS.API.STANDBY.APPEND.S", 9, 1000));
+    assertEquals(9, requests(ann, "$JS.SNAPSHOT.RESTORE.S.", 9, 1000));
+    assertEquals(2, passed(ann, "a", 9));
+    assertEquals(8, requests(ann, "_NATRIUM.MIGRATION.S", 12, 500_000));
+  }
+
+  @Test
+  void keepsTheLedgerOfAFullTenantUpToItsAllowance() throws IOException {
+    more = "jetstream { store_dir: '" + folder + "' }";
+    start(REFUSE, "{account: A, stored_messages: 3}");
+    ask("A", "$JS.API.STREAM.CREATE.S", "{'name':'S','subjects':['S','_NATRIUM.MIGRATION.*']}");
+    RawClient ann = connect("ann");
+    assertEquals(3, passed(ann, "S", 3));
+    awaitStored(3);
+    assertEquals(0, requests(ann, "_NATRIUM.MIGRATION.S", 1, 1), "another stream has the subject");
+
+    ask("A", "$JS.API.STREAM.UPDATE.S", "{'name':'S'}");
+    ask(
+        "A",
+        "$JS.API.STREAM.CREATE.NATRIUM_MIGRATION",
+        "{'name':'NATRIUM_MIGRATION','subjects':['_NATRIUM.MIGRATION.*']}");
+    Await.until(
+        "the ledger is measured",
+        () -> {
+          clock.advance(Duration.ofSeconds(1));
+          return assertDoesNotThrow(() -> requests(ann, "_NATRIUM.MIGRATION.S", 1, 1)) == 1;
+        });
+    int records = 0;
+    for (int second = 0; second < 12; second++) {
+      clock.advance(Duration.ofSeconds(1));
+      records += requests(ann, "_NATRIUM.MIGRATION.S", 1, 900_000);
+    }
+    assertEquals(4, records);
+    assertEquals(3, tenants().get(0).number("stored_messages"));
+    assertEquals(0, passed(ann, "S", 1));
+  }
+
   @Test
   void keepsRatesAndCountersThroughReloads() throws IOException {
     start(REFUSE, "{user: ann, messages_per_second: 5}, {account: B, bytes_per_second: 50}");

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -25,6 +26,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * only its own messages, the server names all that is missing and uses no sequence again, and the
  * next start agrees.
  */
+@Tag("slow")
 class EveryBlockDamageTest {
 
   private static final int BLOCK = 4096;

@@ -1,5 +1,6 @@
 package io.natrium.tcp.netty;
 
+import io.natrium.spi.time.Backoff;
 import io.natrium.spi.transport.PeerInfo;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
@@ -9,6 +10,7 @@ import io.netty.channel.unix.UnixChannel;
 import io.netty.util.NetUtil;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Map;
@@ -24,8 +26,7 @@ import org.slf4j.LoggerFactory;
 final class Acceptor extends ChannelInboundHandlerAdapter {
 
   private static final Logger LOG = LoggerFactory.getLogger(Acceptor.class);
-  private static final long MIN_BACK_OFF_MILLIS = 10;
-  private static final long MAX_BACK_OFF_MILLIS = 1_000;
+  private static final Duration SHORTAGE_OVER = Duration.ofSeconds(10);
   private static final String NO_DESCRIPTORS = "too many open files, the last ones are reserved";
 
   private final Loops loops;
@@ -34,9 +35,8 @@ final class Acceptor extends ChannelInboundHandlerAdapter {
   private final ChannelSetup setup;
   private final Deque<Arrival> arrivals = new ArrayDeque<>();
   private final DescriptorLimit descriptors;
+  private final Backoff backoff = new Backoff(Duration.ofMillis(10), Duration.ofSeconds(1));
   private boolean looking;
-  private long backOffMillis;
-  private long failedAt;
   private boolean paused;
 
   Acceptor(Loops loops, TcpLoop home, String scheme, ChannelSetup setup) {
@@ -137,11 +137,8 @@ final class Acceptor extends ChannelInboundHandlerAdapter {
   private void backOff(Channel channel, String reason) {
     // One success does not end the shortage: the store may have freed that descriptor for itself.
     long now = System.nanoTime();
-    if (now - failedAt > TimeUnit.MILLISECONDS.toNanos(10 * MAX_BACK_OFF_MILLIS)) {
-      backOffMillis = 0;
-    }
-    failedAt = now;
-    backOffMillis = Math.min(MAX_BACK_OFF_MILLIS, Math.max(MIN_BACK_OFF_MILLIS, backOffMillis * 2));
+    backoff.resetAfter(SHORTAGE_OVER, now);
+    long backOffMillis = TimeUnit.NANOSECONDS.toMillis(backoff.fail(now));
     LOG.error("Accepting connections failed, trying again in {} ms: {}", backOffMillis, reason);
     channel.config().setAutoRead(false);
     home.schedule(() -> resume(channel), backOffMillis, TimeUnit.MILLISECONDS);

@@ -25,10 +25,12 @@ final class ClientTrust extends X509ExtendedTrustManager {
 
   private final X509ExtendedTrustManager java;
   private final TlsEngine kind;
+  private final boolean trustsNobody;
 
   private ClientTrust(X509ExtendedTrustManager java, TlsEngine kind) {
     this.java = java;
     this.kind = kind;
+    this.trustsNobody = java.getAcceptedIssuers().length == 0;
   }
 
   /** Trusts these authorities, or with null those of the platform. */
@@ -65,6 +67,10 @@ final class ClientTrust extends X509ExtendedTrustManager {
     // In 1.2 the ticket was promised before the certificate came.
     if (kind == TlsEngine.JDK && session != null && session.getProtocol().equals("TLSv1.3")) {
       session.invalidate(); // the connection goes on, but no ticket is given for it
+    }
+    if (trustsNobody) {
+      throw CertificateAlert.UNKNOWN_CA.raise(
+          kind, engine, new CertificateException("no certificate is trusted without a ca_file"));
     }
     try {
       java.checkClientTrusted(chain, authType, engine);

@@ -4,10 +4,13 @@ import io.natrium.spi.memory.HeapMeter;
 import io.natrium.spi.memory.MemoryBudget;
 import io.netty.channel.ServerChannel;
 import io.netty.channel.socket.SocketChannel;
+import java.net.SocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
@@ -42,6 +45,7 @@ public final class Loops {
   private final PooledHeap pooled;
   private final int most;
   private final AtomicInteger turn = new AtomicInteger();
+  private final List<ServerChannel> servers = new CopyOnWriteArrayList<>();
   private volatile List<TcpLoop> loops;
   private boolean closed; // guarded by this
 
@@ -170,7 +174,15 @@ public final class Loops {
 
   /** A listening socket for {@link TcpLoop#adopt}. Thread: loop. */
   ServerChannel newServer() {
-    return sockets.newServer();
+    ServerChannel server = sockets.newServer();
+    servers.add(server);
+    server.closeFuture().addListener(closed -> servers.remove(server));
+    return server;
+  }
+
+  /** Where the listening sockets are bound. Thread: any. */
+  public List<SocketAddress> boundAddresses() {
+    return servers.stream().map(ServerChannel::localAddress).filter(Objects::nonNull).toList();
   }
 
   /** Sets the options of an accepted socket that it did not inherit. Thread: loop. */

@@ -1,27 +1,14 @@
 package io.natrium.tcp.netty;
 
-import java.lang.invoke.MethodHandle;
-import java.lang.invoke.MethodHandles;
-import java.lang.invoke.MethodType;
-import java.security.AlgorithmConstraints;
-import java.security.AlgorithmParameters;
-import java.security.CryptoPrimitive;
-import java.security.Key;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
-import javax.net.ssl.SSLParameters;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Restricts key exchange to chosen groups. Java 20 has a setting for it; before, only a constraint
- * on algorithms does it per connection, which keeps to the set but not to its order.
- */
+/** The groups of key exchange that each TLS engine has, by their configured names. */
 final class NamedGroups {
 
   private static final Logger LOG = LoggerFactory.getLogger(NamedGroups.class);
@@ -54,22 +41,8 @@ final class NamedGroups {
           "ffdhe4096",
           "ffdhe6144",
           "ffdhe8192");
-  private static final Optional<MethodHandle> SET_NAMED_GROUPS = setNamedGroups();
 
   private NamedGroups() {}
-
-  private static Optional<MethodHandle> setNamedGroups() {
-    try {
-      return Optional.of(
-          MethodHandles.publicLookup()
-              .findVirtual(
-                  SSLParameters.class,
-                  "setNamedGroups",
-                  MethodType.methodType(void.class, String[].class)));
-    } catch (ReflectiveOperationException olderJava) {
-      return Optional.empty();
-    }
-  }
 
   /** The groups that an engine has, by its names. */
   static List<String> checked(List<String> groups, TlsEngine engine) throws TlsMaterialException {
@@ -89,53 +62,5 @@ final class NamedGroups {
           "there is none of the groups " + groups + ": name others in curve_preferences");
     }
     return known;
-  }
-
-  static void apply(SSLParameters parameters, List<String> groups) {
-    if (SET_NAMED_GROUPS.isEmpty()) {
-      parameters.setAlgorithmConstraints(new Only(groups, parameters.getAlgorithmConstraints()));
-      return;
-    }
-    try {
-      SET_NAMED_GROUPS.get().invoke(parameters, groups.toArray(String[]::new));
-    } catch (RuntimeException | Error e) {
-      throw e;
-    } catch (Throwable e) {
-      throw new IllegalStateException("the groups of key exchange cannot be set", e);
-    }
-  }
-
-  /** Denies the groups that are not listed. */
-  private static final class Only implements AlgorithmConstraints {
-
-    private final Set<String> denied = new HashSet<>(KNOWN);
-    private final AlgorithmConstraints others;
-
-    Only(List<String> allowed, AlgorithmConstraints others) {
-      allowed.forEach(group -> denied.remove(group.toLowerCase(Locale.ROOT)));
-      this.others = others;
-    }
-
-    @Override
-    public boolean permits(
-        Set<CryptoPrimitive> primitives, String algorithm, AlgorithmParameters parameters) {
-      boolean exchange = primitives.contains(CryptoPrimitive.KEY_AGREEMENT);
-      return !(exchange && denied.contains(algorithm.toLowerCase(Locale.ROOT)))
-          && (others == null || others.permits(primitives, algorithm, parameters));
-    }
-
-    @Override
-    public boolean permits(Set<CryptoPrimitive> primitives, Key key) {
-      return others == null || others.permits(primitives, key);
-    }
-
-    @Override
-    public boolean permits(
-        Set<CryptoPrimitive> primitives,
-        String algorithm,
-        Key key,
-        AlgorithmParameters parameters) {
-      return others == null || others.permits(primitives, algorithm, key, parameters);
-    }
   }
 }

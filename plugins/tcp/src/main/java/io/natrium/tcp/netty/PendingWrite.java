@@ -45,7 +45,7 @@ final class PendingWrite implements FileRegion {
   }
 
   @Override
-  @Deprecated
+  @SuppressWarnings("deprecation") // Netty still demands it
   public long transfered() {
     return transferred();
   }

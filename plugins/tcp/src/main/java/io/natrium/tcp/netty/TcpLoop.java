@@ -181,7 +181,7 @@ public final class TcpLoop implements IoLoop {
   /** Id of the loop's thread, 0 before its first channel. Thread: any. */
   public long threadId() {
     Thread serving = thread;
-    return serving == null ? 0 : serving.getId();
+    return serving == null ? 0 : serving.threadId();
   }
 
   /** Channels that live on this loop or are on their way to it. Thread: any. */

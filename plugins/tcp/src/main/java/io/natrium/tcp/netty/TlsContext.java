@@ -152,8 +152,10 @@ public final class TlsContext {
   private static ClientTrust clientTrust(TlsMaterial material, TlsEngine engine)
       throws TlsMaterialException {
     // Whom the platform trusts takes long to read, and matters only where clients are asked.
+    TlsOptions spec = material.spec();
     return ClientTrust.of(
-        material.spec().asksForCertificate() ? material.named(false) : NOBODY, engine);
+        spec.asksForCertificate() && !spec.trustsNoClient() ? material.named(false) : NOBODY,
+        engine);
   }
 
   private static SslContextBuilder forNativeServer(TlsMaterial material)
@@ -242,7 +244,7 @@ public final class TlsContext {
   private SSLEngine tune(SSLEngine engine) {
     if (!groups.isEmpty()) {
       SSLParameters parameters = engine.getSSLParameters();
-      NamedGroups.apply(parameters, groups);
+      parameters.setNamedGroups(groups.toArray(String[]::new));
       engine.setSSLParameters(parameters);
     }
     return engine;

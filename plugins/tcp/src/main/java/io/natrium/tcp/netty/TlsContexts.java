@@ -213,9 +213,9 @@ public final class TlsContexts {
       return known;
     }
     TlsContext made = TlsContext.of(spec, client, engine(client, material), material);
-    if (!client && material.admitsPublicCertificates()) {
+    if (!client && spec.trustsNoClient()) {
       LOG.warn(
-          "The listener with {} has no ca_file, so it accepts peers' certificates from any public CA",
+          "The listener with {} has no ca_file, so it trusts no peer's certificate",
           spec.certificates().get(0).certFile());
     }
     if (made.asksOthers()) {

@@ -67,14 +67,6 @@ record TlsMaterial(
     }
   }
 
-  /** Whether a listener asks for a certificate, and takes one that anybody can buy. */
-  boolean admitsPublicCertificates() {
-    return authorities == null
-        && (spec.verify() || spec.verifyAndMap())
-        && !spec.checkKnownUrls()
-        && spec.pinnedCerts().isEmpty();
-  }
-
   /** Whether any certificate has to be shown with its status. */
   boolean wantsStaples(Stapling stapling) {
     boolean wants = false;

@@ -1,5 +1,6 @@
 package io.natrium.tcp.ocsp;
 
+import io.natrium.spi.store.PrivateFiles;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.DataInputStream;
@@ -66,7 +67,7 @@ final class AnswersFile {
 
   /** Puts a file with these answers in the place of the former one. */
   static void write(Path folder, Map<ByteBuffer, PeerAnswers.Kept> answers) throws IOException {
-    Files.createDirectories(folder);
+    PrivateFiles.createDirectories(folder);
     Path fresh = Files.createTempFile(folder, "ocsprc-", null);
     try {
       try (DataOutputStream out =

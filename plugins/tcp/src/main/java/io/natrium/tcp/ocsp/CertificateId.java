@@ -1,11 +1,23 @@
 package io.natrium.tcp.ocsp;
 
+import java.io.IOException;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.security.cert.X509Certificate;
 import java.util.Arrays;
-import java.util.HexFormat;
 import java.util.Objects;
+import org.bouncycastle.asn1.ASN1Integer;
+import org.bouncycastle.asn1.DERNull;
+import org.bouncycastle.asn1.DEROctetString;
+import org.bouncycastle.asn1.DERSequence;
+import org.bouncycastle.asn1.ocsp.CertID;
+import org.bouncycastle.asn1.ocsp.OCSPRequest;
+import org.bouncycastle.asn1.ocsp.Request;
+import org.bouncycastle.asn1.ocsp.TBSRequest;
+import org.bouncycastle.asn1.x509.AlgorithmIdentifier;
+import org.bouncycastle.asn1.x509.Extensions;
+import org.bouncycastle.asn1.x509.SubjectPublicKeyInfo;
+import org.bouncycastle.asn1.x509.X509ObjectIdentifiers;
 
 /**
  * What a responder knows a certificate by: its number, and the name and the key of its issuer.
@@ -13,7 +25,8 @@ import java.util.Objects;
  */
 final class CertificateId {
 
-  private static final byte[] SHA1 = HexFormat.of().parseHex("300906052b0e03021a0500");
+  private static final AlgorithmIdentifier SHA1 =
+      new AlgorithmIdentifier(X509ObjectIdentifiers.id_SHA1, DERNull.INSTANCE);
 
   private final X509Certificate certificate;
   private final X509Certificate issuer;
@@ -28,28 +41,24 @@ final class CertificateId {
   }
 
   /** The question whether the certificate is revoked. */
-  byte[] question() throws Der.Malformed {
-    byte[] id =
-        Der.element(
-            Der.SEQUENCE,
+  byte[] question() throws IOException {
+    CertID id =
+        new CertID(
             SHA1,
-            Der.element(Der.OCTETS, nameHash("SHA-1")),
-            Der.element(Der.OCTETS, keyHash("SHA-1")),
-            Der.element(Der.INTEGER, certificate.getSerialNumber().toByteArray()));
-    byte[] requests = Der.element(Der.SEQUENCE, Der.element(Der.SEQUENCE, id));
-    return Der.element(Der.SEQUENCE, Der.element(Der.SEQUENCE, requests));
+            new DEROctetString(nameHash("SHA-1")),
+            new DEROctetString(keyHash("SHA-1")),
+            new ASN1Integer(certificate.getSerialNumber()));
+    DERSequence requests = new DERSequence(new Request(id, null));
+    return new OCSPRequest(new TBSRequest(null, requests, (Extensions) null), null).getEncoded();
   }
 
   /** Whether an answer's identifier means this certificate. */
-  boolean isMeant(Der id) throws Der.Malformed {
-    String algorithm = hash(id.enter(Der.SEQUENCE).oid());
-    byte[] name = id.read(Der.OCTETS);
-    byte[] key = id.read(Der.OCTETS);
-    byte[] number = id.read(Der.INTEGER);
+  boolean isMeant(CertID id) {
+    String algorithm = hash(id.getHashAlgorithm().getAlgorithm().getId());
     return algorithm != null
-        && Arrays.equals(number, certificate.getSerialNumber().toByteArray())
-        && Arrays.equals(name, nameHash(algorithm))
-        && Arrays.equals(key, keyHash(algorithm));
+        && id.getSerialNumber().hasValue(certificate.getSerialNumber())
+        && Arrays.equals(id.getIssuerNameHash().getOctets(), nameHash(algorithm))
+        && Arrays.equals(id.getIssuerKeyHash().getOctets(), keyHash(algorithm));
   }
 
   private static String hash(String oid) {
@@ -66,10 +75,9 @@ final class CertificateId {
     return digest(algorithm, issuer.getSubjectX500Principal().getEncoded());
   }
 
-  private byte[] keyHash(String algorithm) throws Der.Malformed {
-    Der key = new Der(issuer.getPublicKey().getEncoded()).enter(Der.SEQUENCE);
-    key.enter(Der.SEQUENCE);
-    return digest(algorithm, key.bits());
+  private byte[] keyHash(String algorithm) {
+    SubjectPublicKeyInfo key = SubjectPublicKeyInfo.getInstance(issuer.getPublicKey().getEncoded());
+    return digest(algorithm, key.getPublicKeyData().getBytes());
   }
 
   private static byte[] digest(String algorithm, byte[] bytes) {

@@ -119,7 +119,7 @@ public final class PeerRevocation {
               if (failure == null) {
                 return flawOfNew(bytes, id, link, options);
               }
-              if (failure instanceof IOException || failure instanceof Der.Malformed) {
+              if (failure instanceof IOException) {
                 return silence(failure, wasRevoked, link, options);
               }
               throw new CompletionException(failure);
@@ -153,7 +153,7 @@ public final class PeerRevocation {
         inFlight.remove(question); // first, so that no later peer takes a former answer
       }
       answer.complete(bytes);
-    } catch (IOException | Der.Malformed | RuntimeException | Error failure) {
+    } catch (IOException | RuntimeException | Error failure) {
       answer.completeExceptionally(failure);
     }
   }

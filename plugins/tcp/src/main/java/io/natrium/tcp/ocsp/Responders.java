@@ -1,5 +1,7 @@
 package io.natrium.tcp.ocsp;
 
+import static org.bouncycastle.asn1.x509.AccessDescription.id_ad_ocsp;
+
 import io.natrium.shared.http.ClientTls;
 import io.natrium.shared.http.Exchange;
 import io.natrium.shared.http.WebClient;
@@ -16,6 +18,11 @@ import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
+import org.bouncycastle.asn1.ASN1IA5String;
+import org.bouncycastle.asn1.ASN1OctetString;
+import org.bouncycastle.asn1.x509.AccessDescription;
+import org.bouncycastle.asn1.x509.AuthorityInformationAccess;
+import org.bouncycastle.asn1.x509.GeneralName;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -24,8 +31,6 @@ final class Responders {
 
   private static final Logger LOG = LoggerFactory.getLogger(Responders.class);
   private static final String INFORMATION_ACCESS = "1.3.6.1.5.5.7.1.1";
-  private static final String OCSP = "1.3.6.1.5.5.7.48.1";
-  private static final int URI_NAME = 0x86;
   private static final int MAX_RESPONDERS = 4;
 
   private static final Pattern OTHER_PROTOCOL = Pattern.compile("(?i)(?!http)[a-z][a-z0-9+.-]*://");
@@ -50,11 +55,15 @@ final class Responders {
     String skipped = "";
     List<String> found = new ArrayList<>();
     try {
-      Der accesses = new Der(new Der(extension).read(Der.OCTETS)).enter(Der.SEQUENCE);
-      while (accesses.hasMore() && found.size() < MAX_RESPONDERS) {
-        Der access = accesses.enter(Der.SEQUENCE);
-        if (access.oid().equals(OCSP)) {
-          String address = new String(access.read(URI_NAME), StandardCharsets.US_ASCII);
+      byte[] accesses = ASN1OctetString.getInstance(extension).getOctets();
+      for (AccessDescription access :
+          AuthorityInformationAccess.getInstance(accesses).getAccessDescriptions()) {
+        if (found.size() < MAX_RESPONDERS && access.getAccessMethod().equals(id_ad_ocsp)) {
+          GeneralName name = access.getAccessLocation();
+          String address =
+              name.getTagNo() == GeneralName.uniformResourceIdentifier
+                  ? ASN1IA5String.getInstance(name.getName()).getString()
+                  : "";
           if (!OTHER_PROTOCOL.matcher(address).lookingAt()) {
             found.add(address);
           } else {
@@ -62,7 +71,7 @@ final class Responders {
           }
         }
       }
-    } catch (Der.Malformed damaged) {
+    } catch (RuntimeException damaged) {
       LOG.debug("The responders of a certificate cannot be read", damaged);
       found.add("");
     }

@@ -140,7 +140,7 @@ public final class Staple {
       held = fresh;
       store.write(certificate, bytes);
       return fresh.answer();
-    } catch (Der.Malformed | StatusAnswer.Unusable e) {
+    } catch (StatusAnswer.Unusable e) {
       throw new IOException("failed to get remote status: " + e.getMessage(), e);
     }
   }

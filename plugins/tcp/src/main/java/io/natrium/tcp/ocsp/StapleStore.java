@@ -1,5 +1,6 @@
 package io.natrium.tcp.ocsp;
 
+import io.natrium.spi.store.PrivateFiles;
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
@@ -51,7 +52,7 @@ final class StapleStore {
     }
     Path folder = store.get().resolve(FOLDER);
     try {
-      Files.createDirectories(folder);
+      PrivateFiles.createDirectories(folder);
     } catch (FileAlreadyExistsException taken) {
       throw new IOException(folder + " is not a directory", taken);
     }

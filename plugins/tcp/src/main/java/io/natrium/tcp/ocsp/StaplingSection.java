@@ -66,6 +66,7 @@ public final class StaplingSection implements ConfigSection<StaplingOptions> {
           .flatMap(block -> block.entry("tls"))
           .ifPresent(block -> testing.test(read(block).mutual(), block.keyPosition(), problems));
     }
+    MissingCaFiles.report(all.root(), problems);
   }
 
   private static TlsOptions read(ConfigMap.Entry tls) {

@@ -1,15 +1,28 @@
 package io.natrium.tcp.ocsp;
 
+import static org.bouncycastle.asn1.ocsp.OCSPObjectIdentifiers.id_pkix_ocsp_basic;
+
 import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.math.BigInteger;
 import java.security.GeneralSecurityException;
-import java.security.PublicKey;
 import java.security.Signature;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
+import java.text.ParseException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import org.bouncycastle.asn1.ASN1Encodable;
+import org.bouncycastle.asn1.ASN1Encoding;
+import org.bouncycastle.asn1.ASN1GeneralizedTime;
+import org.bouncycastle.asn1.ASN1Sequence;
+import org.bouncycastle.asn1.ocsp.BasicOCSPResponse;
+import org.bouncycastle.asn1.ocsp.OCSPResponse;
+import org.bouncycastle.asn1.ocsp.ResponseBytes;
+import org.bouncycastle.asn1.ocsp.ResponseData;
+import org.bouncycastle.asn1.ocsp.SingleResponse;
 
 /**
  * What a responder says of one certificate, its signature checked. Immutable.
@@ -20,9 +33,7 @@ import java.util.List;
  */
 record StatusAnswer(Status status, Instant thisUpdate, Instant nextUpdate) {
 
-  private static final String BASIC = "1.3.6.1.5.5.7.48.1.1";
   private static final String OCSP_SIGNING = "1.3.6.1.5.5.7.3.9";
-  private static final int SUCCESSFUL = 0;
   private static final int MAX_CERTIFICATES = 8;
 
   /** The words of the protocol. */
@@ -61,57 +72,53 @@ record StatusAnswer(Status status, Instant thisUpdate, Instant nextUpdate) {
   /** Reads an answer and checks who signed it. */
   static StatusAnswer read(byte[] bytes, CertificateId about) throws Unusable {
     try {
-      Der response = new Der(bytes).enter(Der.SEQUENCE);
-      byte[] outcome = response.read(Der.ENUMERATED);
-      if (outcome.length != 1 || outcome[0] != SUCCESSFUL) {
-        throw new Unusable(
-            "the responder refused with status " + (outcome.length == 1 ? outcome[0] : -1));
+      OCSPResponse response = OCSPResponse.getInstance(bytes);
+      BigInteger outcome = response.getResponseStatus().getValue();
+      if (outcome.signum() != 0) {
+        throw new Unusable("the responder refused with status " + outcome.intValue());
       }
-      Der body = response.enter(0xa0).enter(Der.SEQUENCE);
-      if (!body.oid().equals(BASIC)) {
+      ResponseBytes body = response.getResponseBytes();
+      if (body == null || !body.getResponseType().equals(id_pkix_ocsp_basic)) {
         throw new Unusable("an answer of an unknown kind");
       }
-      return basic(new Der(body.read(Der.OCTETS)).enter(Der.SEQUENCE), about);
-    } catch (Der.Malformed e) {
+      return basic(ASN1Sequence.getInstance(body.getResponse().getOctets()), about);
+    } catch (IOException | ParseException | RuntimeException e) {
+      // Bouncy Castle reports an unexpected structure with unchecked exceptions of many kinds.
       throw new Unusable("malformed answer: " + e.getMessage(), e);
     } catch (GeneralSecurityException e) {
       throw new Unusable("the signature cannot be checked: " + e.getMessage(), e);
     }
   }
 
-  private static StatusAnswer basic(Der basic, CertificateId about)
-      throws Der.Malformed, Unusable, GeneralSecurityException {
-    Der data = basic.enter(Der.SEQUENCE);
-    byte[] signed = basic.whole();
-    String algorithm = basic.enter(Der.SEQUENCE).oid();
-    byte[] signature = basic.bits();
-    X509Certificate signer = null;
-    if (basic.isNext(0xa0)) {
-      signer = signer(basic.enter(0xa0).enter(Der.SEQUENCE), about.issuer());
-    }
-    PublicKey key = signer == null ? about.issuer().getPublicKey() : signer.getPublicKey();
-    Signature check = Signature.getInstance(algorithm);
-    check.initVerify(key);
-    check.update(signed);
-    if (!check.verify(signature)) {
+  private static StatusAnswer basic(ASN1Sequence fields, CertificateId about)
+      throws IOException, ParseException, Unusable, GeneralSecurityException {
+    BasicOCSPResponse basic = BasicOCSPResponse.getInstance(fields);
+    X509Certificate signer =
+        basic.getCerts() == null ? about.issuer() : signer(basic.getCerts(), about.issuer());
+    Signature check = Signature.getInstance(basic.getSignatureAlgorithm().getAlgorithm().getId());
+    check.initVerify(signer.getPublicKey());
+    check.update(asSent(fields.getObjectAt(0)));
+    if (!check.verify(basic.getSignature().getOctets())) {
       throw new Unusable("the signature is wrong");
     }
-    return find(data, about);
+    return find(basic.getTbsResponseData(), about);
   }
 
-  /** The certificate that the issuer gave its responder, or null where the issuer signs itself. */
-  private static X509Certificate signer(Der certificates, X509Certificate issuer)
-      throws Der.Malformed, Unusable, CertificateException {
+  /** Unlike DER, this encoding keeps the order of sets, so signatures stay valid. */
+  private static byte[] asSent(ASN1Encodable element) throws IOException {
+    return element.toASN1Primitive().getEncoded(ASN1Encoding.DL);
+  }
+
+  /** The issuer, or the certificate that the issuer gave its responder. */
+  private static X509Certificate signer(ASN1Sequence certificates, X509Certificate issuer)
+      throws IOException, Unusable, CertificateException {
     CertificateFactory factory = CertificateFactory.getInstance("X.509");
-    for (int i = 0; i < MAX_CERTIFICATES && certificates.hasMore(); i++) {
-      certificates.next();
+    for (int i = 0; i < Math.min(MAX_CERTIFICATES, certificates.size()); i++) {
       X509Certificate shown =
           (X509Certificate)
-              factory.generateCertificate(new ByteArrayInputStream(certificates.whole()));
-      if (shown.equals(issuer)) {
-        return null;
-      }
-      if (isDelegate(shown, issuer)) {
+              factory.generateCertificate(
+                  new ByteArrayInputStream(asSent(certificates.getObjectAt(i))));
+      if (shown.equals(issuer) || isDelegate(shown, issuer)) {
         return shown;
       }
     }
@@ -129,24 +136,20 @@ record StatusAnswer(Status status, Instant thisUpdate, Instant nextUpdate) {
     }
   }
 
-  private static StatusAnswer find(Der data, CertificateId about) throws Der.Malformed, Unusable {
-    if (data.isNext(0xa0)) {
-      data.next(); // version
-    }
-    data.next(); // who answers
-    data.read(Der.TIME); // when it was signed
-    Der answers = data.enter(Der.SEQUENCE);
-    while (answers.hasMore()) {
-      Der answer = answers.enter(Der.SEQUENCE);
-      if (about.isMeant(answer.enter(Der.SEQUENCE))) {
-        Status status =
-            answer.isNext(0x80)
-                ? Status.GOOD
-                : answer.isNext(0xa1) ? Status.REVOKED : Status.UNKNOWN;
-        answer.next();
-        Instant from = answer.time();
-        Instant until = answer.isNext(0xa0) ? answer.enter(0xa0).time() : null;
-        return new StatusAnswer(status, from, until);
+  private static StatusAnswer find(ResponseData data, CertificateId about)
+      throws ParseException, Unusable {
+    for (ASN1Encodable each : data.getResponses()) {
+      SingleResponse answer = SingleResponse.getInstance(each);
+      if (about.isMeant(answer.getCertID())) {
+        ASN1GeneralizedTime until = answer.getNextUpdate();
+        return new StatusAnswer(
+            switch (answer.getCertStatus().getTagNo()) {
+              case 0 -> Status.GOOD;
+              case 1 -> Status.REVOKED;
+              default -> Status.UNKNOWN;
+            },
+            answer.getThisUpdate().getDate().toInstant(),
+            until == null ? null : until.getDate().toInstant());
       }
     }
     throw new Unusable("an answer about other certificates");

@@ -1,13 +1,16 @@
 package io.natrium.tcp.ocsp;
 
-import java.math.BigInteger;
 import java.security.cert.X509Certificate;
+import java.util.Arrays;
+import org.bouncycastle.asn1.ASN1Integer;
+import org.bouncycastle.asn1.ASN1OctetString;
+import org.bouncycastle.asn1.ASN1Sequence;
 
 /** The demand of a certificate to be shown with its status, "must staple" (RFC 7633). Pure. */
 final class StatusDemand {
 
   private static final String TLS_FEATURES = "1.3.6.1.5.5.7.1.24";
-  private static final BigInteger STATUS_REQUEST = BigInteger.valueOf(5);
+  private static final int STATUS_REQUEST = 5;
 
   private StatusDemand() {}
 
@@ -17,14 +20,10 @@ final class StatusDemand {
       return false;
     }
     try {
-      Der features = new Der(new Der(extension).read(Der.OCTETS)).enter(Der.SEQUENCE);
-      boolean found = false;
-      while (features.hasMore()) {
-        byte[] number = features.read(Der.INTEGER);
-        found |= number.length > 0 && new BigInteger(number).equals(STATUS_REQUEST);
-      }
-      return found;
-    } catch (Der.Malformed damaged) {
+      ASN1Sequence features =
+          ASN1Sequence.getInstance(ASN1OctetString.getInstance(extension).getOctets());
+      return Arrays.asList(features.toArray()).contains(new ASN1Integer(STATUS_REQUEST));
+    } catch (RuntimeException damaged) {
       return false;
     }
   }

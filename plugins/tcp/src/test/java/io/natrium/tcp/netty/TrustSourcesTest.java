@@ -1,5 +1,6 @@
 package io.natrium.tcp.netty;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_16LE;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -24,6 +25,8 @@ import javax.net.ssl.SNIServerName;
 import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Where certificates come from, and the name that an outgoing connection asks for. */
 class TrustSourcesTest {
@@ -49,6 +52,22 @@ class TrustSourcesTest {
     assertArrayEquals(expected, TextFile.readCertificates(certificate, Assertions::fail).toArray());
     Path der = Files.write(folder.resolve("der"), expected[0].getEncoded());
     assertEquals(expected[0], TextFile.readCertificates(der, Assertions::fail).toArray()[0]);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"server-cert,server-key", "server-cert,server-pkcs8-key", "ec-cert,ec-key"})
+  void readsOneIndentedFileWithAKeyAndALatin1Comment(String certificate, String key)
+      throws Exception {
+    String text =
+        "subject=Büro\n"
+            + Files.readString(fixture(key + ".pem"))
+            + Files.readString(fixture(certificate + ".pem"));
+    String both = Files.writeString(folder.resolve("both"), text.indent(2), ISO_8859_1).toString();
+    CertificatePair apart =
+        new CertificatePair(
+            fixture(certificate + ".pem").toString(), fixture(key + ".pem").toString());
+    assertEquals(
+        PemFiles.identity(apart).key(), PemFiles.identity(new CertificatePair(both, both)).key());
   }
 
   @Test

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
 import java.security.PrivateKey;
@@ -19,19 +20,28 @@ import java.time.Instant;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.HexFormat;
+import java.util.List;
+import java.util.Locale;
 import java.util.Random;
+import org.bouncycastle.asn1.ASN1Sequence;
+import org.bouncycastle.asn1.DEROctetString;
+import org.bouncycastle.asn1.ocsp.OCSPRequest;
+import org.bouncycastle.asn1.ocsp.Request;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Damaged OCSP responses are unusable: they throw nothing else, and change no verdict. */
+@Tag("slow")
 class StatusAnswerFuzzTest {
 
+  private static final int SEQUENCE = 0x30;
   private static final byte[] BASIC = HexFormat.of().parseHex("06092b0601050507300101");
   private static final byte[] SHA256_RSA =
       HexFormat.of().parseHex("300d06092a864886f70d01010b0500");
-  private static final byte[] TIME = Der.element(Der.TIME, "20300102030405Z".getBytes(US_ASCII));
+  private static final byte[] TIME = element(0x18, "20300102030405Z".getBytes(US_ASCII));
   private static final Instant THEN = Instant.parse("2030-01-02T03:04:05Z");
   private static final StatusAnswer REVOKED =
       new StatusAnswer(StatusAnswer.Status.REVOKED, THEN, THEN);
@@ -59,10 +69,24 @@ class StatusAnswerFuzzTest {
     PKCS8EncodedKeySpec spec = new PKCS8EncodedKeySpec(Base64.getMimeDecoder().decode(encoded));
     key = KeyFactory.getInstance("RSA").generatePrivate(spec);
     about = new CertificateId(issuer, issuer);
-    byte[] id = new Der(about.question()).next().next().next().next().rest();
-    byte[] answer =
-        Der.element(Der.SEQUENCE, id, Der.element(0xa1, TIME), TIME, Der.element(0xa0, TIME));
-    data = Der.element(Der.SEQUENCE, Der.element(0xa2), TIME, Der.element(Der.SEQUENCE, answer));
+    ASN1Sequence requests =
+        OCSPRequest.getInstance(about.question()).getTbsRequest().getRequestList();
+    byte[] id = Request.getInstance(requests.getObjectAt(0)).getReqCert().getEncoded();
+    byte[] answer = element(SEQUENCE, id, element(0xa1, TIME), TIME, element(0xa0, TIME));
+    byte[] responder = element(0xa2, element(0x04, new byte[20]));
+    data = element(SEQUENCE, responder, TIME, element(SEQUENCE, answer));
+  }
+
+  /** Unlike the library's types, it takes damaged content. */
+  private static byte[] element(int tag, byte[]... parts) {
+    try {
+      byte[] encoded =
+          new DEROctetString(org.bouncycastle.util.Arrays.concatenate(parts)).getEncoded();
+      encoded[0] = (byte) tag;
+      return encoded;
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   private byte[] response(byte[] signed) throws GeneralSecurityException {
@@ -70,15 +94,14 @@ class StatusAnswerFuzzTest {
     signature.initSign(key);
     signature.update(signed);
     byte[] basic =
-        Der.element(
-            Der.SEQUENCE,
+        element(
+            SEQUENCE,
             signed,
             SHA256_RSA,
-            Der.element(Der.BIT_STRING, new byte[1], signature.sign()),
-            Der.element(0xa0, Der.element(Der.SEQUENCE, issuer.getEncoded())));
-    byte[] body = Der.element(Der.SEQUENCE, BASIC, Der.element(Der.OCTETS, basic));
-    return Der.element(
-        Der.SEQUENCE, Der.element(Der.ENUMERATED, new byte[1]), Der.element(0xa0, body));
+            element(0x03, new byte[1], signature.sign()),
+            element(0xa0, element(SEQUENCE, issuer.getEncoded())));
+    byte[] body = element(SEQUENCE, BASIC, element(0x04, basic));
+    return element(SEQUENCE, element(0x0a, new byte[1]), element(0xa0, body));
   }
 
   private static byte[] damaged(Random random, byte[] whole) {
@@ -118,17 +141,42 @@ class StatusAnswerFuzzTest {
     assertTrue(refused > 450, refused + " were refused");
   }
 
+  @Test
+  void shouldRefuseEndlessNestingAndHugeLengths() {
+    byte[] nested = HexFormat.of().parseHex("3080".repeat(Responders.MAX_ANSWER / 2));
+    assertThrows(StatusAnswer.Unusable.class, () -> StatusAnswer.read(nested, about));
+    byte[] deep = element(SEQUENCE);
+    while (deep.length < Responders.MAX_ANSWER - 8) {
+      deep = element(SEQUENCE, deep);
+    }
+    for (byte[] bad : List.of(deep, HexFormat.of().parseHex("300604847ffffff0"))) {
+      assertThrows(StatusAnswer.Unusable.class, () -> StatusAnswer.read(bad, about));
+      assertThrows(StatusAnswer.Unusable.class, () -> StatusAnswer.read(response(bad), about));
+    }
+  }
+
+  @Test
+  void shouldReadTimesAlikeInEveryLocale() throws Exception {
+    Locale former = Locale.getDefault();
+    Locale.setDefault(Locale.of("th", "TH"));
+    try {
+      assertEquals(REVOKED, StatusAnswer.read(response(data), about));
+    } finally {
+      Locale.setDefault(former);
+    }
+  }
+
   /** The signature is right here, so the damage reaches the code behind its check. */
   @Test
   void shouldSurviveDamageThatTheResponderSigned() throws Exception {
     Random random = new Random(4);
     int malformed = 0;
     for (int round = 0; round < 100; round++) {
-      byte[] content = damaged(random, new Der(data).next().rest());
+      byte[] content = damaged(random, Arrays.copyOfRange(data, 3, data.length));
       try {
-        StatusAnswer.read(response(Der.element(Der.SEQUENCE, content)), about);
+        StatusAnswer.read(response(element(SEQUENCE, content)), about);
       } catch (StatusAnswer.Unusable unusable) {
-        malformed += unusable.getCause() instanceof Der.Malformed ? 1 : 0;
+        malformed += unusable.getMessage().startsWith("malformed") ? 1 : 0;
       }
     }
     assertTrue(malformed > 15, malformed + " were malformed");

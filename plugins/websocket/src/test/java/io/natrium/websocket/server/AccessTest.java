@@ -6,11 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.natrium.testkit.RawWebsocket;
 import java.io.IOException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Who may connect, by CONNECT, by cookies, and by the rules of the listener alone. */
 @Timeout(60)
+@Tag("slow")
 class AccessTest {
 
   private static final String USERS =
@@ -67,6 +69,25 @@ class AccessTest {
     try (WebsocketServer server = WebsocketServer.start(block, "authorization { token: secret }")) {
       assertEquals(PONG, connect(server, "", "Cookie: t=secret"));
       assertEquals(REFUSED, connect(server, "", "Cookie: t=guess"));
+    }
+  }
+
+  @Test
+  void shouldTakeCookiesOnlyFromPagesOfItsHostOrListedOnes() throws IOException {
+    String token = "authorization { token: secret }";
+    String cookie = "Cookie: t=secret";
+    String shop = "Origin: https://shop.example";
+    try (WebsocketServer server = WebsocketServer.start("token_cookie: t", token)) {
+      assertEquals(PONG, connect(server, "", cookie, "Origin: http://127.0.0.1:3000"));
+      assertEquals(PONG, connect(server, "", cookie, shop, "X-Forwarded-Host: shop.example"));
+      assertEquals(REFUSED, connect(server, "", cookie, shop));
+      assertEquals(REFUSED, connect(server, "", cookie, "Origin: http://127.0.0.1.example"));
+      assertEquals(REFUSED, connect(server, "", cookie, "Origin: null"));
+      assertEquals(PONG, connect(server, ",\"auth_token\":\"secret\"", shop));
+    }
+    try (WebsocketServer server =
+        WebsocketServer.start("token_cookie: t, origins: ['https://shop.example']", token)) {
+      assertEquals(PONG, connect(server, "", cookie, shop));
     }
   }
 

@@ -14,6 +14,7 @@ import io.natrium.websocket.WebsocketPlugin;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -22,6 +23,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** What the block may say, what it may not, and what a reload may change. */
 @Timeout(60)
+@Tag("slow")
 class ConfigurationTest {
 
   private static NatsServer.Builder server() {
@@ -110,10 +112,10 @@ class ConfigurationTest {
         "token_cookie: t, origins: [\"https://shop.example\"] | false",
         "compression: true | false",
       })
-  void shouldWarnOfCookiesThatAnySiteCanUse(String fields, boolean warns) {
+  void shouldTellThatOtherSitesGetNoCookieLogin(String fields, boolean warns) {
     List<String> advice =
         server().configText("websocket { port: -1, no_tls: true, " + fields + " }").test().advice();
 
-    assertEquals(warns, advice.toString().contains("set allowed_origins"), advice::toString);
+    assertEquals(warns, advice.toString().contains("Safer than nats-server"), advice::toString);
   }
 }

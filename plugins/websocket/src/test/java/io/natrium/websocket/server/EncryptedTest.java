@@ -27,12 +27,14 @@ import java.util.concurrent.CompletableFuture;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The listener with certificates: {@code wss}. */
 @Timeout(60)
+@Tag("slow")
 class EncryptedTest {
 
   private static final Duration PATIENCE = Duration.ofSeconds(20);
@@ -133,6 +135,20 @@ class EncryptedTest {
       assertTrue(refused.getMessage().contains("cert.pem"), refused.getMessage());
       assertEquals("EC", keyShownBy(server));
       exchange(steady, "after");
+    }
+  }
+
+  @Test
+  void shouldLogNoPageOfAnotherSiteInByTheCertificateOfItsBrowser() throws Exception {
+    HttpClient browser =
+        HttpClient.newBuilder().sslContext(Certificates.withClientCertificate()).build();
+    try (NatsServer server = start("verify: true, ca_file: '" + folder.resolve("ca.pem") + "'")) {
+      JdkSocket own = JdkSocket.open(browser, url(server), "Origin", "https://127.0.0.1:3000");
+      own.send("CONNECT {\"verbose\":false}\r\n");
+      exchange(own, "a");
+      JdkSocket other = JdkSocket.open(browser, url(server), "Origin", "https://news.example");
+      other.send("CONNECT {\"verbose\":false}\r\nPING\r\n");
+      assertEquals("-ERR 'Authorization Violation'", other.line("-ERR"));
     }
   }
 

@@ -15,6 +15,7 @@ import java.util.Random;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -24,6 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a client of the RFC, and one that breaks it, gets to see. */
 @Timeout(60)
+@Tag("slow")
 class FramingTest {
 
   private static final String DEFLATE = "Sec-WebSocket-Extensions: permessage-deflate";

@@ -15,11 +15,13 @@ import java.net.URI;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** What comes while the server does not want to read. */
 @Timeout(60)
+@Tag("slow")
 class PausedReadsTest {
 
   private static final int FRAMES = 20;

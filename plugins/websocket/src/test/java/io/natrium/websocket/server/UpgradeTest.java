@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.net.SocketException;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.function.Executable;
@@ -21,6 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** From the HTTP request to the first frame, or not. */
 @Timeout(60)
+@Tag("slow")
 class UpgradeTest {
 
   private static WebsocketServer server;

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Timeout;
 
 /**
  * What every link between two servers does in the global account. A test class extends it, and says
- * how the servers are built. Since 0.5.0.
+ * how the servers are built.
  */
 @Timeout(120)
 public abstract class LinkContract {

@@ -10,6 +10,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.natrium.kernel.NatsServer;
 import io.natrium.kernel.ReloadException;
 import io.natrium.kernel.config.ConfigRejectedException;
+import io.natrium.kernel.config.Overlay;
+import io.natrium.kernel.guard.AuthenticatorInspection;
 import io.natrium.kernel.plugin.PluginHandle;
 import io.natrium.kernel.plugin.PluginResult;
 import io.natrium.kernel.plugin.PluginState;
@@ -270,7 +272,8 @@ public abstract class PluginContractTest {
 
   private NatsServer.Builder server() throws Exception {
     Files.writeString(file(), configuration());
-    return prepare(NatsServer.builder().configFile(file()));
+    return prepare(
+        NatsServer.builder().configFile(file()).overlay(Overlay.none().loopbackByDefault()));
   }
 
   private void assertVerdict(ConfigCase expected) throws Exception {
@@ -399,6 +402,7 @@ public abstract class PluginContractTest {
       }
       PluginUnit unit = source.inspect(jar); // the server makes the entry object of a PF4J plugin
       units.add(unit);
+      new AuthenticatorInspection().check(unit);
       unit.open(dependency -> Optional.of(PluginContractTest.class.getClassLoader()));
       return unit::create;
     }

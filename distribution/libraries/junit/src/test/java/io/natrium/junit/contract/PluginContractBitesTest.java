@@ -24,6 +24,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import javax.management.ObjectName;
 import javax.management.StandardMBean;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
@@ -32,6 +33,7 @@ import org.opentest4j.AssertionFailedError;
 
 /** That the contract notices what it is for: each plugin here breaks it in one way. */
 @Isolated("looks at threads and MBeans of the JVM")
+@Tag("slow")
 class PluginContractBitesTest {
 
   @TempDir Path folder;

@@ -2,13 +2,17 @@ package io.natrium.launcher.bundle;
 
 import io.natrium.kernel.plugin.source.PluginManifest;
 import java.nio.file.Path;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.apache.commons.cli.CommandLine;
+import org.apache.commons.cli.DefaultParser;
+import org.apache.commons.cli.MissingArgumentException;
+import org.apache.commons.cli.Option;
+import org.apache.commons.cli.Options;
+import org.apache.commons.cli.ParseException;
 
 /** What the command line of {@code natrium bundle} asks for. Immutable. */
 record BundleOptions(
@@ -35,10 +39,9 @@ record BundleOptions(
           --native-tls           keep BoringSSL, for faster handshakes and OCSP stapling
       """;
 
-  private static final Set<String> SWITCHES = Set.of("--native-tls", "--small");
-  private static final Set<String> LISTS = Set.of("--plugins", "--modules");
-  private static final Set<String> VALUES =
-      Set.of("--for", "--output", "--format", "--jdk", "--jvm-options");
+  private static final Set<String> SWITCHES = Set.of("native-tls", "small");
+  private static final Set<String> LISTS = Set.of("plugins", "modules");
+  private static final Set<String> VALUES = Set.of("for", "output", "format", "jdk", "jvm-options");
 
   enum Format {
     DIRECTORY,
@@ -76,23 +79,29 @@ record BundleOptions(
   }
 
   private static Map<String, String> flags(List<String> arguments) {
+    Options options = new Options();
+    SWITCHES.forEach(name -> options.addOption(null, name, false, null));
+    LISTS.forEach(name -> options.addOption(null, name, true, null));
+    VALUES.forEach(name -> options.addOption(null, name, true, null));
+    CommandLine line;
+    try {
+      line = new DefaultParser(false).parse(options, arguments.toArray(String[]::new));
+    } catch (MissingArgumentException e) {
+      throw new IllegalArgumentException("--" + e.getOption().getLongOpt() + " needs a value", e);
+    } catch (ParseException e) {
+      throw new IllegalArgumentException(e.getMessage(), e);
+    }
+    if (!line.getArgList().isEmpty()) {
+      throw new IllegalArgumentException("unknown option " + line.getArgList().getFirst());
+    }
     Map<String, String> given = new HashMap<>();
-    for (Deque<String> rest = new ArrayDeque<>(arguments); !rest.isEmpty(); ) {
-      String word = rest.remove();
-      if (SWITCHES.contains(word)) {
-        given.put(word, "");
-        continue;
-      }
-      String[] parts = word.split("=", 2);
-      String flag = parts[0];
-      if (!LISTS.contains(flag) && !VALUES.contains(flag)) {
-        throw new IllegalArgumentException("unknown option " + word);
-      }
-      String value = parts.length == 2 ? parts[1] : rest.poll();
-      if (value == null || value.startsWith("--") || PluginManifest.list(value).isEmpty()) {
+    for (Option option : line.getOptions()) {
+      String flag = "--" + option.getLongOpt();
+      String value = option.getValue("");
+      if (option.hasArg() && (value.startsWith("--") || PluginManifest.list(value).isEmpty())) {
         throw new IllegalArgumentException(flag + " needs a value");
       }
-      if (VALUES.contains(flag) && given.containsKey(flag)) {
+      if (VALUES.contains(option.getLongOpt()) && given.containsKey(flag)) {
         throw new IllegalArgumentException(flag + " is given twice");
       }
       given.merge(flag, value, (first, second) -> first + "," + second);

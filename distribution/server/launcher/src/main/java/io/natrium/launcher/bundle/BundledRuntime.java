@@ -43,7 +43,7 @@ record BundledRuntime(Path home, Selection selection, BundleOptions options, Pat
       if (!options.modules().isEmpty()) {
         throw new IOException("--modules needs --jdk, because the installation has no runtime");
       }
-      return "none; it needs Java 17 or later, or make it with --jdk";
+      return "none; it needs Java 25 or later, or make it with --jdk";
     }
     Path source = source().get();
     Path runtime = tree.resolve("runtime");

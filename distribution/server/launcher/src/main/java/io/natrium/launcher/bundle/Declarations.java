@@ -1,5 +1,6 @@
 package io.natrium.launcher.bundle;
 
+import io.natrium.kernel.guard.AuthenticatorInspection;
 import io.natrium.kernel.plugin.pf4j.Declared;
 import io.natrium.kernel.plugin.pf4j.JarPluginSource;
 import io.natrium.kernel.plugin.pf4j.JarSigners;
@@ -105,6 +106,7 @@ final class Declarations implements AutoCloseable {
     FileTree.copy(plugin.path(), copy);
     PluginUnit unit = source.inspect(copy);
     units.add(unit);
+    new AuthenticatorInspection().check(unit);
     for (PluginManifest.Dependency dependency : plugin.dependencies()) {
       if (!dependency.optional()) {
         String version = required(plugin, dependency).version();

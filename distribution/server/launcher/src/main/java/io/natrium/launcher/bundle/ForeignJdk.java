@@ -19,9 +19,9 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
 
 /**
- * A JDK that does not run on this machine, whose modules this machine's jlink is to link. Since
- * Java 24 a JDK may come without the jmods that this needs, as Temurin does. They are then rebuilt
- * from its runtime image, which lists the native files of each module (JEP 493). Immutable.
+ * A JDK that does not run on this machine, whose modules this machine's jlink is to link. A JDK may
+ * come without the jmods that this needs, as Temurin does. They are then rebuilt from its runtime
+ * image, which lists the native files of each module (JEP 493). Immutable.
  */
 record ForeignJdk(Path home) {
 

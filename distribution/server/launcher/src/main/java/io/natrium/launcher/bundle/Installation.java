@@ -1,7 +1,7 @@
 package io.natrium.launcher.bundle;
 
 import io.natrium.kernel.plugin.pf4j.JarPluginSource;
-import io.natrium.kernel.plugin.source.Strays;
+import io.natrium.kernel.plugin.source.IgnoredPath;
 import io.natrium.launcher.bundle.PluginJar.Place;
 import io.natrium.launcher.plugins.PluginCatalog;
 import java.io.IOException;
@@ -34,7 +34,7 @@ final class Installation {
 
   /** A bundle would leave a misplaced authenticator behind, and start open. */
   private void refuseStrays(List<Path> directories) throws IOException {
-    List<Strays.Place> places =
+    List<IgnoredPath> places =
         directories.stream().flatMap(folder -> JarPluginSource.ignoredIn(folder).stream()).toList();
     if (places.isEmpty()) {
       return;

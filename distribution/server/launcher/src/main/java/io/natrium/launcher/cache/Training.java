@@ -19,21 +19,20 @@ import org.slf4j.LoggerFactory;
 
 /**
  * What the process that makes the class cache does. The cache holds the classes that this process
- * loads, so it does once what most servers do first. From JDK 25 on it also holds profiles, with
- * which a server compiles the paths of connections and messages at once. A second training, with
- * {@code natrium.train.core}, makes the cache for servers without JetStream and TLS. Thread: the
- * main thread.
+ * loads, so it does once what most servers do first. It also holds profiles, with which a server
+ * compiles the paths of connections and messages at once. A second training, with {@code
+ * natrium.train.core}, makes the cache for servers without JetStream and TLS. Thread: the main
+ * thread.
  */
 public final class Training {
 
   private static final int ATTEMPTS = 3;
 
   /** Repetition only serves the profiles. Classes are loaded the first time. */
-  private static final boolean KEEPS_PROFILES = Runtime.version().feature() >= 25;
+  private static final int CLIENTS = 1_000;
 
-  private static final int CLIENTS = KEEPS_PROFILES ? 1_000 : 10;
-  private static final int BATCHES = KEEPS_PROFILES ? 200 : 10;
-  private static final int REQUESTS = KEEPS_PROFILES ? 400 : 20;
+  private static final int BATCHES = 200;
+  private static final int REQUESTS = 400;
   private static final int HANDSHAKES = 4;
   private static final int SUBSCRIPTIONS = 20_000;
   private static final long JOINED_WITHIN_NANOS = TimeUnit.SECONDS.toNanos(10);
@@ -71,7 +70,8 @@ public final class Training {
 
   /** What the first server is told: reachable from this machine only, on a free port. */
   public static Map<String, Object> overlay() {
-    return Map.of("host", "127.0.0.1", "port", -1L);
+    // Whether a refused jar matters is for the configuration of the real server to say.
+    return Map.of("host", "127.0.0.1", "port", -1L, "optional_plugins", List.of("*"));
   }
 
   /**
@@ -98,7 +98,7 @@ public final class Training {
         attempt(() -> training.useStore(hasMqtt));
         attempt(training::sealSegments);
       }
-      if (hasJetStream && hasCluster && KEEPS_PROFILES) {
+      if (hasJetStream && hasCluster) {
         attempt(training::replicate);
       }
       if (hasLeafNodes) {

@@ -1,5 +1,6 @@
 package io.natrium.launcher.logging;
 
+import io.natrium.spi.time.TokenBucket;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -46,7 +47,7 @@ final class LogRateLimit {
   private final BiConsumer<LogLevel, String> log;
 
   // guarded by this
-  private final Map<Kind, Long> paidOff = new LinkedHashMap<>(16, 0.75f, true);
+  private final Map<Kind, TokenBucket> buckets = new LinkedHashMap<>(16, 0.75f, true);
   private final Map<Kind, Dropped> dropped = new LinkedHashMap<>();
   private int perSecond;
 
@@ -65,7 +66,7 @@ final class LogRateLimit {
   /** Begins anew with a rate, 0 for no limit. */
   synchronized void reset(int linesPerSecond) {
     perSecond = linesPerSecond;
-    paidOff.clear();
+    buckets.clear();
   }
 
   /** Whether a line is to be written. Its text is needed only for the first that is not. */
@@ -87,15 +88,15 @@ final class LogRateLimit {
 
   private boolean take(Kind kind) {
     long now = nanoTime.getAsLong();
-    long owed = Math.max(0, paidOff.getOrDefault(kind, now) - now) + SECOND / perSecond;
-    if (owed > BURST) {
-      return false;
+    TokenBucket bucket = buckets.get(kind);
+    if (bucket == null) { // without a lambda, which would cost time at the start
+      bucket = new TokenBucket(now);
+      buckets.put(kind, bucket);
+      if (buckets.size() > MAX_KINDS) {
+        buckets.remove(buckets.keySet().iterator().next());
+      }
     }
-    paidOff.put(kind, now + owed);
-    if (paidOff.size() > MAX_KINDS) {
-      paidOff.remove(paidOff.keySet().iterator().next());
-    }
-    return true;
+    return bucket.tryTake(TokenBucket.cost(1, perSecond), BURST, now);
   }
 
   private synchronized void noteFirst(Kind kind, Dropped line) {

@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 /**
  * Says which plugins a change restarts and which connections it closes. Immutable.
  *
- * @param installed the manifests, which stand in where no server reports the dependents
+ * @param installed the manifests, which stand in where no server is asked
  * @param reported the plugins of {@code /pluginz}; empty if no server is asked
  */
 record Forecast(List<PluginCatalog.Entry> installed, Optional<List<JsonObject>> reported) {
@@ -81,25 +81,19 @@ record Forecast(List<PluginCatalog.Entry> installed, Optional<List<JsonObject>> 
     lines.add("Closes: " + listed(stopping.stream().flatMap(this::connections).toList()));
     if (reported.isEmpty()) {
       lines.add("This goes by the manifests; --monitor asks the server what it runs.");
-    } else if (reported.get().stream().noneMatch(plugin -> plugin.has("dependents"))) {
-      lines.add("This goes by the manifests, because the server runs an earlier release.");
     }
     return lines;
   }
 
   private List<String> withDependents(String id) {
     List<String> dependents =
-        report(id)
-            .filter(plugin -> plugin.has("dependents"))
-            .map(plugin -> plugin.texts("dependents"))
-            .orElseGet(() -> dependentsByManifest(id));
+        reported.isEmpty()
+            ? dependentsByManifest(id)
+            : report(id).map(plugin -> plugin.texts("dependents")).orElse(List.of());
     return Stream.concat(Stream.of(id), dependents.stream()).toList();
   }
 
   private List<String> dependentsByManifest(String id) {
-    if (reported.isPresent() && report(id).isEmpty()) {
-      return List.of();
-    }
     Set<String> found = new TreeSet<>(Set.of(id));
     for (int before = 0; before != found.size(); ) {
       before = found.size();
@@ -109,23 +103,16 @@ record Forecast(List<PluginCatalog.Entry> installed, Optional<List<JsonObject>> 
         }
       }
     }
-    return found.stream().filter(other -> !other.equals(id) && mayRun(other)).toList();
+    return found.stream().filter(other -> !other.equals(id)).toList();
   }
 
   private Stream<String> connections(String id) {
-    Optional<Boolean> known =
-        report(id)
-            .filter(plugin -> plugin.has("has_connections"))
-            .map(plugin -> plugin.flag("has_connections"));
-    String foreign = (known.isPresent() ? "the" : "any") + " connections of " + id;
-    return known.orElse(mayRun(id) && !WITHOUT_CONNECTIONS.contains(id))
-        ? Stream.of(CONNECTIONS.getOrDefault(id, foreign))
-        : Stream.empty();
-  }
-
-  private boolean mayRun(String id) {
-    return reported.isEmpty()
-        || report(id).filter(plugin -> plugin.text("state").equals("active")).isPresent();
+    boolean hasConnections =
+        reported.isEmpty()
+            ? !WITHOUT_CONNECTIONS.contains(id)
+            : report(id).filter(plugin -> plugin.flag("has_connections")).isPresent();
+    String foreign = (reported.isPresent() ? "the" : "any") + " connections of " + id;
+    return hasConnections ? Stream.of(CONNECTIONS.getOrDefault(id, foreign)) : Stream.empty();
   }
 
   private Optional<JsonObject> report(String id) {

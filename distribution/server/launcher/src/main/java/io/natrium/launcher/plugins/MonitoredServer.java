@@ -62,9 +62,6 @@ public final class MonitoredServer implements PluginChanges.Follower {
 
   @Override
   public void requireWatching(Path directory) throws IOException {
-    if (!before.has("watched")) {
-      throw new IOException("that server runs an earlier release; restart it, or omit --monitor");
-    }
     List<String> others = new ArrayList<>();
     for (JsonObject report : before.objects("watched")) {
       if (isAbout(report, directory)) {

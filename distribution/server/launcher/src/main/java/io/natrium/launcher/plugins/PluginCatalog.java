@@ -2,14 +2,16 @@ package io.natrium.launcher.plugins;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.natrium.kernel.guard.AuthenticatorInspection;
+import io.natrium.kernel.guard.Strays;
 import io.natrium.kernel.plugin.pf4j.Declared;
 import io.natrium.kernel.plugin.pf4j.Descriptors;
 import io.natrium.kernel.plugin.pf4j.JarPluginSource;
+import io.natrium.kernel.plugin.source.IgnoredPath;
 import io.natrium.kernel.plugin.source.PluginManifest;
 import io.natrium.kernel.plugin.source.PluginRefused;
 import io.natrium.kernel.plugin.source.PluginSource;
 import io.natrium.kernel.plugin.source.PluginUnit;
-import io.natrium.kernel.plugin.source.Strays;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -32,6 +34,8 @@ import java.util.stream.Stream;
 public final class PluginCatalog implements AutoCloseable {
 
   private static final int MAX_CLASS_BYTES = 4 << 20;
+
+  private static final AuthenticatorInspection INSPECTION = new AuthenticatorInspection();
 
   private final JarPluginSource source;
   private final BuiltInPlugins builtIn;
@@ -77,7 +81,9 @@ public final class PluginCatalog implements AutoCloseable {
       entries.add(entry);
       entry.look(verify);
       try {
-        entry.unit = source.inspect(jar);
+        PluginUnit unit = source.inspect(jar);
+        INSPECTION.check(unit);
+        entry.unit = unit;
         Entry other = byId.putIfAbsent(entry.id(), entry);
         if (other != null) {
           entry.problems.add(
@@ -95,11 +101,11 @@ public final class PluginCatalog implements AutoCloseable {
   }
 
   /** The places whose authenticators would not run beside these plugins, each with that problem. */
-  public static List<Entry> strays(List<Strays.Place> places, List<Entry> plugins) {
+  public static List<Entry> strays(List<IgnoredPath> places, List<Entry> plugins) {
     List<PluginUnit> units =
         plugins.stream().map(entry -> entry.unit).filter(Objects::nonNull).toList();
     List<Entry> entries = new ArrayList<>();
-    for (PluginSource.Refusal refusal : new Strays().among(places, units)) {
+    for (PluginSource.Refusal refusal : new Strays(INSPECTION).among(places, units)) {
       Entry entry = new Entry(Path.of(refusal.source()));
       entry.problems.add(refusal.reason());
       entries.add(entry);
@@ -180,7 +186,7 @@ public final class PluginCatalog implements AutoCloseable {
           : unit.extensions().stream()
               .map(
                   name ->
-                      unit.authenticators().names().contains(name)
+                      INSPECTION.authenticatorsOf(unit).names().contains(name)
                           ? name + " (authenticator)"
                           : name)
               .toList();
@@ -193,8 +199,8 @@ public final class PluginCatalog implements AutoCloseable {
     boolean mayAuthenticate() {
       // Natrium's own listeners use the registry too, for the limit on failed logins.
       return unit == null
-          || !unit.authenticators().isEmpty()
-          || (unit.authenticators().registers() && !unit.isOfNatrium());
+          || !INSPECTION.authenticatorsOf(unit).isEmpty()
+          || (INSPECTION.authenticatorsOf(unit).registers() && !unit.isOfNatrium());
     }
 
     /** What this server would take and an operator should know. */

@@ -1,5 +1,6 @@
 package io.natrium.launcher.bundle;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -52,6 +53,16 @@ class SmallBundleTest {
     List<String> lines = jvmOptions("--jvm-options", own.toString());
     assertEquals(List.of("-Xmx64m", "-Dsite=Köln"), lines.subList(lines.size() - 2, lines.size()));
     assertTrue(lines.contains("-Xmx60m"), lines::toString);
+  }
+
+  @Test
+  void takesLatin1InACommentButNotInAnOption() throws IOException {
+    Path own = Files.writeString(folder.resolve("own"), "# Köln\n-Xmx64m # Büro", ISO_8859_1);
+    assertTrue(jvmOptions("--jvm-options", own.toString()).getLast().startsWith("-Xmx64m "));
+    Files.writeString(own, "-Xmx64m\n-Dsite=\"#Köln\"", ISO_8859_1);
+    IOException refusal =
+        assertThrows(IOException.class, () -> jvmOptions("--jvm-options", own.toString()));
+    assertTrue(refusal.getMessage().startsWith(own + ": line 2 is not valid UTF-8"));
   }
 
   @Test

@@ -10,11 +10,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Which of its own JVM options the start script passes. */
+@Tag("slow")
 class JvmOptionsTest extends ScriptFixture {
   @BeforeEach
   void limitMemory() throws IOException {
@@ -22,22 +24,6 @@ class JvmOptionsTest extends ScriptFixture {
     environment.put("NATRIUM_CGROUP_ROOT", root.toString());
     environment.put("TMPDIR", "/tmp");
     Files.writeString(root.resolve("memory.max"), "4294967296\n");
-  }
-
-  @ParameterizedTest
-  @CsvSource({
-    "24.0.2, 25, -XX:+UseCompactObjectHeaders",
-    "17.0.9, 17.0.12, -XX:TrimNative",
-    "21.0.2, 21.0.4, -XX:TrimNative",
-    "22, 23, -XX:TrimNative",
-    "21.0.9, 24, -XX:ServiceThread",
-    "25, 21, -XX:PerfDataSampling"
-  })
-  void givesAJdkOnlyOptionsThatItHas(String without, String with, String option) throws Exception {
-    useJdk(without);
-    assertNull(run().startingWith(option));
-    useJdk(with);
-    assertNotNull(run().startingWith(option));
   }
 
   @ParameterizedTest
@@ -63,6 +49,12 @@ class JvmOptionsTest extends ScriptFixture {
     Result result = run();
     assertEquals(0, result.status(), result.error());
     assertNull(result.startingWith(ours));
+  }
+
+  @Test
+  void migrateDoesNotEndWithTheStatusOfATakeoverWhenItsHeapIsFull() throws Exception {
+    assertNotNull(run("migrate", "follow").startingWith("-XX:+CrashOnOutOfMemoryError"));
+    assertNull(run().startingWith("-XX:+CrashOnOutOfMemoryError"));
   }
 
   @ParameterizedTest

@@ -8,11 +8,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The start script in a release 2.0.0 that was copied over another one. */
+@Tag("slow")
 class LeftoversTest extends ScriptFixture {
   private static final Path JARS = Path.of("../../full/src/main/assembly/jars.txt");
   private static final String MAIN = "io.natrium.launcher.Main";

@@ -1,11 +1,13 @@
 package io.natrium.launcher.script;
 
+import static java.nio.charset.StandardCharsets.UTF_16LE;
 import static java.util.stream.Collectors.toSet;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.natrium.launcher.cli.OptionsFile;
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
@@ -17,12 +19,14 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The start script with JDKs that only print how they were called. */
+@Tag("slow")
 class StartScriptTest extends ScriptFixture {
   @Test
   void takesTheNewestJdk() throws Exception {
@@ -35,35 +39,60 @@ class StartScriptTest extends ScriptFixture {
     assertEquals(newest + "/bin/java", run().lines().get(0));
   }
 
-  @Test
-  void takesAnUntestedJdkOnlyIfItIsNamedOrTheOnlyOne() throws Exception {
+  /** Returns the only folder of the new PATH. */
+  private Path hideTheMachinesJava() throws IOException {
     Path programs = Files.createDirectory(root.resolve("programs"));
     for (String name : List.of("sh", "readlink", "env", "sed", "grep")) {
       Path usual = Path.of("/usr/bin", name);
       Files.createSymbolicLink(
           programs.resolve(name), Files.exists(usual) ? usual : Path.of("/bin", name));
     }
-    environment.put("PATH", programs.toString()); // without the machine's own java
+    environment.put("PATH", programs.toString());
+    return programs;
+  }
+
+  @Test
+  void takesAnUntestedJdkOnlyIfItIsNamedOrTheOnlyOne() throws Exception {
+    Path programs = hideTheMachinesJava();
     environment.put("NATRIUM_CACHE", "off");
     Path untested = jdk("jdk-a", "26.0.1");
     environment.put("NATRIUM_JAVA_DIRS", root + "/jdk-*");
     assertEquals(untested + "/bin/java", run().lines().get(0));
-    Path linked = jdk("linked", "21").resolve("bin/java").toRealPath();
+    Path linked = jdk("linked", "25").resolve("bin/java").toRealPath();
     Files.createSymbolicLink(programs.resolve("java"), linked);
     assertEquals(linked.toString(), run().lines().get(0));
     jdk("jdk-c", "27-ea");
-    assertEquals(jdk("jdk-b", "17.0.9") + "/bin/java", run().lines().get(0));
+    assertEquals(jdk("jdk-b", "25.0.1") + "/bin/java", run().lines().get(0));
     environment.put("JAVA_HOME", untested.toString());
     assertEquals(untested + "/bin/java", run().lines().get(0));
   }
 
   @Test
   void prefersJavaHomeToANewerJdkButNotToABundledRuntime() throws Exception {
-    jdk("jdk-25", "25");
+    jdk("jdk-25", "25.0.3");
     environment.put("NATRIUM_JAVA_DIRS", root + "/jdk-*");
-    environment.put("JAVA_HOME", jdk("my jdk", "21.0.1") + "/");
+    environment.put("JAVA_HOME", jdk("my jdk", "25.0.1") + "/");
     assertEquals(root + "/my jdk/bin/java", run().lines().get(0));
-    assertEquals(jdk(home + "/runtime", "17") + "/bin/java", run().lines().get(0));
+    assertEquals(jdk(home + "/runtime", "25") + "/bin/java", run().lines().get(0));
+  }
+
+  @Test
+  void skipsARuntimeAndAJavaHomeThatAreTooOld() throws Exception {
+    jdk(home + "/runtime", "17.0.9");
+    environment.put("JAVA_HOME", jdk("old", "24.0.2").toString());
+    environment.put("NATRIUM_JAVA_DIRS", root + "/jdk-*");
+    assertEquals(jdk("jdk-25", "25.999") + "/bin/java", run().lines().get(0));
+  }
+
+  @Test
+  void namesAnOldJdkIfItFindsNoOther() throws Exception {
+    hideTheMachinesJava();
+    environment.put("JAVA_HOME", jdk("old", "21.0.1").toString());
+    Result result = run();
+    assertEquals(1, result.status());
+    assertTrue(
+        result.error().contains("no JDK 25 or newer found (" + root + "/old is Java 21.0.1)"),
+        result.error());
   }
 
   @Test
@@ -95,7 +124,7 @@ class StartScriptTest extends ScriptFixture {
   @ParameterizedTest
   @CsvSource({"LANG,''", "LANG,C", "LC_ALL,POSIX", "LANG,xx_XX.UTF-8", "LC_CTYPE,UTF-8"})
   void givesJavaAUtf8Locale(String variable, String value) throws Exception {
-    Path jdk = jdk("jdk-17", "17.0.9");
+    Path jdk = jdk("jdk-25", "25");
     Files.writeString(jdk.resolve("bin/java"), "#!/bin/sh\nlocale charmap\necho \"set:$LC_ALL\"\n");
     environment.put("NATRIUM_JAVA", jdk.toString());
     environment.put(variable, value);
@@ -107,14 +136,35 @@ class StartScriptTest extends ScriptFixture {
   @ParameterizedTest
   @CsvSource({"UTF-8", "UTF-16LE", "UTF-16BE"})
   void readsOptionsWithAByteOrderMark(String charset) throws Exception {
-    useJdk("25.0.3");
-    Path options = Files.createDirectories(home.resolve("conf")).resolve("jvm.options");
+    Path options = useDecodingJdk();
     String text = "\uFEFF# heap\r\n-Xmx99m# heap\r\n-Dc=\"d e#f\"\r\n-Da=b";
     Files.writeString(options, text, Charset.forName(charset));
     Result result = run();
     assertTrue(result.has("-Dc=d e#f"), result.toString());
     assertTrue(result.has("-Xmx99m") && result.has("-Da=b"), result.toString());
     assertFalse(result.has("@" + options) || result.has("heap"), result.toString());
+  }
+
+  @Test
+  void refusesOptionsThatAreCutOff() throws Exception {
+    Files.write(useDecodingJdk(), Arrays.copyOf("\uFEFF#\n-Da=b".getBytes(UTF_16LE), 15));
+    Result result = run();
+    assertEquals(1, result.status());
+    assertTrue(result.toString().contains("line 2 is not valid UTF-16LE"), result.toString());
+  }
+
+  /** Uses a JDK that really runs {@link OptionsFile}, and returns the path of the options. */
+  private Path useDecodingJdk() throws IOException {
+    useJdk("25.0.3");
+    Path java = Path.of(environment.get("NATRIUM_JAVA"), "bin/java");
+    String decoder =
+        "#!/bin/sh\n[ \"$5\" = %s ] && exec '%s/bin/java' -cp '%s' \"$5\" \"$6\"\n"
+            .formatted(
+                OptionsFile.class.getName(),
+                System.getProperty("java.home"),
+                System.getProperty("java.class.path"));
+    Files.writeString(java, decoder + Files.readString(java));
+    return Files.createDirectories(home.resolve("conf")).resolve("jvm.options");
   }
 
   @Test
@@ -129,17 +179,17 @@ class StartScriptTest extends ScriptFixture {
   @ParameterizedTest
   @CsvSource({"java.base, other", "java.base jdk.unsupported, named"})
   void skipsAJavaHomeThatIsCutDown(String modules, String chosen) throws Exception {
-    Path named = jdk("named", "21");
-    Files.writeString(named.resolve("release"), "JAVA_VERSION=21\nMODULES=\"" + modules + "\"\n");
+    Path named = jdk("named", "25");
+    Files.writeString(named.resolve("release"), "JAVA_VERSION=25\nMODULES=\"" + modules + "\"\n");
     environment.put("JAVA_HOME", named.toString());
-    environment.put("NATRIUM_JAVA_DIRS", jdk("other", "25").toString());
+    environment.put("NATRIUM_JAVA_DIRS", jdk("other", "25.999").toString());
     assertEquals(root.resolve(chosen) + "/bin/java", run().lines().get(0));
   }
 
   @Test
   void takesTheJdkItIsTold() throws Exception {
-    Path told = jdk("jdk-17", "17.0.9");
-    jdk("jdk-25", "25");
+    Path told = jdk("jdk-told", "25");
+    jdk("jdk-25", "25.0.3");
     environment.put("NATRIUM_JAVA_DIRS", root + "/jdk-*");
     environment.put("NATRIUM_JAVA", told.toString());
     assertEquals(told + "/bin/java", run().lines().get(0));
@@ -149,10 +199,10 @@ class StartScriptTest extends ScriptFixture {
 
   @Test
   void saysThatAJdkIsTooOldOrMissing() throws Exception {
-    environment.put("NATRIUM_JAVA", jdk("old", "11.0.2").toString());
+    environment.put("NATRIUM_JAVA", jdk("old", "24.0.2").toString());
     Result old = run();
     assertEquals(1, old.status());
-    assertTrue(old.error().contains("is Java 11.0.2: 17 or newer is needed"), old.error());
+    assertTrue(old.error().contains("is Java 24.0.2: 25 or newer is needed"), old.error());
 
     environment.put("NATRIUM_JAVA", root.resolve("nothing").toString());
     Result missing = run();
@@ -251,22 +301,14 @@ class StartScriptTest extends ScriptFixture {
   }
 
   @Test
-  void addsOptionsOfNewerJdksForThoseOnly() throws Exception {
-    useJdk("17.0.1");
-    assertFalse(run().has("--enable-native-access=ALL-UNNAMED"));
+  void allowsNativeAccess() throws Exception {
     useJdk("25");
     assertTrue(run().has("--enable-native-access=ALL-UNNAMED"));
   }
 
   @Test
-  void letsTheHeapShrinkOnEveryJdk() throws Exception {
+  void letsTheHeapShrink() throws Exception {
     environment.put("NATRIUM_JAVA_OPTS", "-XX:ActiveProcessorCount=2");
-    useJdk("17.0.1");
-    Result old = run();
-    assertTrue(old.has("-XX:MinHeapDeltaBytes=32m"), old.toString());
-    assertTrue(old.has("-XX:-ShrinkHeapInSteps"), old.toString());
-    assertTrue(old.has("-Dnatrium.heap.keeper=true"), old.toString());
-
     useJdk("25.0.3");
     Result usual = run();
     assertTrue(usual.has("-XX:-ShrinkHeapInSteps"), usual.toString());
@@ -330,7 +372,7 @@ class StartScriptTest extends ScriptFixture {
 
   @Test
   void readsTheLimitOfOlderContainers() throws Exception {
-    useJdk("17.0.1");
+    useJdk("25.0.3");
     Path memory = Files.createDirectories(root.resolve("cgroups/memory"));
     environment.put("NATRIUM_CGROUP_ROOT", root.resolve("cgroups").toString());
     Files.writeString(memory.resolve("memory.limit_in_bytes"), "9223372036854771712\n");
@@ -359,11 +401,10 @@ class StartScriptTest extends ScriptFixture {
 
     environment.remove("NATRIUM_CACHE");
     environment.put("NATRIUM_CACHE_DIR", root + "/elsewhere");
-    useJdk("17.0.1");
     Files.createDirectories(root.resolve("elsewhere"));
     Path shared = Files.createFile(cache(run()));
     assertEquals(root.resolve("elsewhere"), shared.getParent());
-    assertTrue(run().has("-XX:SharedArchiveFile=" + shared));
+    assertTrue(run().has("-XX:AOTCache=" + shared));
   }
 
   @Test
@@ -426,7 +467,7 @@ class StartScriptTest extends ScriptFixture {
     environment.remove("FAKE_JAVA");
 
     Files.createFile(cache.resolveSibling(cache.getFileName() + ".456"));
-    Path another = Files.createFile(Path.of(cache.toString().replace("25.0.3+1-", "17.0.9+1-")));
+    Path another = Files.createFile(Path.of(cache.toString().replace("25.0.3+1-", "25.0.2+1-")));
     assertEquals(0, run().status());
     try (Stream<Path> left = Files.list(cache.getParent())) {
       assertEquals(Set.of(cache, Path.of(cache + ".key"), another), left.collect(toSet()));
@@ -575,6 +616,27 @@ class StartScriptTest extends ScriptFixture {
     assertTrue(result.has("variable NATRIUM_ARG_1=ann"), line);
     assertTrue(result.has("variable NATRIUM_ARG_2=it's \"x\""), line);
     assertTrue(result.has("variable NATRIUM_ARG_6=nats://u:p@h:1"), line);
+  }
+
+  @Test
+  void takesTheSecretsOfToolsOffTheCommandLine() throws Exception {
+    useJdk("25.0.3");
+    for (String words :
+        List.of(
+            "store archived bucket=b secret_key=hush Session_Token=hush",
+            "plugin list --monitor hush==@localhost",
+            "plugin list --monitor=ops:hush@localhost:8222",
+            "migrate copy --from hush@a --to-token hush --from-password=hush=1",
+            "balance --password hush@1 --seed --jwt hush",
+            "--routes=u:hush@h:1")) {
+      Result result = run(words.split(" "));
+      assertEquals(
+          List.of(),
+          result.lines().stream()
+              .filter(line -> line.contains("hush") && !line.startsWith("variable "))
+              .toList());
+      assertTrue(result.lines().toString().contains("hush"), words);
+    }
   }
 
   @Test

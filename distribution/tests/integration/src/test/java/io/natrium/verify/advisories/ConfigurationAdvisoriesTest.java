@@ -16,12 +16,14 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Advisories about configurations and about what of them can be seen. */
 @Timeout(60)
+@Tag("slow")
 class ConfigurationAdvisoriesTest {
 
   private static final String[] SECRETS = {"pl4nted-password", "pl4nted-token", "pl4nted-hash"};

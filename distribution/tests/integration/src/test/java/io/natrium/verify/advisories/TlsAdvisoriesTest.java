@@ -16,11 +16,13 @@ import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509TrustManager;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Advisories about TLS. */
 @Timeout(60)
+@Tag("slow")
 class TlsAdvisoriesTest {
 
   private static final String LISTED = "TLS_ECDHE_ECDSA_WITH_AES_256_GCM_SHA384";

@@ -13,11 +13,13 @@ import java.util.concurrent.ThreadLocalRandom;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Advisories about WebSocket. */
 @Timeout(60)
+@Tag("slow")
 class WebsocketAdvisoriesTest {
 
   private static final String DEFLATE = "Sec-WebSocket-Extensions: permessage-deflate";

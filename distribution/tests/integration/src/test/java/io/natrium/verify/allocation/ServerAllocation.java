@@ -27,7 +27,7 @@ final class ServerAllocation {
     assertFalse(
         own.stream().noneMatch(thread -> thread.getName().contains("loop")),
         () -> "no loop among " + all);
-    ids = own.stream().mapToLong(Thread::getId).toArray();
+    ids = own.stream().mapToLong(Thread::threadId).toArray();
     allocated = new long[ids.length];
   }
 

@@ -50,7 +50,7 @@ record Codebase(String root) {
 
   /** Everything that runs inside an embedding application: spi, kernel and plugins. */
   DescribedPredicate<JavaClass> embedded() {
-    return in("spi", "kernel", "shared.config", "shared.http", "shared.jetstream")
+    return in("spi", "kernel", "shared.config", "shared.system", "shared.http", "shared.jetstream")
         .or(plugins())
         .as("in spi, kernel or a plugin");
   }

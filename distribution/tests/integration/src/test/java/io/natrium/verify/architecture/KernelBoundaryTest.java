@@ -35,6 +35,18 @@ class KernelBoundaryTest {
   }
 
   @Test
+  void shouldRouteWithTheSpiAlone() throws IOException {
+    String pom = Files.readString(Repository.files("**/routing/pom.xml", "kernel").getFirst());
+    assertEquals(
+        List.of("natrium-routing", "natrium-spi"),
+        Pattern.compile("<artifactId>(natrium-.*)<")
+            .matcher(pom)
+            .results()
+            .map(it -> it.group(1))
+            .toList());
+  }
+
+  @Test
   void shouldNameTheSubjectsOfPluginsInOneClass() throws IOException {
     List<String> naming = new ArrayList<>();
     for (Path source : Repository.files("**/src/main/**.java", "kernel")) {

@@ -1,6 +1,8 @@
 package io.natrium.verify.architecture;
 
+import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
 import com.tngtech.archunit.core.domain.Dependency;
@@ -18,6 +20,7 @@ import io.natrium.verify.architecture.fixture.kernel.outbound.KnowsRouter;
 import io.natrium.verify.architecture.fixture.kernel.plugin.execution.KnowsHost;
 import io.natrium.verify.architecture.fixture.kernel.plugin.lifecycle.KnowsFinder;
 import io.natrium.verify.architecture.fixture.kernel.plugin.lifecycle.KnowsTimer;
+import io.natrium.verify.architecture.fixture.kernel.unlisted.HasNoLayer;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -29,10 +32,11 @@ class KernelLayerRulesTest {
   private static final List<List<String>> LAYERS =
       List.of(
           List.of("conductor"),
+          List.of("guard"),
           List.of("plugin"),
           List.of("protocol", "inproc", "link", "system"),
           List.of("session"),
-          List.of("service"),
+          List.of("service", "intercept"),
           List.of("route", "auth"),
           List.of("account"),
           List.of("permission"),
@@ -41,7 +45,7 @@ class KernelLayerRulesTest {
 
   /** Known by anyone, know no other package of the kernel. */
   private static final List<String> LEAVES =
-      List.of("config", "json", "options", "subject", "trace");
+      List.of("config", "json", "memory", "options", "subject", "trace", "transport");
 
   /**
    * The packages of the plugin host, each of which knows those below it; the root is known by all.
@@ -59,6 +63,18 @@ class KernelLayerRulesTest {
   @ArchTest
   static final ArchRule PLUGIN_HOST_DOWNWARDS = pluginHostKnowsDownwards(Codebase.NATRIUM);
 
+  @ArchTest
+  static final ArchRule HOST_KNOWS_NO_LOGINS =
+      noClasses()
+          .that(Codebase.NATRIUM.in("kernel.plugin"))
+          .and(not(Codebase.NATRIUM.in("kernel.plugin.context")))
+          .and()
+          .haveSimpleNameNotStartingWith("Extension")
+          .should()
+          .dependOnClassesThat(Codebase.NATRIUM.in("kernel.auth", "spi.auth"))
+          .because(
+              "the host only hands extension points on; its PluginPolicy decides about logins");
+
   private final Bite bite = new Bite();
 
   static ArchRule dependDownwards(Codebase code) {
@@ -74,6 +90,9 @@ class KernelLayerRulesTest {
       @Override
       public void check(JavaClass type, ConditionEvents events) {
         String from = layerPackage(code, type);
+        if (!from.isEmpty() && rank(from) < 0 && !LEAVES.contains(from)) {
+          events.add(SimpleConditionEvent.violated(type, type.getName() + " is in no layer"));
+        }
         for (Dependency dependency : type.getDirectDependenciesFromSelf()) {
           String to = layerPackage(code, dependency.getTargetClass().getBaseComponentType());
           if (!allowed(from, to)) {
@@ -129,7 +148,7 @@ class KernelLayerRulesTest {
     }
     int upper = rank(from);
     int lower = rank(to);
-    return upper < 0 || lower < 0 || upper <= lower;
+    return upper >= 0 && upper <= lower;
   }
 
   private static int rank(String name) {
@@ -164,6 +183,11 @@ class KernelLayerRulesTest {
     ArchRule rule = pluginHostKnowsDownwards(Codebase.FIXTURE);
     bite.catches(rule, KnowsHost.class, KnowsFinder.class);
     bite.spares(rule, KnowsTimer.class);
+  }
+
+  @Test
+  void shouldCatchAPackageWithoutALayer() {
+    bite.catches(dependDownwards(Codebase.FIXTURE), HasNoLayer.class);
   }
 
   @Test

@@ -2,9 +2,9 @@ package io.natrium.verify.architecture;
 
 import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
-import static com.tngtech.archunit.core.domain.properties.CanBeAnnotated.Predicates.annotatedWith;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noMembers;
 
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.Dependency;
@@ -13,6 +13,7 @@ import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchCondition;
 import com.tngtech.archunit.lang.ArchRule;
+import com.tngtech.archunit.lang.CompositeArchRule;
 import com.tngtech.archunit.lang.ConditionEvents;
 import com.tngtech.archunit.lang.SimpleConditionEvent;
 import io.natrium.verify.architecture.fixture.alpha.NeedsPreview;
@@ -71,15 +72,21 @@ class ModuleRulesTest {
                   .or(resideInAnyPackage("java..", "org.jspecify..")))
           .because("plugins bundle it without any other library");
 
+  @ArchTest
+  static final ArchRule NOTHING_DEPRECATED =
+      CompositeArchRule.of(noMembers().should().beAnnotatedWith(Deprecated.class))
+          .and(noClasses().should().beAnnotatedWith(Deprecated.class))
+          .because("code that only old programs need is deleted");
+
   private final Bite bite = new Bite();
 
   static ArchRule pluginsNeedNoPreview(Codebase code) {
     String preview = code.name("spi.Preview");
     return noClasses()
         .that(code.plugins().or(code.in("shared")))
-        .and(DescribedPredicate.not(code.in("system"))) // a part of the kernel
+        .and(DescribedPredicate.not(code.in("system", "shared.system"))) // a part of the kernel
         .should()
-        .dependOnClassesThat(JavaClass.Predicates.belongTo(annotatedWith(preview)))
+        .dependOnClassesThat(code.in("shared.system"))
         .orShould()
         .accessTargetWhere(
             DescribedPredicate.describe(
@@ -89,7 +96,7 @@ class ModuleRulesTest {
 
   static ArchRule kernelKnowsNoPlugin(Codebase code) {
     return noClasses()
-        .that(code.in("kernel", "spi", "shared.config"))
+        .that(code.in("kernel", "spi", "shared.config", "shared.system"))
         .should()
         .dependOnClassesThat(code.plugins())
         .because("the kernel meets plugins only through the SPI");

@@ -22,7 +22,7 @@ import java.util.regex.Pattern;
 class ShippedPluginsTest {
 
   private static final String BUILTIN =
-      "src/main/resources/META-INF/services/io.natrium.spi.plugin.BuiltinPlugin";
+      "src/main/resources/META-INF/services/io.natrium.shared.system.BuiltinPlugin";
   private static final Pattern PLUGIN_CLASS = Pattern.compile("<Plugin-Class>([\\w.]+)<");
 
   @ArchTest

@@ -7,7 +7,6 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
-import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaCodeUnit;
 import com.tngtech.archunit.core.domain.JavaField;
@@ -22,7 +21,6 @@ import com.tngtech.archunit.lang.SimpleConditionEvent;
 import io.natrium.verify.architecture.fixture.spi.Stable;
 import io.natrium.verify.architecture.fixture.spi.one.CyclesToTwo;
 import io.natrium.verify.architecture.fixture.spi.one.GoodContract;
-import io.natrium.verify.architecture.fixture.spi.one.LeaksPreview;
 import io.natrium.verify.architecture.fixture.spi.one.LeaksSlf4j;
 import io.natrium.verify.architecture.fixture.spi.one.NoStatus;
 import io.natrium.verify.architecture.fixture.spi.one.OpenClass;
@@ -46,6 +44,9 @@ class SpiRulesTest {
   /** Annotations for the compiler, which no running server needs. */
   private static final String NULLNESS = "org.jspecify.annotations";
 
+  /** Has the class that the SPI's jar contains, relocated. */
+  private static final String SHADED = "..org.snakeyaml.engine.v2.api";
+
   /** Vocabulary: final classes without a contract, which contracts build on. */
   private static final String[] VOCABULARY = {"spi.subject", "spi.wire", "spi.nkey", "spi.json"};
 
@@ -61,8 +62,6 @@ class SpiRulesTest {
 
   @ArchTest static final ArchRule SIGNATURES = signaturesNameJdkAndSpi(Codebase.NATRIUM);
 
-  @ArchTest static final ArchRule STABLE = stableNamesNoPreview(Codebase.NATRIUM);
-
   @ArchTest static final ArchRule SMALL = contractsAreSmall(Codebase.NATRIUM);
 
   private final Bite bite = new Bite();
@@ -74,22 +73,12 @@ class SpiRulesTest {
         .dependOnClassesThat(
             not(code.in("spi"))
                 .and(not(resideInAnyPackage(JDK)))
-                .and(not(resideInAnyPackage(NULLNESS))))
+                .and(not(resideInAnyPackage(NULLNESS, SHADED))))
         .because("plugins and kernel share nothing but the SPI and the JDK");
   }
 
   static ArchRule hasNoPackageCycles(Codebase code) {
-    return slices()
-        .matching(code.name("spi") + ".(*)..")
-        .should()
-        .beFreeOfCycles()
-        .ignoreDependency(DescribedPredicate.<JavaClass>alwaysTrue(), bridge(code));
-  }
-
-  /** What serves programs of SPI 0.1; its types have to stay in the packages they had. */
-  private static DescribedPredicate<JavaClass> bridge(Codebase code) {
-    return code.in("spi.compat")
-        .or(describe("deprecated", (JavaClass type) -> type.isAnnotatedWith(Deprecated.class)));
+    return slices().matching(code.name("spi") + ".(*)..").should().beFreeOfCycles();
   }
 
   static ArchRule vocabularyIsLowest(Codebase code) {
@@ -99,7 +88,6 @@ class SpiRulesTest {
         .dependOnClassesThat(
             code.in("spi")
                 .and(not(code.in(VOCABULARY)))
-                .and(not(bridge(code)))
                 .and(not(describe("status annotations", JavaClass::isAnnotation))));
   }
 
@@ -127,21 +115,7 @@ class SpiRulesTest {
         .that(code.in("spi"))
         .and()
         .arePublic()
-        .should(nameOnly("JDK and SPI types", member -> true, type -> known(code, type)));
-  }
-
-  static ArchRule stableNamesNoPreview(Codebase code) {
-    String preview = code.name("spi.Preview");
-    return classes()
-        .that(describe("are @Stable", (JavaClass type) -> carries(type, code.name("spi.Stable"))))
-        .and()
-        .arePublic()
-        .should(
-            nameOnly(
-                "stable types",
-                member -> !member.isAnnotatedWith(preview),
-                type -> !carries(type, preview)))
-        .because("a change of the preview would break the promise of the stable type");
+        .should(nameOnly("JDK and SPI types", type -> known(code, type)));
   }
 
   static ArchRule contractsAreSmall(Codebase code) {
@@ -173,11 +147,10 @@ class SpiRulesTest {
   }
 
   private static ArchCondition<JavaClass> carryAStatus(Codebase code) {
-    Set<String> statuses = Set.of(code.name("spi.Stable"), code.name("spi.Preview"));
-    return new ArchCondition<>("carry @Stable or @Preview, themselves or by the enclosing type") {
+    return new ArchCondition<>("carry @Stable, themselves or by the enclosing type") {
       @Override
       public void check(JavaClass type, ConditionEvents events) {
-        if (statuses.stream().noneMatch(status -> carries(type, status))) {
+        if (!carries(type, code.name("spi.Stable"))) {
           events.add(SimpleConditionEvent.violated(type, type.getName() + " has no status"));
         }
       }
@@ -189,8 +162,7 @@ class SpiRulesTest {
         || type.getEnclosingClass().filter(outer -> carries(outer, status)).isPresent();
   }
 
-  private static ArchCondition<JavaClass> nameOnly(
-      String what, Predicate<JavaCodeUnit> checked, Predicate<JavaClass> allowed) {
+  private static ArchCondition<JavaClass> nameOnly(String what, Predicate<JavaClass> allowed) {
     return new ArchCondition<>("name only " + what + " in signatures") {
       @Override
       public void check(JavaClass type, ConditionEvents events) {
@@ -200,7 +172,7 @@ class SpiRulesTest {
                 .map(JavaField::getType);
         Stream<JavaType> ofCode =
             type.getCodeUnits().stream()
-                .filter(unit -> visible(unit.getModifiers()) && checked.test(unit))
+                .filter(unit -> visible(unit.getModifiers()))
                 .flatMap(SpiRulesTest::signature);
         Stream.concat(type.getInterfaces().stream(), Stream.concat(ofFields, ofCode))
             .flatMap(t -> t.getAllInvolvedRawTypes().stream())
@@ -224,7 +196,6 @@ class SpiRulesTest {
             type.getMethods().stream()
                 .filter(m -> !m.getModifiers().contains(JavaModifier.STATIC))
                 .filter(m -> !m.getModifiers().contains(JavaModifier.SYNTHETIC))
-                .filter(m -> !m.isAnnotatedWith(Deprecated.class))
                 .filter(m -> visible(m.getModifiers()))
                 .peek(
                     m -> {
@@ -291,12 +262,6 @@ class SpiRulesTest {
   void shouldCatchASignatureThatNamesALibrary() {
     bite.catches(signaturesNameJdkAndSpi(Codebase.FIXTURE), LeaksSlf4j.class);
     bite.spares(signaturesNameJdkAndSpi(Codebase.FIXTURE), GoodContract.class);
-  }
-
-  @Test
-  void shouldCatchAStableTypeThatNamesAPreview() {
-    bite.catches(stableNamesNoPreview(Codebase.FIXTURE), LeaksPreview.class);
-    bite.spares(stableNamesNoPreview(Codebase.FIXTURE), GoodContract.class);
   }
 
   @Test

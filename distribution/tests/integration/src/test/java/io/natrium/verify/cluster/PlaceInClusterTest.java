@@ -17,11 +17,13 @@ import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** What a server says of its cluster, and what of it clients and requests go by. */
 @Timeout(60)
+@Tag("slow")
 class PlaceInClusterTest {
 
   private static final String ACCOUNTS =

@@ -1,6 +1,7 @@
 package io.natrium.verify.config;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.natrium.auth.basic.BasicAuthPlugin;
@@ -39,6 +40,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Compares {@code -t} with the verdicts that {@code record_config_forms.py} has recorded. */
+@Tag("slow")
 class ConfigFormsTest {
 
   private static final Path FOLDER = Path.of("src/test/resources/config").toAbsolutePath();
@@ -109,7 +111,6 @@ class ConfigFormsTest {
       delimiter = '|',
       value = {
         "cluster { port: -1, accounts: [A, A] }, accounts { A {} } | duplicate account name \"A\"",
-        "cluster { port: -1, permissions { export { deny: \"a q\" } } } | cluster export deny",
         "cluster { port: -1, permissions { export: \"a q\" } } | cluster export allow",
         "cluster { port: -1, authorization { timeout: \"2m\" } } | 120 seconds is high",
         "leafnodes { port: -1, authorization { timeout: 1m } } | 1000000 seconds is high"
@@ -117,6 +118,23 @@ class ConfigFormsTest {
   void shouldFailTheTestAndStillStart(String config, String reason) {
     assertTrue(objection(config).contains(reason), objection(config));
     start(config);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "cluster { port: -1, permissions { export { deny: \"a q\" } } } | cluster export deny",
+        "cluster { port: -1, permissions { import: a }, authorization { permissions { export: b } } } | join the two",
+        "cluster { port: -1, authorization { password: p } } | add its user",
+        "gateway { name: A, port: -1, authorization { password: p } } | add its user",
+        "leafnodes { port: -1, authorization { password: p } } | add its user",
+        "websocket { port: -1, no_tls: true, authorization { password: p } } | add its user",
+        "leafnodes { remotes: [{ url: \"nats://127.0.0.1:1\", deny_exports: [“a.>”] }] } | U+201C"
+      })
+  void shouldRefuseARestrictionThatWouldNotHold(String config, String reason) {
+    assertTrue(objection(config).contains(reason), objection(config));
+    assertThrows(RuntimeException.class, () -> start(config));
   }
 
   @Test

@@ -14,12 +14,14 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A test of the configuration reads the certificates that a start would need. */
 @Timeout(60)
+@Tag("slow")
 class TestedCertificatesTest {
 
   @TempDir Path folder;

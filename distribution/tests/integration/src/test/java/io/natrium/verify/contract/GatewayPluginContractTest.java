@@ -4,7 +4,9 @@ import io.natrium.gateway.GatewayPlugin;
 import io.natrium.junit.contract.ConfigCase;
 import io.natrium.kernel.NatsServer;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 
+@Tag("slow")
 class GatewayPluginContractTest extends LinkPluginContract {
 
   private static final String BLOCK = "listen: \"127.0.0.1:-1\", name: EAST";

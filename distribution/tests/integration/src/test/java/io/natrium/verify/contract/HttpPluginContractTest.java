@@ -21,7 +21,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 
+@Tag("slow")
 class HttpPluginContractTest extends PluginContractTest {
   private final List<Socket> clients = new ArrayList<>();
 

@@ -4,7 +4,9 @@ import io.natrium.junit.contract.ConfigCase;
 import io.natrium.kernel.NatsServer;
 import io.natrium.leafnode.LeafNodePlugin;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 
+@Tag("slow")
 class LeafNodePluginContractTest extends LinkPluginContract {
 
   private static final String LISTEN = "listen: \"127.0.0.1:-1\", authorization { timeout: 30 }";

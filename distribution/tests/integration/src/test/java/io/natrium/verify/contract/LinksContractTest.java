@@ -10,8 +10,10 @@ import io.natrium.tcp.TcpPlugin;
 import java.net.URI;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
 
 /** The shipped links keep the contract that other authors' links do. */
+@Tag("slow")
 class LinksContractTest {
   private static NatsServer.Builder server(String config) {
     return NatsServer.builder()

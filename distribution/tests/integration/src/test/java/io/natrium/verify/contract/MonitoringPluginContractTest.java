@@ -16,7 +16,9 @@ import java.net.HttpURLConnection;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 
+@Tag("slow")
 class MonitoringPluginContractTest extends PluginContractTest {
 
   private static final String HTTP = "http: \"127.0.0.1:-1\"\n";

@@ -17,8 +17,10 @@ import java.util.List;
 import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 
 /** The same with TLS by the native engine, whose library goes with the plugin. */
+@Tag("slow")
 class NativeTlsPluginContractTest extends TcpPluginContractTest {
 
   @BeforeEach

@@ -16,7 +16,9 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 
+@Tag("slow")
 class OpenTelemetryPluginContractTest extends PluginContractTest {
 
   private static TestCollector collector;

@@ -8,7 +8,9 @@ import io.natrium.shared.http.WebClient;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 
+@Tag("slow")
 class S3PluginContractTest extends PluginContractTest {
   private static String archive(String block) {
     return "plugins { store-s3 { archives { cold { accounts: \"*\"\n " + block + " } } } }";

@@ -3,8 +3,10 @@ package io.natrium.verify.contract;
 import io.natrium.testkit.JdkSocket;
 import java.net.http.HttpClient;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 
 /** The same over TLS, whose classes and engines are those of tcp. */
+@Tag("slow")
 class SecureWebsocketPluginContractTest extends WebsocketPluginContractTest {
 
   @Override

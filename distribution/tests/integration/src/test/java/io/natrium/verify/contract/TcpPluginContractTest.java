@@ -20,7 +20,9 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 
+@Tag("slow")
 class TcpPluginContractTest extends PluginContractTest {
 
   private static final int PATIENCE_MILLIS = 10_000;

@@ -12,7 +12,9 @@ import io.natrium.websocket.WebsocketPlugin;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 
+@Tag("slow")
 class WebsocketPluginContractTest extends PluginContractTest {
 
   private static final String BLOCK =

@@ -9,11 +9,13 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Each shipped alert has a troubleshooting entry, a rule test and a case that provokes it. */
+@Tag("slow")
 class AlertRulesTest {
   private static final String RULES = "full/src/main/dist/monitoring/alerts.yml";
   private static final String PAGE = "docs/operations/troubleshooting.md";

@@ -42,14 +42,14 @@ final class KeyScanner extends TreeScanner<Void, Void> {
   /** The methods that read a value of one type. */
   private static final Map<String, String> TYPES =
       Map.of(
-          "text|account|advertise", "text",
+          "text|account|advertise|password", "text",
           "bool|flag", "boolean",
           "integer|smallInteger|count|limit|rateLimit|port", "integer",
           "decimal", "number",
           "size", "size",
           "duration|durationOrSeconds|time", "duration",
           "listen", "address",
-          "texts|subjects|urls|connectionTypes", "texts",
+          "texts|allowList|subjects|urls|connectionTypes", "texts",
           "list|blocks", "list",
           "fields|block|textMap", "block");
 

@@ -13,8 +13,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.natrium.jetstream.config.BatchLimits;
 import io.natrium.jetstream.config.ErrorCode;
+import io.natrium.kernel.account.AccountOptions;
 import io.natrium.kernel.options.LimitOptions;
-import io.natrium.shared.config.account.AccountOptions;
 import io.natrium.shared.raft.LocalPeer;
 import io.natrium.testkit.Certificates;
 import io.natrium.verify.docs.KeyScanner.Key;
@@ -34,6 +34,7 @@ import java.util.function.BinaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -41,6 +42,7 @@ import org.junit.jupiter.api.io.TempDir;
  * The tables of keys and errors say what the code says. Each stands below a comment that names it.
  * With {@code -Dnatrium.docs.write=true} these tests rewrite the tables.
  */
+@Tag("slow")
 class ReferenceTablesTest {
   private static final Path KEYS =
       Repository.ROOT.resolve("distribution/docs/reference/configuration.md");

@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The commands of the documentation name flags, files, modules and profiles that exist. */
 @DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs sh")
+@Tag("slow")
 class ShellSnippetsTest {
   private static final String SERVER = "(?:\\S*/)?(?:nats-server|natrium)";
   private static final String SCRIPT = "distribution/\\S+\\.(?:sh|py)";

@@ -38,10 +38,12 @@ import java.util.stream.Stream;
 import javax.tools.JavaCompiler;
 import javax.tools.StandardJavaFileManager;
 import javax.tools.ToolProvider;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The Java of the documentation compiles and runs, and its configurations pass {@code -t}. */
+@Tag("slow")
 class SnippetsTest {
   private static final Pattern MEMBER =
       Pattern.compile("\\s*(@|public |class |record |interface )");

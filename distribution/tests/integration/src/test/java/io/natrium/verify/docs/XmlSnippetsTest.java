@@ -10,12 +10,14 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import javax.xml.parsers.DocumentBuilderFactory;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.w3c.dom.Element;
 import org.w3c.dom.NodeList;
 import org.xml.sax.InputSource;
 
 /** The XML of the documentation is part of a file that this build runs, with the same versions. */
+@Tag("slow")
 class XmlSnippetsTest {
   private static final Pattern PROPERTY = Pattern.compile("\\$\\{(.+?)}");
 

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
  * the seed {@code natrium.fuzz.seed}. The server stays up, the clients beside are served, and when
  * it is over nothing is left behind.
  */
+@Tag("slow")
 class ClientPortFuzzTest {
 
   private static final int SECONDS = Integer.getInteger("natrium.fuzz.seconds", 10);

@@ -25,11 +25,13 @@ import java.net.Socket;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** How a sink that is behind reaches the publishers, whatever their protocol. */
 @Timeout(60)
+@Tag("slow")
 class BackpressureTest {
 
   private final WordProtocol protocol = new WordProtocol();

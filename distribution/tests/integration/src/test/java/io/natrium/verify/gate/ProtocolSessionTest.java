@@ -30,11 +30,13 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Peers of a plugin's protocol go through the same gate, and under the same rules, as clients. */
 @Timeout(60)
+@Tag("slow")
 class ProtocolSessionTest {
 
   private static final String CONFIG =

@@ -18,9 +18,11 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The base class over TCP; the example {@code unix-socket} tests it over Unix domain sockets. */
+@Tag("slow")
 class SocketTransportTest extends TransportContract {
 
   private final SocketTransport transport =

@@ -7,8 +7,10 @@ import io.natrium.testkit.Await;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.URI;
+import org.junit.jupiter.api.Tag;
 
 /** Natrium in this JVM, its plugins taken from the class path. */
+@Tag("slow")
 final class EmbeddedServerUnderTest implements ServerUnderTest {
 
   private NatsServer server;

@@ -8,8 +8,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 
 /** An executable that takes {@code -c FILE} and logs as nats-server does. */
+@Tag("slow")
 final class ExternalServerUnderTest implements ServerUnderTest {
 
   private static final Pattern LISTENING =

@@ -11,6 +11,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DynamicContainer;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 
 /**
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.TestFactory;
  * natrium.golden.server} names, which is how the transcripts are proved against their origin.
  * {@code natrium.golden.only} limits a run to scenarios whose {@code file/name} contains it.
  */
+@Tag("slow")
 class GoldenTranscriptTest {
 
   private static GoldenServers servers;

@@ -19,8 +19,7 @@ import java.util.stream.Stream;
  */
 final class Installed {
 
-  /** The first release of Node with a WebSocket of its own, and of fetch. */
-  private static final int NODE_RELEASE = 20;
+  private static final int NODE_RELEASE = 26;
 
   private static final String CLIENT = "@nats-io/nats-core/package.json";
 
@@ -49,7 +48,7 @@ final class Installed {
     String version = new String(asked.getInputStream().readAllBytes(), UTF_8).strip();
     asked.waitFor(20, TimeUnit.SECONDS);
     if (Integer.parseInt(version.replaceAll("^v(\\d+).*", "$1")) < NODE_RELEASE) {
-      abort(node + " is " + version + "; Node.js " + NODE_RELEASE + " or later has WebSocket");
+      abort(node + " is " + version + "; Node.js " + NODE_RELEASE + " or later is needed");
     }
     return node;
   }

@@ -15,12 +15,14 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(180)
+@Tag("slow")
 class JavaScriptClientTest {
 
   private static final int LIMIT_SECONDS = 90;
@@ -51,7 +53,6 @@ class JavaScriptClientTest {
           site,
           Map.of("NODE_PATH", modules.toString()),
           node.toString(),
-          "--experimental-websocket",
           script.toString(),
           check.toString(),
           url(server),

@@ -12,9 +12,11 @@ import io.natrium.http.HttpPlugin;
 import io.natrium.kernel.NatsServer;
 import io.natrium.kernel.ReloadException;
 import io.natrium.kernel.ServerStartException;
+import io.natrium.kernel.guard.LoginGuard;
 import io.natrium.kernel.plugin.PluginResult;
 import io.natrium.kernel.plugin.classpath.ClassPathSource;
 import io.natrium.kernel.plugin.classpath.ManifestScan;
+import io.natrium.kernel.plugin.lifecycle.PluginHost;
 import io.natrium.kernel.plugin.lifecycle.SourceJar;
 import io.natrium.monitoring.MonitoringPlugin;
 import io.natrium.spi.auth.AuthDecision;
@@ -42,6 +44,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -52,6 +55,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** An authenticator's life in a server: its place in the chain, its absence and its bad updates. */
 @Timeout(120)
+@Tag("slow")
 class GuardedServerTest {
 
   private static final Duration GRACE = Duration.ofSeconds(1);
@@ -158,7 +162,7 @@ class GuardedServerTest {
   void endsTheImplicitRuleWhenThePluginArrives() throws Exception {
     start(SYSTEM_USER);
     log.await("Clients that show no credentials are let into account $G");
-    log.await("[WRN] The dashboard can publish and subscribe without a login");
+    log.await("To publish and subscribe in the dashboard, open http://127.0.0.1:");
     server.loadPlugin(put(Doors.that(Doors.ABSTAIN))).join();
     log.await("Clients that show no credentials are refused, unless door admits them");
     try (RawClient hasty = RawClient.greeted(server)) {
@@ -213,6 +217,43 @@ class GuardedServerTest {
     public CompletionStage<AuthDecision> decide(AuthRequest request) {
       return CompletableFuture.completedStage(new AuthDecision.Abstain());
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", SYSTEM_USER})
+  void deniesOnlyUncheckedLoginsWhileAnAuthenticatorIsNotLoaded(String keys) throws Exception {
+    start(keys);
+    try (RawClient inside = RawClient.greeted(server)) {
+      inside.sendLines("CONNECT {\"verbose\":false}");
+      inside.flush();
+      Path jar =
+          Doors.that(Doors.ABSTAIN).write(Files.createDirectory(plugins.resolve("a")), "d.jar");
+      server.reload();
+      assertEquals(Answer.UNCHECKED, login(Shown.NOTHING));
+      assertEquals(
+          keys.isEmpty() ? Answer.UNCHECKED : Answer.ADMITTED, login(Shown.user("admin", "x")));
+      assertContains("\"state\":\"unloaded\"", get("/varz").replace(" ", ""));
+      inside.flush();
+      configure(keys + "optional_plugins: door");
+      server.reload();
+      assertEquals(Answer.ADMITTED, login(Shown.NOTHING));
+      Files.delete(jar);
+      configure(keys);
+      server.reload();
+      assertEquals(Answer.ADMITTED, login(Shown.NOTHING));
+    }
+  }
+
+  @Test
+  void closesWhileTheJarOfAnAuthenticatorIsRefused() throws Exception {
+    start("");
+    server.loadPlugin(Files.writeString(plugins.resolve("other.jar"), "no zip")).join();
+    assertEquals(Answer.ADMITTED, login(Shown.NOTHING));
+    server.loadPlugin(put(Doors.withoutAnnotation())).join();
+    assertEquals(Answer.UNCHECKED, login(Shown.NOTHING));
+    server.loadPlugin(put(Doors.that(Doors.ABSTAIN))).join();
+    assertEquals(Answer.REFUSED, login(Shown.NOTHING));
+    assertEquals(Answer.ADMITTED, login(Shown.ALICE));
   }
 
   @Test
@@ -479,8 +520,11 @@ class GuardedServerTest {
   void onlyWarnsOfAnAuthenticatorOnAnApplicationsClassPath() throws Exception {
     URL[] jars = {put(Doors.that(Doors.ABSTAIN)).toUri().toURL()};
     try (URLClassLoader application = new URLClassLoader(jars, getClass().getClassLoader());
-        ClassPathSource source = new ClassPathSource().search(new ManifestScan(application))) {
-      assertEquals(List.of(), source.discover().refused());
+        ClassPathSource source = new ClassPathSource().search(new ManifestScan(application));
+        // Discovery reads no configuration.
+        PluginHost host = new PluginHost(null, List.of(source), new LoginGuard())) {
+      host.discover();
+      assertEquals(List.of(), host.refused());
       assertEquals(List.of(), source.ignored());
     }
     log.await("its authenticator Door would not run");

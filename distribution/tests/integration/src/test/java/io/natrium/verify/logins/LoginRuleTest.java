@@ -33,6 +33,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -45,6 +46,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * credentials on all listeners.
  */
 @Timeout(300)
+@Tag("slow")
 class LoginRuleTest {
 
   private static final Duration GRACE = Duration.ofSeconds(1);
@@ -289,6 +291,7 @@ class LoginRuleTest {
         websocket { listen: "127.0.0.1:-1", no_tls: true, handshake_timeout: 30 }
         mqtt { listen: "127.0.0.1:-1" }
         http_api { listen: "127.0.0.1:-1" }
+        monitoring { clients: true } # so that the dashboard needs no link for guests
         leafnodes { listen: "127.0.0.1:-1", authorization { timeout: %d } }
         """
             .formatted(folder.resolve("store"), row.plugin == Plugin.HANGS ? 2 : 15);

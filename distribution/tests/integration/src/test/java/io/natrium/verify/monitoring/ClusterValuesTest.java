@@ -31,11 +31,13 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** The values that tools read from three servers with a leaf node. JSON has single quotes here. */
 @Timeout(90)
+@Tag("slow")
 class ClusterValuesTest {
   private static final int UNAVAILABLE = 10008;
   private static final String DETAILS = "{'consumer':true,'raft':true}";

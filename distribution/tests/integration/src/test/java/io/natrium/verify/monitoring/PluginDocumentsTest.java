@@ -20,11 +20,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** What plugins tell of their part of the server is served as the kernel's own documents are. */
 @Timeout(60)
+@Tag("slow")
 class PluginDocumentsTest {
 
   private final Weather weather = new Weather();

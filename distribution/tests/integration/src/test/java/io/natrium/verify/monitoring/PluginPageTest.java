@@ -21,11 +21,13 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Documents of a plugin over HTTP, of any size, and what the plugin says of its health. */
 @Timeout(60)
+@Tag("slow")
 class PluginPageTest {
 
   private final int port = ReservedPorts.next();

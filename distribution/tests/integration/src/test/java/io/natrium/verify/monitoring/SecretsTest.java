@@ -17,6 +17,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Whatever the server tells of itself, it tells no secret. Every secret here says so in its name.
  */
 @Timeout(60)
+@Tag("slow")
 class SecretsTest {
 
   private static final String SECRET = "keep-me-hidden";

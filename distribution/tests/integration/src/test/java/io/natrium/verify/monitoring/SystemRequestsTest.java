@@ -20,12 +20,14 @@ import java.util.List;
 import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Documents as services of the system account, on one server and in a cluster. */
 @Timeout(60)
+@Tag("slow")
 class SystemRequestsTest {
   private static final String ACCOUNTS =
       """

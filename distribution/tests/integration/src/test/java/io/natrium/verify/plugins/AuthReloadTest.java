@@ -20,10 +20,12 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The authenticator is replaced while peers connect: they wait, and nobody slips in. */
+@Tag("slow")
 class AuthReloadTest {
 
   private static final Duration GRACE = Duration.ofSeconds(1);

@@ -51,12 +51,14 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
 import org.h2.Driver;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The plugins of the guide work as jars, also beside others of their kind. */
 @Timeout(120)
+@Tag("slow")
 class GuidePluginsTest {
 
   private static final Path GUIDE = Path.of("../../docs/guides/plugin-examples.md");

@@ -7,10 +7,12 @@ import java.lang.ref.WeakReference;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The plugin host under seeded interleavings of its operations. */
+@Tag("slow")
 class HostSimulationTest {
 
   @Test

@@ -31,12 +31,14 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Plugins that do what they must not. The server goes on and says whose fault it is. */
+@Tag("slow")
 class HostilePluginsTest {
 
   private static final Duration PATIENCE = Duration.ofSeconds(30);
@@ -480,14 +482,14 @@ class HostilePluginsTest {
   }
 
   @Test
-  void shouldFailAPluginThatUsesWhatTheSpiDoesNotHave() throws Exception {
+  void shouldRefuseAPluginThatUsesWhatTheSpiDoesNotHave() throws Exception {
     byte[] whole = SourceJar.of("newer", "context.interceptors();").bytes();
     // a method that a later SPI may have
     byte[] changed = replace(whole, "interceptors", "interceptorx");
     PluginResult result =
         server.loadPlugin(Files.write(directory.resolve("newer.jar"), changed)).join();
-    assertEquals(Outcome.FAILED, result.outcome());
-    assertFailed("newer", "NoSuchMethodError");
+    assertEquals(Outcome.REFUSED, result.outcome());
+    assertTrue(result.toString().contains("PluginContext.interceptorx"), result.toString());
   }
 
   /** Replaces a text by one of the same length in the classes of a jar. */

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Plugins that come and go while clients have traffic, which must not notice. */
+@Tag("slow")
 class HotCyclesTest {
 
   private static final Duration GRACE = Duration.ofMillis(200);
@@ -50,7 +51,7 @@ class HotCyclesTest {
     jars.put("clock", ExamplePlugins.service().write(directory, "clock.jar.off"));
     jars.put("stamp", ExamplePlugins.interceptor().write(directory, "stamp.jar.off"));
     jars.put("glance", ExamplePlugins.inlineInterceptor().write(directory, "glance.jar.off"));
-    jars.put("door", ExamplePlugins.authenticator().write(directory, "door.jar.off"));
+    jars.put("door", ExamplePlugins.authenticator().write(directory, ".door.jar.off"));
     // there at the start, because its part of the configuration is
     jars.put(
         "websocket",

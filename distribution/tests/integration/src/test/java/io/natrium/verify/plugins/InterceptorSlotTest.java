@@ -13,10 +13,12 @@ import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** No message passes an interceptor that fails closed, whatever becomes of its plugin. */
+@Tag("slow")
 class InterceptorSlotTest {
 
   private static final Duration GRACE = Duration.ofSeconds(5);

@@ -23,10 +23,12 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The transport itself is replaced while clients are connected by it. */
+@Tag("slow")
 class LeavingTransportTest {
 
   private static final Duration GRACE = Duration.ofSeconds(2);

@@ -13,9 +13,11 @@ import io.natrium.testkit.EmbeddedServer;
 import io.natrium.testkit.RawClient;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A reload that is requested over the link which it closes. */
+@Tag("slow")
 class LinkReloadTest {
 
   private static final String ACCOUNTS =

@@ -12,10 +12,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Who is being checked when an authenticator is reloaded is decided on by the new build. */
+@Tag("slow")
 class LoginsInFlightTest {
 
   private static final Duration GRACE = Duration.ofSeconds(5);

@@ -14,10 +14,12 @@ import java.time.Duration;
 import java.util.logging.LogManager;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Plugins that log with what the JDK has. */
+@Tag("slow")
 class PluginLoggingTest {
 
   private static final String LOGS =

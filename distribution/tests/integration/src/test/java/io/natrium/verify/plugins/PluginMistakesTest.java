@@ -46,6 +46,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -54,6 +55,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** The mistake of one plugin harms neither clients nor other plugins. */
 @Timeout(60)
+@Tag("slow")
 class PluginMistakesTest {
 
   private static final Duration PATIENCE = Duration.ofSeconds(30);

@@ -29,12 +29,14 @@ import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Options that a plugin takes at its start only: a reload of the plugin brings them. */
 @Timeout(120)
+@Tag("slow")
 class PluginOptionsTest {
 
   private static final Duration GRACE = Duration.ofSeconds(5);

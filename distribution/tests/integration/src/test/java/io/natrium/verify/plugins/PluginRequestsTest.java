@@ -15,10 +15,12 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Plugins are listed and changed by requests in the system account, and by their directory. */
+@Tag("slow")
 class PluginRequestsTest {
 
   private static final Duration PATIENCE = Duration.ofSeconds(30);

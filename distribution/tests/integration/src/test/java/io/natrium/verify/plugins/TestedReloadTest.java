@@ -14,12 +14,14 @@ import io.natrium.websocket.WebsocketPlugin;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** A test of a reload says without a server what a running one would. */
+@Tag("slow")
 class TestedReloadTest {
 
   @TempDir private Path folder;

@@ -24,6 +24,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -33,6 +34,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** What the server does for the protocol of a third party. Each answer tells its class loader. */
 @Timeout(60)
+@Tag("slow")
 class ThirdPartyProtocolTest {
 
   private static final String LINES =
@@ -42,19 +44,19 @@ class ThirdPartyProtocolTest {
       import io.natrium.spi.auth.*; import io.natrium.spi.config.*; import io.natrium.spi.plugin.*;
       import io.natrium.spi.protocol.*; import io.natrium.spi.session.*;
       import io.natrium.spi.transport.*; import java.util.*; import java.util.concurrent.*;
-      public class Entry implements ServerPlugin, ProtocolProvider, ConfigSection<TlsOptions> {
-        ConfigHandle<TlsOptions> tls; Sessions sessions; List<Listener> listeners = new ArrayList<>();
+      public class Entry implements ServerPlugin, ProtocolProvider, ConfigSection<Optional<TlsOptions>> {
+        ConfigHandle<Optional<TlsOptions>> tls; Sessions sessions; List<Listener> listeners = new ArrayList<>();
         public void declare(Declaration declaration) { tls = declaration.section(this); }
         public Set<String> keys() { return Set.of("plugins.lines"); }
-        public TlsOptions defaults() { return TlsOptions.defaults(); }
-        public TlsOptions read(ConfigFields fields, Problems problems) {
-          return TlsOptions.read(fields.entry("tls").orElseThrow(), problems, true);
+        public Optional<TlsOptions> defaults() { return Optional.empty(); }
+        public Optional<TlsOptions> read(ConfigFields fields, Problems problems) {
+          return fields.entry("tls").map(block -> TlsOptions.read(block, problems, true));
         }
-        public ReloadPlan plan(TlsOptions from, TlsOptions to) { return ReloadPlan.unchanged(); }
+        public ReloadPlan plan(Optional<TlsOptions> from, Optional<TlsOptions> to) { return ReloadPlan.unchanged(); }
         public void start(PluginContext context) throws Exception {
           sessions = context.sessions();
           context.protocols().register(this);
-          ListenSpec secure = new ListenSpec("127.0.0.1", 0, Optional.of(tls.get()));
+          ListenSpec secure = new ListenSpec("127.0.0.1", 0, tls.get());
           listen(context, "plain", new ListenSpec("127.0.0.1", 0, Optional.empty()), this);
           listen(context, "secure", secure, this);
           listen(context, "optional", secure.withOptionalTls(), this);
@@ -81,7 +83,7 @@ class ThirdPartyProtocolTest {
             public void onBytes(byte[] bytes, int offset, int length) {
               String[] words = new String(bytes, offset, length, UTF_8).strip().split(" ");
               switch (words[0]) {
-                case "tls" -> { send("GO"); channel.startTls(tls.get(), false, new byte[0]); }
+                case "tls" -> { send("GO"); channel.startTls(tls.get().orElseThrow(), false, new byte[0]); }
                 case "in" -> session.authenticate(new Credentials(words[1], "x", "", "", "", ""),
                     ClientDescription.UNKNOWN).thenAccept(outcome -> send(outcome.name()));
                 case "sub" -> {
@@ -197,8 +199,8 @@ class ThirdPartyProtocolTest {
   @ParameterizedTest
   @CsvSource({
     "secure, 1.4.0, REFUSED, Login in plain text refused",
-    "secure, >=1.3.0 & <2.0.0, ADMITTED, 'Login in plain text, although'",
-    "secure, , ADMITTED, 'Login in plain text, although'",
+    "secure, >=1.3.0 & <2.0.0, REFUSED, Login in plain text refused",
+    "secure, , REFUSED, Login in plain text refused",
     "optional, 1.4.0, ADMITTED, "
   })
   void shouldJudgeAPlainLoginOnAListenerWithTls(

@@ -3,6 +3,7 @@ package io.natrium.verify.process;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.natrium.shared.log.tool.StoreBackup;
 import io.nats.client.Connection;
 import io.nats.client.Nats;
 import io.nats.client.Options;
@@ -12,8 +13,13 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Assertions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.EnabledIf;
@@ -23,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Only a process of its own shows a lasting store, because a server within a test gets none. */
 @EnabledIf("io.natrium.verify.process.ServerUnderTest#isPackaged")
 @DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs the start script and signals")
+@Tag("slow")
 class DefaultStoreTest {
 
   @TempDir private Path folder;
@@ -49,6 +56,39 @@ class DefaultStoreTest {
       server.signal("TERM");
       server.awaitEnd();
     }
+  }
+
+  private static List<Path> allBut(Path root, String rights) throws IOException {
+    List<Path> found = new ArrayList<>();
+    try (Stream<Path> all = Files.walk(root)) {
+      for (Path path : all.toList()) {
+        if (!PosixFilePermissions.toString(Files.getPosixFilePermissions(path)).matches(rights)) {
+          found.add(path);
+        }
+      }
+    }
+    return found;
+  }
+
+  @Test
+  void isPrivateAndIsClosedAgainAfterAnEarlierRelease() throws Exception {
+    try (ServerUnderTest first = start("shop")) {
+      putAndStop(first);
+    }
+    assertEquals(List.of(), allBut(folder.resolve("state"), "rw.------"));
+    Path store = folder.resolve("state/natrium/shop/jetstream");
+    for (Path path : allBut(store, "none")) {
+      String rights = Files.isDirectory(path) ? "rwxr-xr-x" : "rw-r--r--";
+      Files.setPosixFilePermissions(path, PosixFilePermissions.fromString(rights));
+    }
+    Path backup = folder.resolve("backups/store");
+    new StoreBackup(store.resolve("natrium"), backup).run(Assertions::fail);
+    assertEquals(List.of(), allBut(backup.getParent(), "rw.------"));
+    try (ServerUnderTest again = start("shop")) {
+      assertEquals(2, putAndStop(again));
+    }
+    assertEquals(List.of(), allBut(store, "rw..-.---"));
+    assertEquals("rwxr-x---", PosixFilePermissions.toString(Files.getPosixFilePermissions(store)));
   }
 
   @Test

@@ -17,6 +17,7 @@ import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.DisabledOnOs;
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 @EnabledIf("isPackaged")
 @DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs the start script and signals")
 @Timeout(120)
+@Tag("slow")
 class EdgeBuildTest {
 
   private static final Path EDGE = Path.of("../../edge/target/natrium-edge-" + Version.build());

@@ -96,7 +96,7 @@ final class Notices {
 
   private static String beforeRelocation(String name) {
     return name.replaceFirst("^io/natrium/embedded/webjars/", "META-INF/resources/webjars/")
-        .replaceFirst("^io/natrium/embedded/(?!http/)", "")
+        .replaceFirst("^(io/natrium/embedded/(?!http/)|natrium/shaded/)", "")
         .replace("libio_natrium_embedded_", "lib");
   }
 

@@ -50,7 +50,18 @@ class PluginJarsTest {
     Path plugins = ServerUnderTest.script().getParent().resolveSibling("plugins");
     try (DirectoryStream<Path> jars = Files.newDirectoryStream(plugins, "*-" + plugin + "-*.jar");
         ZipFile jar = new ZipFile(jars.iterator().next().toFile())) {
-      assertComplete(jar, "org/bouncycastle/math/ec/rfc8032/Ed25519.class", new TreeSet<>());
+      assertComplete(jar, "", "org/bouncycastle/math/ec/rfc8032/Ed25519.class", new TreeSet<>());
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"CertificateId", "Responders", "StatusAnswer", "StatusDemand"})
+  void shouldBundleWhatOcspNeedsOfBouncyCastle(String user) throws IOException {
+    Path plugins = ServerUnderTest.script().getParent().resolveSibling("plugins");
+    try (DirectoryStream<Path> jars = Files.newDirectoryStream(plugins, "*-tcp-*.jar");
+        ZipFile jar = new ZipFile(jars.iterator().next().toFile())) {
+      assertUsesComplete(
+          jar, "natrium/shaded/", "io/natrium/tcp/ocsp/" + user + ".class", new TreeSet<>());
     }
   }
 
@@ -79,14 +90,19 @@ class PluginJarsTest {
     assertTrue(Notices.checkJar(jar).toString().contains(library));
   }
 
-  private void assertComplete(ZipFile jar, String name, Set<String> seen) throws IOException {
-    if (!seen.add(name) || getClass().getResource("/" + name) == null) {
-      return;
+  private void assertComplete(ZipFile jar, String prefix, String name, Set<String> seen)
+      throws IOException {
+    if (seen.add(name) && getClass().getResource("/" + name) != null) {
+      assertUsesComplete(jar, prefix, prefix + name, seen);
     }
-    assertNotNull(jar.getEntry(name), name);
-    byte[] code = jar.getInputStream(jar.getEntry(name)).readAllBytes();
+  }
+
+  private void assertUsesComplete(ZipFile jar, String prefix, String entry, Set<String> seen)
+      throws IOException {
+    assertNotNull(jar.getEntry(entry), entry);
+    byte[] code = jar.getInputStream(jar.getEntry(entry)).readAllBytes();
     for (Matcher used = BOUNCY_CASTLE.matcher(new String(code, ISO_8859_1)); used.find(); ) {
-      assertComplete(jar, used.group() + ".class", seen);
+      assertComplete(jar, prefix, used.group() + ".class", seen);
     }
   }
 

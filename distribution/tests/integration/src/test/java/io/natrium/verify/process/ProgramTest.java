@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.EnabledIf;
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 @EnabledIf("io.natrium.verify.process.ServerUnderTest#isPackaged")
 @DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs the start script and signals")
+@Tag("slow")
 class ProgramTest {
   private static final String LOCAL = "127.0.0.1";
 
@@ -298,11 +300,9 @@ class ProgramTest {
     assertEquals(0, training.awaitEnd(), () -> "" + training.log());
     List<String> log = training.log();
     // plain, configured, two of a cluster, a new, a used and a sealed store, a hub and its leaf
-    // node, two with TLS; where the cache keeps profiles, also two replicas
+    // node, two with TLS, two replicas
     assertEquals(
-        Runtime.version().feature() >= 25 ? 13 : 11,
-        log.stream().filter(line -> line.contains("Server is ready")).count(),
-        "" + log);
+        13, log.stream().filter(line -> line.contains("Server is ready")).count(), "" + log);
     assertTrue(log.stream().noneMatch(line -> line.contains("will be incomplete")), "" + log);
     assertTrue(log.stream().noneMatch(line -> line.contains("training fails")), "" + log);
     assertEquals(4, log.stream().filter(line -> line.contains("Created MQTT stream")).count());

@@ -14,8 +14,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 
 /** A process of the packaged program. Its standard error is followed by a thread of its own. */
+@Tag("slow")
 public final class ServerUnderTest implements AutoCloseable {
   private static final long PATIENCE_SECONDS = 60;
 

@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.DisabledOnOs;
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 @EnabledIf("io.natrium.verify.process.ServerUnderTest#isPackaged")
 @DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs the start script")
 @Timeout(120)
+@Tag("slow")
 class SmallHeapTest {
 
   private static final int SIZE = 1_000_000;

@@ -18,6 +18,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * the changes, but not the timing or the servers at which gateways end.
  */
 @Timeout(180)
+@Tag("slow")
 class RoutingTest {
 
   private static final long FIRST = Long.getLong("natrium.test.seed", 1);

@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
  * A thousand clients that come, go, subscribe and publish at random, for as long as {@code
  * natrium.soak.seconds} says. Every message is accounted for, and nothing is left at the end.
  */
+@Tag("slow")
 class SoakTest {
 
   private static final int SECONDS = Integer.getInteger("natrium.soak.seconds", 15);

@@ -1,5 +1,6 @@
 package io.natrium.shared.config.account;
 
+import io.natrium.kernel.account.AccountOptions;
 import io.natrium.spi.account.AccountExport;
 import io.natrium.spi.account.AccountSpec;
 import io.natrium.spi.account.ConfiguredUsers;
@@ -48,7 +49,8 @@ public final class AccountsSection implements ConfigSection<AccountOptions> {
         "system",
         "no_system_account",
         "no_system",
-        "no_sys_acc");
+        "no_sys_acc",
+        StoredDenies.KEY);
   }
 
   @Override
@@ -71,7 +73,8 @@ public final class AccountsSection implements ConfigSection<AccountOptions> {
     if (!problems.hasErrors()) {
       new SharingCheck(accounts, problems, fields.positionOf("accounts")).run();
     }
-    return new AccountOptions(accounts, reader.users(), system);
+    boolean checksDenies = fields.bool("check_subscribe_denies").orElse(true);
+    return new AccountOptions(accounts, reader.users(), system, checksDenies);
   }
 
   private static String system(ConfigFields fields, Map<String, AccountSpec> accounts) {
@@ -119,6 +122,11 @@ public final class AccountsSection implements ConfigSection<AccountOptions> {
     if (own.systemAccount().isEmpty() && own.accounts().values().stream().anyMatch(this::isTimed)) {
       problems.error(accounts, "Error adding service latency sampling: system account not setup");
     }
+  }
+
+  @Override
+  public void test(AccountOptions own, ConfigView all, Problems problems) {
+    StoredDenies.advise(all, problems);
   }
 
   private boolean isTimed(AccountSpec account) {

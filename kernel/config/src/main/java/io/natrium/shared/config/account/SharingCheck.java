@@ -1,7 +1,6 @@
 package io.natrium.shared.config.account;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
+import io.natrium.kernel.account.ImportCheck;
 import io.natrium.spi.account.AccountExport;
 import io.natrium.spi.account.AccountImport;
 import io.natrium.spi.account.AccountSpec;
@@ -87,7 +86,7 @@ final class SharingCheck {
   private void checkLatency(
       AccountExport.Service service, AccountExport.Latency latency, List<String> services) {
     String wrong = null;
-    if (services.stream().anyMatch(exported -> covers(exported, latency.subject()))) {
+    if (services.stream().anyMatch(exported -> ImportCheck.covers(exported, latency.subject()))) {
       wrong = "invalid publish subject";
     } else if (service.response() != AccountExport.ResponseType.SINGLETON) {
       wrong = "bad service response type";
@@ -101,14 +100,5 @@ final class SharingCheck {
               + "\": "
               + wrong);
     }
-  }
-
-  static boolean hasWildcard(String subject) {
-    byte[] bytes = subject.getBytes(UTF_8);
-    return Subjects.hasWildcard(bytes, 0, bytes.length);
-  }
-
-  static boolean covers(String pattern, String subject) {
-    return Subjects.covers(pattern.getBytes(UTF_8), subject.getBytes(UTF_8));
   }
 }

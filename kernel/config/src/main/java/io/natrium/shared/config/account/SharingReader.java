@@ -1,5 +1,6 @@
 package io.natrium.shared.config.account;
 
+import io.natrium.kernel.account.ImportCheck;
 import io.natrium.spi.account.AccountExport;
 import io.natrium.spi.account.AccountExport.Access;
 import io.natrium.spi.account.AccountExport.Latency;
@@ -69,8 +70,7 @@ record SharingReader(Problems problems, String account) {
     Optional<Duration> threshold = threshold(fields);
     Optional<ConfigMap.Entry> latency = fields.entry("latency");
     boolean allowTrace = fields.bool("allow_trace").orElse(false);
-    Optional<Set<String>> accounts =
-        fields.texts("accounts").filter(all -> !all.isEmpty()).map(LinkedHashSet::new);
+    Optional<Set<String>> accounts = fields.allowList("accounts").map(LinkedHashSet::new);
     int position = fields.smallInteger("account_token_position").orElse(0);
     fields.finish();
     Access access = new Access(accounts, position, false);
@@ -180,7 +180,7 @@ record SharingReader(Problems problems, String account) {
   }
 
   private Optional<Latency> latency(ConfigMap.Entry entry, String subject, int sampling) {
-    if (!Subjects.isValid(subject) || SharingCheck.hasWildcard(subject)) {
+    if (!Subjects.isValid(subject) || ImportCheck.hasWildcard(subject)) {
       problems.error(
           entry.keyPosition(), "Latency subject \"" + subject + "\" is not a valid subject");
       return Optional.empty();
@@ -273,7 +273,7 @@ record SharingReader(Problems problems, String account) {
     String subject = withHashes(at, what, origin.get().subject, exporter);
     String local = to.isEmpty() ? subject : withHashes(at, what, to, exporter);
     if (!prefix.isEmpty()) {
-      if (SharingCheck.hasWildcard(prefix)) {
+      if (ImportCheck.hasWildcard(prefix)) {
         fields.error(
             "prefix",
             "Error adding " + what + ": stream import prefix can not contain wildcard tokens");

@@ -2,6 +2,7 @@ package io.natrium.shared.config.account;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.natrium.kernel.account.AccountOptions;
 import io.natrium.spi.account.AccountImport;
 import io.natrium.spi.account.AccountSpec;
 import io.natrium.spi.account.UserSpec;

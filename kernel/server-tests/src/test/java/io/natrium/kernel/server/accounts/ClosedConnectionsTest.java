@@ -12,11 +12,13 @@ import java.io.IOException;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** What the server remembers of connections that closed. */
 @Timeout(60)
+@Tag("slow")
 class ClosedConnectionsTest {
 
   private static final String CONFIG =

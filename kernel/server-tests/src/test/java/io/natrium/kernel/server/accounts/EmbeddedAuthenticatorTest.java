@@ -26,11 +26,13 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** An application that embeds the server decides itself who may connect, as the guide shows. */
 @Timeout(60)
+@Tag("slow")
 class EmbeddedAuthenticatorTest {
 
   private static final String VIOLATION = "-ERR 'Authorization Violation'|EOF";

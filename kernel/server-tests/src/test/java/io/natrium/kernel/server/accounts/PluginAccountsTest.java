@@ -31,11 +31,13 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Accounts that a plugin adds one by one, and services that it offers in all of them. */
 @Timeout(120)
+@Tag("slow")
 class PluginAccountsTest {
 
   private final Tenants tenants = new Tenants();

@@ -9,11 +9,13 @@ import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(60)
+@Tag("slow")
 class ReloadedImportTest {
   private static final String ACCOUNTS =
       "accounts { A { exports: [{service: s}] }, B { imports: [{service: {account: A, subject: s}}] }, OTHER%d {} }";

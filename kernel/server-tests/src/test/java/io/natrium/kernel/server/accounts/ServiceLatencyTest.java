@@ -12,9 +12,11 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What the metric of an export says of a service. */
+@Tag("slow")
 class ServiceLatencyTest {
 
   private static final long INTRODUCTION = TimeUnit.MILLISECONDS.toNanos(100);

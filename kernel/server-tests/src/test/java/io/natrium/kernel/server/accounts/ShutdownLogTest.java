@@ -8,12 +8,14 @@ import io.natrium.testkit.LogLines;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What a server that checks its clients says as it ends. */
 @Timeout(60)
+@Tag("slow")
 class ShutdownLogTest {
 
   private static final String CONFIG =

@@ -9,9 +9,11 @@ import io.natrium.testkit.Frame;
 import io.natrium.testkit.RawClient;
 import java.io.IOException;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Subjects and names are bytes; the server keeps them whether they are UTF-8 or not. */
+@Tag("slow")
 class AnyBytesTest {
 
   private static final String SUBJECT = "s\u00ff\u00fe.\u00c3";

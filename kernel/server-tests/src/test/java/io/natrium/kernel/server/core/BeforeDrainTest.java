@@ -11,9 +11,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** JetStream hands its leaders over in this step, and needs the answers of other servers for it. */
+@Tag("slow")
 class BeforeDrainTest {
 
   private static final class Subscriber implements ServerPlugin {

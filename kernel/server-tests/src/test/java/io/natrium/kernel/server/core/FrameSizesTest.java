@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.Timeout;
  * carry them: each message comes out whole and in order.
  */
 @Timeout(60)
+@Tag("slow")
 class FrameSizesTest {
 
   private static final String HEADERS = "NATS/1.0\r\nA: b\r\n\r\n";

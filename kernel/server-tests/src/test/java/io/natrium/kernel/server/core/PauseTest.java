@@ -34,6 +34,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -44,6 +45,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * A plugin that pauses gets each message once and in order, or its sender hears "no responders".
  */
 @Timeout(60)
+@Tag("slow")
 class PauseTest {
   private final List<String> taken = Collections.synchronizedList(new ArrayList<>());
   private final List<String> answers = new CopyOnWriteArrayList<>();

@@ -9,10 +9,12 @@ import io.natrium.testkit.LogLines;
 import io.natrium.testkit.RawClient;
 import java.io.IOException;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What the log shows of the protocol; each line is one that nats-server writes too. */
+@Tag("slow")
 class TraceTest {
 
   private static final String HEADERS = "NATS/1.0\r\nA: b\r\n\r\n";

@@ -20,9 +20,11 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What becomes of publishes while the plugin of a limiter is out of service. */
+@Tag("slow")
 class AbsentLimiterTest {
   private static final Duration LONG = Duration.ofSeconds(60);
   private static final String ERROR = "-ERR 'Permissions Violation for Publish to \"%s\": %s'";

@@ -15,11 +15,13 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The limit of CONNECT, and the keys and algorithms that are refused. */
+@Tag("slow")
 class ConnectLineTest {
 
   private static final String TOO_LONG = "-ERR 'maximum control line exceeded'";

@@ -9,8 +9,10 @@ import io.natrium.testkit.Frame;
 import io.natrium.testkit.RawClient;
 import java.io.IOException;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class ConnectionLimitsTest {
 
   @Test

@@ -11,9 +11,11 @@ import io.natrium.testkit.Task;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Clients that write as fast as they can and read only later, or never. */
+@Tag("slow")
 class FloodTest {
 
   private static final String BLOCK = "x".repeat(4 * 1024);

@@ -14,12 +14,14 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Configurations of many accounts and users; how long they take is told, and held to a ratio. */
 @Timeout(120)
+@Tag("slow")
 class LargeConfigurationTest {
 
   private static final int USERS_EACH = 10;
@@ -72,7 +74,7 @@ class LargeConfigurationTest {
                       thread.getName().equals("natrium-conductor") && !earlier.contains(thread))
               .findAny()
               .orElseThrow();
-      return ManagementFactory.getThreadMXBean().getThreadCpuTime(conductor.getId());
+      return ManagementFactory.getThreadMXBean().getThreadCpuTime(conductor.threadId());
     }
   }
 

@@ -15,12 +15,14 @@ import io.natrium.testkit.ManualChannel;
 import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A client whose bytes move slowly. In each step, its ping interval and write deadline pass. */
+@Tag("slow")
 class SlowLinkTest {
 
   private static final int SIZE = 60_000;

@@ -9,9 +9,11 @@ import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.FutureTask;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A server without JetStream slows an upload down to the PubAcks of a stream elsewhere. */
+@Tag("slow")
 class UploadWindowTest {
   private static final int CHUNKS = 600;
   private static final int SIZE = 128 << 10;

@@ -11,9 +11,11 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What the PONG of a publisher says about its receivers, whichever loops serve them. */
+@Tag("slow")
 class AnswerOrderTest {
 
   private static final int WORKERS = 4;

@@ -12,9 +12,11 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Connections that end while messages are under way from and to them. */
+@Tag("slow")
 class ClosingRaceTest {
 
   private static final int PUBLISHERS = 3;

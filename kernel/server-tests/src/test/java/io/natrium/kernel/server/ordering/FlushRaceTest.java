@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.concurrent.CyclicBarrier;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.Test;
  * while the receiver's loop sends, or goes to sleep. Publishers on all loops send one message each
  * at the same time, and all of them must come before anybody sends again.
  */
+@Tag("slow")
 class FlushRaceTest {
 
   private static final int PUBLISHERS = 4;

@@ -20,12 +20,14 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Caches that are read while others change the index: what was added before a match began is found,
  * and what was removed before is not.
  */
+@Tag("slow")
 class InterestRaceTest {
 
   private static final int WRITERS = 3;

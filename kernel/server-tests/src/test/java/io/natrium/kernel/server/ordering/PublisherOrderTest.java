@@ -13,12 +13,14 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * A receiver sees the messages of one publisher in the order in which they were published, whatever
  * their subjects and whichever of its subscriptions they come through.
  */
+@Tag("slow")
 class PublisherOrderTest {
 
   private static final int PUBLISHERS = 6;

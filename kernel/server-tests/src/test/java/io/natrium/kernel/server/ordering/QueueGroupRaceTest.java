@@ -14,12 +14,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * A queue group gets each message once while members come, go, and reach their maximum, through
  * literal subjects and through wildcards. One member stays, so that there is always one.
  */
+@Tag("slow")
 class QueueGroupRaceTest {
 
   private static final int PUBLISHERS = 3;

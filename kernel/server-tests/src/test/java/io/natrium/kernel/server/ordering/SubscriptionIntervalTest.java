@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.Test;
  * ends to a point after its UNSUB was sent, without a gap. Meanwhile other subscriptions spoil what
  * the publishers' loops remember.
  */
+@Tag("slow")
 class SubscriptionIntervalTest {
 
   private static final int PUBLISHERS = 3;

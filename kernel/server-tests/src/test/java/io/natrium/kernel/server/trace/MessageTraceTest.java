@@ -23,11 +23,13 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Messages that ask by their headers to be traced, in one account. */
 @Timeout(120)
+@Tag("slow")
 class MessageTraceTest {
 
   private static final String DESTINATION = "Nats-Trace-Dest";

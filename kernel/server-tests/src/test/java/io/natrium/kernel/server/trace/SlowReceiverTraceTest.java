@@ -7,11 +7,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.natrium.testkit.EmbeddedServer;
 import io.natrium.testkit.RawClient;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** What a trace tells of a receiver that is behind. */
 @Timeout(120)
+@Tag("slow")
 class SlowReceiverTraceTest {
 
   private static final int PAYLOAD = 50_000;

@@ -18,6 +18,7 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Locale;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -25,6 +26,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Answers of the callout service that let nobody in, and what its account is told of each. */
 @Timeout(60)
+@Tag("slow")
 class CalloutAnswersTest {
 
   private static final String VIOLATION = "-ERR 'Authorization Violation'|EOF";

@@ -19,11 +19,13 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Requests to the callout service that nobody else can read, and answers of that kind. */
 @Timeout(60)
+@Tag("slow")
 class CalloutEncryptionTest {
 
   private static final String VIOLATION = "-ERR 'Authorization Violation'|EOF";

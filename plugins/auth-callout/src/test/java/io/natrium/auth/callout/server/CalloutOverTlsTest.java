@@ -34,12 +34,14 @@ import java.util.regex.Pattern;
 import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The callout service decides by the certificate that a client of TLS showed. */
 @Timeout(120)
+@Tag("slow")
 class CalloutOverTlsTest {
 
   private static final Duration PATIENCE = Duration.ofSeconds(20);

@@ -24,12 +24,14 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The auth callout comes, fails, comes back and goes while clients connect. */
 @Timeout(120)
+@Tag("slow")
 class CalloutReloadTest {
 
   private static final String VIOLATION = "-ERR 'Authorization Violation'";

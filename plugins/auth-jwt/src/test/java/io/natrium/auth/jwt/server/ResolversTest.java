@@ -28,6 +28,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -36,6 +37,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Resolvers after restarts and reloads, with damaged files and with web servers that fail. */
 @Timeout(60)
+@Tag("slow")
 class ResolversTest {
   private static final TokenKey OPERATOR = TokenKey.operator();
   private static final TokenKey SYSTEM = TokenKey.account();

@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.natrium.shared.log.chunk.Codec;
 import io.natrium.shared.log.encryption.Encryption;
-import io.natrium.shared.log.journal.ChunkJournals;
 import io.natrium.shared.log.tool.StoreBackup;
 import io.natrium.shared.log.tool.StoreInventory;
 import java.io.IOException;
@@ -25,6 +24,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.Parameter;
@@ -36,6 +36,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Damage to a chunk costs what it touches, or its block; never more, and never silently. */
 @ParameterizedClass(name = "adopts: {0}")
 @ValueSource(booleans = {false, true})
+@Tag("slow")
 class ChunkDamageTest {
   @Parameter boolean adopts;
 
@@ -45,7 +46,7 @@ class ChunkDamageTest {
   @BeforeEach
   void make(@TempDir Path directory) {
     store = new SealedStore(directory.resolve("store"));
-    store.resources = TestLogs.resources(new ChunkJournals(() -> adopts), Runnable::run);
+    store.resources = TestLogs.resources(TestLogs.chunks(adopts), Runnable::run);
   }
 
   @AfterEach

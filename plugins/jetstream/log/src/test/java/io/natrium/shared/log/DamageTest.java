@@ -21,6 +21,7 @@ import java.util.Random;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -31,6 +32,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Damages the files of a write-ahead log. Every message must be there as it was, or be known to be
  * lost; and no more may be lost than what the damage has touched.
  */
+@Tag("slow")
 class DamageTest {
 
   private static final int SEGMENT = 64 << 10;

@@ -57,7 +57,7 @@ class FormatTest {
   }
 
   @Test
-  void readsTheFirstFormat() throws IOException {
+  void readsTheFirstFormat(@TempDir Path elsewhere) throws IOException {
     for (String name :
         new String[] {
           "STORE",
@@ -70,8 +70,14 @@ class FormatTest {
         }) {
       copy(name);
     }
+    Path index =
+        Files.createLink(
+            elsewhere.resolve("index"), directory.resolve("index/0000000001.compacted"));
+    int indexBytes = (int) Files.size(index);
     ModelStreams streams = open();
     assertEquals(0, streams.losses);
+    assertTrue(Files.notExists(directory.resolve("index")));
+    assertArrayEquals(new byte[indexBytes], Files.readAllBytes(index), "it held subjects");
     ModelStreams.Stream stream = streams.streams.get(1L);
     assertEquals(120, stream.last);
     assertEquals(60, stream.positions.size());

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Kills a process that writes, at random moments, and looks for every message that it acknowledged.
  */
+@Tag("slow")
 class KillTest {
 
   private static final int ROUNDS = Integer.getInteger("natrium.kill.rounds", 3);

@@ -3,7 +3,12 @@ package io.natrium.shared.log;
 import io.natrium.shared.log.encryption.Encryption;
 import io.natrium.shared.log.engine.JournalLog;
 import io.natrium.shared.log.files.DiskBudget;
+import io.natrium.shared.log.journal.ChunkJournals;
+import io.natrium.shared.log.journal.ForwardingJournal;
+import io.natrium.spi.store.Journal;
 import io.natrium.spi.store.JournalProvider;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.util.concurrent.Executor;
 
 /** Settings for the logs of tests. */
@@ -22,5 +27,27 @@ public final class TestLogs {
   public static JournalLog.Settings neverSealing(
       long segmentSize, long scrubMillis, Encryption key) {
     return new JournalLog.Settings(segmentSize, 0, scrubMillis, key, 1 << 20);
+  }
+
+  /** Chunk journals that adopt segments, or that refuse to, as on a file system without links. */
+  public static JournalProvider chunks(boolean adopts) {
+    ChunkJournals journals = new ChunkJournals();
+    return new JournalProvider() {
+      @Override
+      public String kind() {
+        return journals.kind();
+      }
+
+      @Override
+      public Journal open(Path directory, long segmentSize) throws IOException {
+        return new ForwardingJournal(journals.open(directory, segmentSize)) {
+          @Override
+          public boolean adopt(String kind, Path folder, Journal.Segment segment)
+              throws IOException {
+            return adopts && super.adopt(kind, folder, segment);
+          }
+        };
+      }
+    };
   }
 }

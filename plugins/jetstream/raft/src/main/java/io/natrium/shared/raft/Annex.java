@@ -5,8 +5,7 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Fields of a {@link PeerMessage} that 0.4.0 and earlier neither send nor read. A later release may
- * add kinds, and fields at the end.
+ * Further fields of a {@link PeerMessage}. A later release may add kinds, and fields at the end.
  */
 @NullMarked
 sealed interface Annex {
@@ -25,8 +24,8 @@ sealed interface Annex {
           new OfFollower(
               from.getCount(Integer.MAX_VALUE),
               Need.ALL[from.getCount(Need.ALL.length - 1)],
-              from.hasMore() ? from.get() : 0,
-              from.hasMore() && from.getFlag());
+              from.get(),
+              from.getFlag());
       case OfPiece.KIND -> new OfPiece(from.get(), from.get());
       case OfVoter.KIND ->
           new OfVoter(
@@ -48,9 +47,6 @@ sealed interface Annex {
    */
   record OfLeader(int epoch, @Nullable Lineage lineage, @Nullable Marks marks, boolean grantsTurn)
       implements Annex {
-    /** Stands for a leader that sends no annex. */
-    static final OfLeader OLDER_RELEASE =
-        new OfLeader(Lineage.NO_EPOCH, Lineage.UNKNOWN, Marks.NONE, false);
 
     private static final int KIND = 1;
 
@@ -73,12 +69,12 @@ sealed interface Annex {
   /**
    * Comes with a follower's answers until the logs match, and with fetches.
    *
-   * @param room bytes of pieces that it can hold until it stores them; 0 before 0.7.0
+   * @param room bytes of pieces that it can hold until it stores them
    * @param hasPiece whether the piece of a fetch has arrived, so that the fetch only confirms
    *     others
    */
   record OfFollower(int store, Need need, long room, boolean hasPiece) implements Annex {
-    /** Stands for a follower that has sent no annex. */
+    /** Stands for a follower that has not answered yet. */
     static final OfFollower UNKNOWN = new OfFollower(History.NO_STORE, Need.NOTHING, 0, false);
 
     private static final int KIND = 2;
@@ -94,13 +90,11 @@ sealed interface Annex {
   }
 
   /**
-   * Comes with a piece since 0.7.0.
+   * Comes with a piece.
    *
    * @param after the stamp of the piece that it continues; 0 if it answers the follower's own wish
    */
   record OfPiece(long stamp, long after) implements Annex {
-    /** Stands for a leader that sends no annex. */
-    static final OfPiece OLDER_RELEASE = new OfPiece(0, 0);
 
     private static final int KIND = 4;
 
@@ -136,16 +130,6 @@ sealed interface Annex {
       LogPosition required, LogPosition committed, Lineage lineage, Marks marks, boolean isChosen)
       implements Annex {
     private static final int KIND = 3;
-
-    /** What can be said of a voter whose probe has no annex. */
-    static OfVoter ofOlderRelease(PeerMessage.Probe probe) {
-      return new OfVoter(
-          probe.hasWholeLog() ? probe.last() : LogPosition.UNKNOWN,
-          LogPosition.NONE,
-          Lineage.UNKNOWN,
-          Marks.NONE,
-          false);
-    }
 
     /** Whether this voter's committed entries are part of another history. */
     boolean isPartOf(Lineage other) {

@@ -116,7 +116,7 @@ final class CatchUp {
       return;
     }
     if ((askAt == 0 || host.now() >= askAt && arrived.isEmpty()) && host.beginFetch(group)) {
-      // An older leader repeats its piece for each request, and so does any after a refusal.
+      // After a refusal, the leader repeats its piece for each request.
       patience = askAt == 0 ? patience : Math.min(patience * 2, 4 * host.timeout());
       askAt = host.now() + (lastStamp == 0 ? patience : host.heartbeat());
       group.following().fetch(leader, new Fetch(term, id, log.committed(), group.state().wish()));

@@ -153,11 +153,11 @@ final class Election {
     group.sendWhenStored(peer, ballot, ballot.isRequest() ? census.ownAnnex() : null);
   }
 
-  /** Takes a ballot, whose annex may be null. */
+  /** Takes a ballot. Only a request has an annex. */
   void take(String sender, Ballot ballot, Annex.OfVoter annex) {
-    if (ballot.isRequest()) {
+    if (ballot.isRequest() && annex != null) {
       consider(sender, ballot, annex);
-    } else if (mayStand()) {
+    } else if (!ballot.isRequest() && mayStand()) {
       group.engine().vote(sender, ballot);
     }
   }
@@ -171,9 +171,7 @@ final class Election {
     } else if (host.now() < loyalUntil && !candidate.equals(lastLeader)) {
       return;
     }
-    if (census
-        .ownAnnex()
-        .accepts(ballot.last(), annex == null ? Lineage.UNKNOWN : annex.lineage())) {
+    if (census.ownAnnex().accepts(ballot.last(), annex.lineage())) {
       noteSplit(candidate, ballot);
       group.engine().vote(candidate, ballot);
     } else if (group.recovery().backs(candidate, ballot.term(), annex)) {

@@ -203,12 +203,8 @@ final class Feed {
     }
   }
 
-  /** Takes a fetch, whose annex may be null. */
-  void take(Fetch fetch, Annex annex) {
-    pieces.take(
-        fetch,
-        annex instanceof Annex.OfFollower given ? given : Annex.OfFollower.UNKNOWN,
-        confirmedAt);
+  void take(Fetch fetch, Annex.OfFollower annex) {
+    pieces.take(fetch, annex, confirmedAt);
   }
 
   private void restarted() {

@@ -151,8 +151,7 @@ final class Following {
     recency.heard(append.committed(), log.applied().index(), host.now());
     Appended answer = append(leader, append);
 
-    boolean isAsked = annex.lineage() != null && annex.epoch() != Lineage.NO_EPOCH;
-    group.sendWhenStored(leader, answer, isAsked ? annex(Need.NOTHING) : null);
+    group.sendWhenStored(leader, answer, annex.lineage() != null ? annex(Need.NOTHING) : null);
   }
 
   private Appended append(String leader, Append append) {
@@ -187,7 +186,6 @@ final class Following {
     return new Appended(append.term(), outcome, index, append.stamp());
   }
 
-  /** The annex tells the peer that the answer may come in slices. */
   void fetch(String peer, PeerMessage.Fetch fetch) {
     group.send(peer, fetch, annex(Need.NOTHING));
   }
@@ -197,10 +195,9 @@ final class Following {
     return new OfFollower(log.history().store(), need, room, catchUp != null && catchUp.hasPiece());
   }
 
-  void take(Piece piece, @Nullable Annex annex) {
+  void take(Piece piece, OfPiece annex) {
     if (group.is(MemberState.CATCHING_UP)) {
-      Objects.requireNonNull(catchUp)
-          .take(piece, annex instanceof OfPiece given ? given : OfPiece.OLDER_RELEASE);
+      Objects.requireNonNull(catchUp).take(piece, annex);
     }
   }
 

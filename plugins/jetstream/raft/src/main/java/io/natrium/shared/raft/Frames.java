@@ -78,9 +78,11 @@ final class Frames {
   }
 
   void add(String account, String peer, String group, PeerMessage next, Annex annex) {
-    byDestination
-        .computeIfAbsent(new Destination(exchange.carrier(account), peer), Frame::new)
-        .add(group, next, annex);
+    if (!exchange.local().isRefused().test(peer)) {
+      byDestination
+          .computeIfAbsent(new Destination(exchange.carrier(account), peer), Frame::new)
+          .add(group, next, annex);
+    }
   }
 
   void flush() {

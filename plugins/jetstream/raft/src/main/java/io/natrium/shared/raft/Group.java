@@ -357,18 +357,15 @@ public final class Group {
 
   void receive(String sender, PeerMessage message, Annex annex) {
     followRole();
-    if (!memberState.hasEngine() || slices.take(sender, message, annex)) {
+    if (!memberState.hasEngine() || slices.take(sender, message)) {
       return;
     }
     Annex.OfVoter voter = annex instanceof Annex.OfVoter given ? given : null;
     if (voter != null) {
       recovery.checkAge(voter.lineage(), voter.marks());
     }
-    if (message instanceof Append append) {
-      following.take(
-          sender,
-          append,
-          annex instanceof Annex.OfLeader given ? given : Annex.OfLeader.OLDER_RELEASE);
+    if (message instanceof Append append && annex instanceof Annex.OfLeader leader) {
+      following.take(sender, append, leader);
     } else if (message instanceof PeerMessage.Relayed relayed) {
       state.relayed(relayed.term(), relayed.body());
     } else if (message instanceof Ballot ballot) {
@@ -379,10 +376,10 @@ public final class Group {
       recovery.take(piece);
     } else if (is(MemberState.LEADER)) {
       leadership.take(sender, message, annex);
-    } else if (message instanceof Piece piece) {
-      following.take(piece, annex);
-    } else if (message instanceof Probe probe && engine.leader().isEmpty()) {
-      election.take(sender, probe, voter == null ? Annex.OfVoter.ofOlderRelease(probe) : voter);
+    } else if (message instanceof Piece piece && annex instanceof Annex.OfPiece stamps) {
+      following.take(piece, stamps);
+    } else if (message instanceof Probe probe && voter != null && engine.leader().isEmpty()) {
+      election.take(sender, probe, voter);
     } else if (message instanceof Probe
         && election.awaitsLeader()
         && engine.leader().equals(sender)) {

@@ -216,6 +216,14 @@ public final class GroupHost {
     return links.computeIfAbsent(peer, any -> new Link(this));
   }
 
+  /** Tells the link to a peer of an answer, if this shard has sent it anything. */
+  void answered(String peer, long sentAt) {
+    Link link = links.get(peer);
+    if (link != null) {
+      link.answered(sentAt);
+    }
+  }
+
   /** An answer has made room on a link for which groups wait. */
   void opened(Link link) {
     opened.add(link);

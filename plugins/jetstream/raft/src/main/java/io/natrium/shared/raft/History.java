@@ -9,7 +9,7 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 final class History {
-  /** The store id of a member that has none yet, or runs 0.4.0 or earlier. */
+  /** The store id of a member that has none yet. */
   static final int NO_STORE = 0;
 
   /** What the journal lacks. */

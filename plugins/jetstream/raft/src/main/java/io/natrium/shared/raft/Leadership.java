@@ -235,11 +235,13 @@ final class Leadership {
         reviewSpace();
       }
       renewLease();
-    } else if (message.term() == term() && message instanceof Fetch fetch) {
+    } else if (message.term() == term()
+        && message instanceof Fetch fetch
+        && annex instanceof Annex.OfFollower follower) {
       // A new leader may need this very follower to commit anything, so it takes its word.
       log.commit(Math.min(fetch.committed(), log.last().index()));
       if (log.applied().index() >= fetch.committed()) {
-        feed.take(fetch, annex);
+        feed.take(fetch, follower);
       }
     }
   }

@@ -148,6 +148,13 @@ public final class PeerExchange {
         warn("the peer uses version " + version + ", this server " + WireFormat.VERSION);
         return;
       }
+      // A frame may come ahead of the heartbeat that has its sender refused.
+      if (!from.getText().equals(WireFormat.CLOCK)
+          || !(WireFormat.read(from) instanceof PeerMessage.Appended clock)) {
+        warn("its sender runs a Natrium release before 0.7.0");
+        return;
+      }
+      delay(owner.orElse(""), sender).arrived(clock.stamp(), now());
       while (from.hasMore()) {
         int annexStart = from.position();
         String name = from.getText();
@@ -160,12 +167,10 @@ public final class PeerExchange {
         int start = from.position();
         PeerMessage message =
             WireFormat.read(from, group == null ? byte[]::new : group.host().arrays()::take);
-        if (name.equals(WireFormat.CLOCK) && message instanceof PeerMessage.Appended clock) {
-          delay(owner.orElse(""), sender).arrived(clock.stamp(), now());
-        } else if (group != null && (owner.isEmpty() || owner.get().equals(group.account()))) {
-          if (group.host().hasRoomFor(from.position() - start)) {
-            group.host().deliver(group, sender, message, annex, from.position() - annexStart);
-          }
+        if (group != null
+            && (owner.isEmpty() || owner.get().equals(group.account()))
+            && group.host().hasRoomFor(from.position() - start)) {
+          group.host().deliver(group, sender, message, annex, from.position() - annexStart);
         }
       }
     } catch (RuntimeException e) {

@@ -156,9 +156,6 @@ sealed interface PeerMessage {
   /** The answer to {@link Slice}, with the offset that is wanted next, or the total for none. */
   record Receipt(int term, long id, long stamp, int next) implements PeerMessage {}
 
-  /**
-   * What the state of a leader that hands over sends to that of its successor. Release 0.4.0 drops
-   * the rest of a frame that has one.
-   */
+  /** What the state of a leader that hands over sends to that of its successor. */
   record Relayed(int term, byte[] body) implements PeerMessage {}
 }

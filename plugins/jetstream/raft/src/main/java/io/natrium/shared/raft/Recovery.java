@@ -190,19 +190,12 @@ final class Recovery {
     return !isLeftBehind;
   }
 
-  /**
-   * Whether a candidate gets this member's vote although the member cannot vouch for its log.
-   *
-   * @param annex null if the candidate runs 0.4.0 or earlier, which may not have asked its
-   *     configuration
-   */
-  boolean backs(String candidate, int term, @Nullable OfVoter annex) {
-    if (annex == null ? !census.isComplete() : !annex.isChosen() || !census.isQuorate()) {
-      return false;
-    }
-    return census.best().equals(candidate)
-        && census.isNewTerm(candidate, term)
-        && (annex != null || census.isStuck() && needsNoConsent());
+  /** Whether a candidate gets this member's vote although the member cannot vouch for its log. */
+  boolean backs(String candidate, int term, OfVoter annex) {
+    return annex.isChosen()
+        && census.isQuorate()
+        && census.best().equals(candidate)
+        && census.isNewTerm(candidate, term);
   }
 
   /** Requires a complete census. What a stream had in memory cannot come back with a volume. */

@@ -4,15 +4,12 @@ import io.natrium.shared.log.Packed;
 import io.natrium.shared.raft.PeerMessage.Append;
 import io.natrium.shared.raft.PeerMessage.Fetch;
 import io.natrium.shared.raft.PeerMessage.Piece;
-import io.natrium.shared.raft.PeerMessage.Probe;
 import io.natrium.shared.raft.PeerMessage.Receipt;
 import io.natrium.shared.raft.PeerMessage.Slice;
 import java.util.Arrays;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.Map;
 import java.util.NavigableMap;
-import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -66,9 +63,6 @@ final class Slices {
   private final GroupHost host;
   private final int sliceBytes;
 
-  /** The peers that read slices, as every release does that sends annexes. */
-  private final Set<String> readers = new HashSet<>();
-
   private final Map<String, Outgoing> outgoing = new HashMap<>();
   private final Map<String, Incoming> incoming = new HashMap<>();
 
@@ -85,7 +79,7 @@ final class Slices {
   }
 
   private boolean isLarge(String peer, long bytes, long max) {
-    return readers.contains(peer) && (bytes > max || host.link(peer).isBlockedBy(bytes));
+    return bytes > max || host.link(peer).isBlockedBy(bytes);
   }
 
   boolean isSendingTo(String peer) {
@@ -161,13 +155,7 @@ final class Slices {
   }
 
   /** Sees each message of a peer first; true if nothing is left to do with it. */
-  boolean take(String sender, PeerMessage message, @Nullable Annex annex) {
-    if (annex != null && readers.size() < MAX_PEERS) {
-      readers.add(sender);
-    } else if (message instanceof Append || message instanceof Probe || message instanceof Fetch) {
-      readers.remove(sender); // it may have been downgraded
-      outgoing.remove(sender);
-    }
+  boolean take(String sender, PeerMessage message) {
     if (message instanceof Slice slice) {
       collect(sender, slice);
       return true;
@@ -180,9 +168,7 @@ final class Slices {
   }
 
   private void proceed(String peer, Receipt receipt) {
-    if (readers.contains(peer)) {
-      host.link(peer).answered(receipt.stamp());
-    }
+    host.answered(peer, receipt.stamp());
     Outgoing transfer = outgoing.get(peer);
     Integer expected = transfer == null ? null : transfer.expected.get(receipt.stamp());
     if (transfer == null || expected == null) {
@@ -201,7 +187,7 @@ final class Slices {
   private void collect(String sender, Slice slice) {
     Incoming transfer = incoming.get(sender);
     if (transfer == null || transfer.id != slice.id()) {
-      if (slice.offset() > 0 || !readers.contains(sender)) {
+      if (slice.offset() > 0 || incoming.size() >= MAX_PEERS) {
         confirm(sender, slice, slice.total()); // it has ended, or began before a restart
         return;
       }

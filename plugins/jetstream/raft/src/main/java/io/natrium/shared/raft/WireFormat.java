@@ -18,9 +18,9 @@ import java.util.List;
 import java.util.function.IntFunction;
 
 /**
- * The bytes between servers. A frame has the version, the sender's peer id, and messages of any
- * groups. A message has the name of its group, its kind, its term, and the other components of its
- * record in order. All numbers are {@link Packed}.
+ * The bytes between servers. A frame has the version, the sender's peer id, its clock, and messages
+ * of any groups. A message has the name of its group, its kind, its term, and the other components
+ * of its record in order. All numbers are {@link Packed}.
  */
 final class WireFormat {
 
@@ -111,10 +111,7 @@ final class WireFormat {
     }
   }
 
-  /**
-   * Writes the annex of the next message, as the wish of a fetch for {@link #ANNEX}. Older releases
-   * skip that like any message for a group that they do not have.
-   */
+  /** Writes the annex of the next message, as the wish of a fetch for {@link #ANNEX}. */
   static void write(Annex annex, Packed scratch, Packed to) {
     scratch.clear();
     annex.write(scratch);
@@ -123,7 +120,7 @@ final class WireFormat {
     to.putRaw(scratch.bytes(), 0, scratch.position());
   }
 
-  /** Writes the sender's time as the stamp of an answer, which releases before 0.7.0 skip too. */
+  /** Writes the sender's time as the stamp of an answer, for {@link #CLOCK}. */
   static void writeClock(long now, Packed to) {
     to.putText(CLOCK);
     write(new Appended(0, Outcome.BUSY, 0, now), to);

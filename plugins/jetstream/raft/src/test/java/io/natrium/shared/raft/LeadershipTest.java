@@ -17,6 +17,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** How fast a group elects and replicates, in simulated time. */
 class LeadershipTest {
@@ -97,6 +98,26 @@ class LeadershipTest {
           members.get(peer),
           Message.of(Simulator.FRAMES + "." + peer, null, null, frame.toArray()));
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void takesNoFrameWithoutAClockAsReleasesBefore070SendThem(boolean hasClock) {
+    members.awaitEverywhere((String) members.propose("."));
+    SimulatedMember leader = members.leader();
+    int later = (int) leader.group.status().term() + 100;
+    Packed frame = new Packed();
+    frame.put(WireFormat.VERSION);
+    frame.putText(leader.name().equals("a") ? "b" : "a");
+    if (hasClock) {
+      WireFormat.writeClock(0, frame);
+    }
+    frame.putText(leader.group.name());
+    WireFormat.write(new PeerMessage.Appended(later, PeerMessage.Outcome.BUSY, 0, 0), frame);
+    world.sendTo(
+        leader, Message.of(Simulator.FRAMES + "." + leader.name(), null, null, frame.toArray()));
+    world.pass(SECOND);
+    assertEquals(hasClock, leader.group.status().term() >= later);
   }
 
   @Test

@@ -86,7 +86,7 @@ final class SimulatedMember implements Simulator.Node {
     long started = world.now();
     PeerExchange exchange =
         new PeerExchange(
-            new LocalPeer(name, world.client(this), Simulator.FRAMES, LocalPeer.HEARTBEAT),
+            new LocalPeer(name, world.client(this), Simulator.FRAMES),
             () -> world.now() - started,
             world.random);
     GroupHost host =

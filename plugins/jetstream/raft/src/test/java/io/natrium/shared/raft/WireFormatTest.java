@@ -69,9 +69,7 @@ class WireFormatTest {
   }
 
   @Test
-  void takesAFollowerWithoutRoomInItsAnnexForOneThatWaitsForEachPiece() {
-    assertEquals(
-        new Annex.OfFollower(7, Annex.Need.NOTHING, 0, false), Annex.read(packed("02 07 00")));
+  void readsTheRoomOfAFollower() {
     assertEquals(
         new Annex.OfFollower(7, Annex.Need.NOTHING, 9, true), Annex.read(packed("02 07 00 09 01")));
   }

@@ -35,8 +35,7 @@ import org.jspecify.annotations.Nullable;
 public final class Consumer {
 
   private static final long NEVER = Long.MAX_VALUE;
-  private static final long MILLISECOND = 1_000_000;
-  private static final long SECOND = 1000 * MILLISECOND;
+  private static final long SECOND = 1_000_000_000;
 
   private final ConsumerContext context;
   private final StoredMessages messages;
@@ -289,14 +288,14 @@ public final class Consumer {
     return (marked == mark || isInherited(sequence, time)) && pending.mayHaveDate(sequence, time);
   }
 
-  /** Whether a predecessor may have delivered the message. The index has its time to a ms. */
+  /** Whether a predecessor may have delivered the message. */
   private boolean isInherited(long sequence, long time) {
     return sequence > 0
         && sequence <= state.lastInherited()
         && messages.mayContain(sequence)
         && !messages.isPagedOut(sequence)
         && Math.abs(messages.earliestTime(sequence) - messages.storedAt(sequence, time))
-            < MILLISECOND;
+            < StoredMessages.TIME_RESOLUTION;
   }
 
   /**

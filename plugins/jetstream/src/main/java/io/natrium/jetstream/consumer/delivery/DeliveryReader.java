@@ -4,6 +4,7 @@ import io.natrium.jetstream.index.Waiter;
 import io.natrium.jetstream.messages.ReadResult;
 import io.natrium.jetstream.messages.StoredMessages;
 import io.natrium.shared.log.Record;
+import io.natrium.spi.time.Backoff;
 
 /**
  * Reads the messages that a consumer delivers, and backs off after a failed read. Times are in ns
@@ -18,7 +19,7 @@ public final class DeliveryReader {
   private final Record record;
   private final Waiter waiter = Waiter.retrying(this::wake);
   private Runnable onWake = () -> {};
-  private long delay;
+  private int failures;
   private long retryAt;
 
   DeliveryReader(ConsumerContext context) {
@@ -49,8 +50,8 @@ public final class DeliveryReader {
     if (result == ReadResult.PENDING) {
       return result;
     }
-    delay = result == ReadResult.FAILED ? Math.min(Math.max(FIRST_DELAY, 2 * delay), MAX_DELAY) : 0;
-    retryAt = delay == 0 ? 0 : now + delay;
+    failures = result == ReadResult.FAILED ? failures + 1 : 0;
+    retryAt = failures == 0 ? 0 : now + Backoff.delay(FIRST_DELAY, MAX_DELAY, failures);
     return result;
   }
 

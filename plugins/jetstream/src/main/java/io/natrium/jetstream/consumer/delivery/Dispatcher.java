@@ -66,6 +66,7 @@ public final class Dispatcher {
   private String ackPrefix = "";
   private AckSubject ackSubject = NO_SUBJECT;
   private @Nullable KeyOrder order;
+  private @Nullable MqttFeed feed;
   private long sentBytes;
 
   /** When it looks again for heap to deliver more; never unless it lacks some. */
@@ -152,6 +153,46 @@ public final class Dispatcher {
     state.onSettling(order == null ? null : order::onSettling);
   }
 
+  /** Delivers publishes for MQTT sessions from now on; null for what the stream has. */
+  public void feed(@Nullable MqttFeed newFeed) {
+    feed = newFeed;
+  }
+
+  /** Sends all that the feed has, whatever the receiver's window, because the stream is deleted. */
+  public void drainFeed(long now) {
+    followAckPrefix();
+    DeliveryResult result = DeliveryResult.SENT;
+    while (result == DeliveryResult.SENT || result == DeliveryResult.SKIPPED) {
+      result = deliverDropped(Long.MAX_VALUE, now);
+    }
+  }
+
+  /**
+   * Sends a publish before a sequence that the stream does not have. It is no delivery, so its
+   * reply subject counts none, and repeats the number of the last.
+   */
+  private DeliveryResult deliverDropped(long next, long now) {
+    MqttFeed.Entry entry = feed == null ? null : feed.before(next);
+    if (feed == null || entry == null) {
+      return DeliveryResult.NO_MESSAGE;
+    }
+    long storedAt =
+        entry.date() == 0 ? now : context.messages().storedAt(entry.sequence(), entry.date());
+    Message copy = feed.copyOf(entry, now - storedAt);
+    if (copy != null) {
+      ackSubject.write(0, entry.sequence(), state.deliveredNumber(), entry.date(), undelivered());
+      if (receivers.send(copy, ackSubject.bytes(), ackSubject.length(), 0, now)
+          == Receivers.Outcome.NOT_TAKEN) {
+        return DeliveryResult.HELD;
+      }
+      int bytes = copy.buffer().length + ackSubject.length();
+      sentBytes += bytes;
+      receivers.delivered(bytes, now);
+    }
+    feed.remove(entry);
+    return copy == null ? DeliveryResult.SKIPPED : DeliveryResult.SENT;
+  }
+
   /**
    * Delivers what can be delivered now.
    *
@@ -217,6 +258,13 @@ public final class Dispatcher {
     }
     Lookup next = upcoming.findFirst(waiter);
     long sequence = upcoming.first();
+    if (feed != null && next != Lookup.PENDING) {
+      long end = context.messages().lastSequence() + 1;
+      DeliveryResult dropped = deliverDropped(next == Lookup.FOUND ? sequence : end, now);
+      if (dropped != DeliveryResult.NO_MESSAGE) {
+        return dropped;
+      }
+    }
     if (next != Lookup.FOUND || (order != null && order.isStalledAt(sequence))) {
       return next == Lookup.PENDING ? DeliveryResult.PENDING : DeliveryResult.NO_MESSAGE;
     }
@@ -224,7 +272,7 @@ public final class Dispatcher {
       return DeliveryResult.PENDING;
     }
     long growth = COPIES * pending.growth() + (order == null ? 0 : order.growth());
-    if ((growth > 0 || state.givenUp().size() > 0) && !hasHeap(growth)) {
+    if ((growth > 0 || state.givenUp().size() > 0) && feed == null && !hasHeap(growth)) {
       heapDue = now + HEAP_RETRY;
       return DeliveryResult.HELD;
     }
@@ -243,22 +291,29 @@ public final class Dispatcher {
     if (blocked != null) {
       return blocked;
     }
+    return deliverNew(sequence, now);
+  }
+
+  /** Delivers the message that was read for the first time. */
+  private DeliveryResult deliverNew(long sequence, long now) {
     int bytes = send(sequence, 1, undelivered() - 1, now);
     if (bytes < 0) {
       return DeliveryResult.HELD;
     }
-    if (bytes == 0 && config.ackPolicy() == AckPolicy.NONE) {
-      // An ordered consumer would take a gap in the numbers for a loss, and start over for ever.
-      state.take(Step.SKIPPED, sequence + 1, now);
-    } else {
-      state.take(Step.DELIVERED, sequence, now);
-    }
+    // An ordered consumer would take a gap in the numbers for a loss, and start over for ever.
+    boolean isSkipped = bytes == 0 && (config.ackPolicy() == AckPolicy.NONE || feed != null);
+    state.take(isSkipped ? Step.SKIPPED : Step.DELIVERED, isSkipped ? sequence + 1 : sequence, now);
     if (order != null) {
       order.onAdded(sequence);
     }
     upcoming.onDelivered();
-    sent(sequence, 1, bytes, now);
-    if (config.ackPolicy() == AckPolicy.NONE) {
+    if (feed != null) {
+      feed.onPassed(sequence);
+    }
+    if (feed == null || !isSkipped) {
+      sent(sequence, 1, bytes, now);
+    }
+    if (config.ackPolicy() == AckPolicy.NONE || isSkipped) {
       context.settled().accept(sequence);
     }
     return DeliveryResult.SENT;
@@ -307,13 +362,19 @@ public final class Dispatcher {
    * now.
    */
   private int send(long sequence, int deliveries, long left, long now) {
-    Message message = record.message();
+    long storedAt = context.messages().storedAt(sequence, record.time());
+    Message message =
+        feed == null
+            ? record.message()
+            : feed.copyOf(sequence, record.message(), now - storedAt, config);
+    if (message == null) {
+      return 0;
+    }
     if (config.headersOnly()) {
       String size = "Nats-Msg-Size: " + message.payloadLength();
       message = context.added().add(message, size, false);
     }
     int bytes = message.subjectLength() + message.headerLength() + message.payloadLength();
-    long storedAt = context.messages().storedAt(sequence, record.time());
     if (!pacing.allows(sequence, storedAt, bytes, now)) {
       return -1;
     }
@@ -343,7 +404,10 @@ public final class Dispatcher {
   /** Bytes of heap that it takes beside its configuration. */
   public long memory() {
     long ahead = upcoming.memory() + (order == null ? 0 : order.memory());
-    return COPIES * state.memory() + ahead + receivers.memory();
+    return COPIES * state.memory()
+        + ahead
+        + (feed == null ? 0 : feed.memory())
+        + receivers.memory();
   }
 
   boolean hasHeap(long more) {

@@ -1,17 +1,22 @@
 package io.natrium.jetstream.consumer.delivery;
 
+import io.natrium.spi.time.TokenBucket;
+import org.jspecify.annotations.Nullable;
+
 /**
  * Holds messages back: so that no more bytes go out than a rate allows, and so that old messages
  * come with the pauses in which they were published. Owned by the consumer.
  */
 final class Pacing {
 
-  private static final long SECOND = 1_000_000_000L;
   private static final long NEVER = Long.MAX_VALUE;
 
   private final long burst;
-  private double nanosPerByte;
-  private long paidUntil;
+  private long bitsPerSecond;
+
+  /** Null until there is a rate. */
+  private @Nullable TokenBucket bucket;
+
   private long replayUntil;
   private long storedAt;
   private long deliveredAt;
@@ -30,7 +35,14 @@ final class Pacing {
 
   /** Sets the rate in bits per second, 0 for any. */
   void rate(long bitsPerSecond) {
-    nanosPerByte = bitsPerSecond == 0 ? 0 : 8.0 * SECOND / bitsPerSecond;
+    this.bitsPerSecond = bitsPerSecond;
+    if (bitsPerSecond > 0 && bucket == null) {
+      bucket = new TokenBucket(0);
+    }
+  }
+
+  private long cost(long bytes) {
+    return TokenBucket.cost(Byte.SIZE * bytes, bitsPerSecond);
   }
 
   /** Forgets that a message was held back. */
@@ -47,10 +59,10 @@ final class Pacing {
       due = deliveredAt + stored - storedAt;
       return false;
     }
-    if (nanosPerByte > 0) {
-      long ready = paidUntil + (long) ((Math.min(bytes, burst) - burst) * nanosPerByte);
-      if (ready > now) {
-        due = ready;
+    if (bitsPerSecond > 0 && bucket != null) {
+      long delay = bucket.delay(cost(bytes), cost(burst), now);
+      if (delay > 0) {
+        due = now + delay;
         return false;
       }
     }
@@ -61,8 +73,8 @@ final class Pacing {
   void delivered(long stored, int bytes, long now) {
     storedAt = stored;
     deliveredAt = now;
-    if (nanosPerByte > 0) {
-      paidUntil = Math.max(now, paidUntil) + (long) (bytes * nanosPerByte);
+    if (bitsPerSecond > 0 && bucket != null) {
+      bucket.take(cost(bytes), now);
     }
   }
 

@@ -22,6 +22,11 @@ public final class Blocker {
     return ": " + who + " for message " + sequence;
   }
 
+  /** Whether a text, which may be in JSON, could name a key. */
+  public static boolean mayNameKey(String text) {
+    return text.contains(" waits for message ") && text.contains(": key ");
+  }
+
   /** Takes the key out of a text, unless its message is a readable one. */
   static String hide(String waitsFor, List<Long> readable) {
     Matcher named = NAMED.matcher(waitsFor);

@@ -26,7 +26,7 @@ import java.util.Optional;
  * @param pauseRemaining how long it is paused still, empty if it is not
  * @param groups its priority groups
  * @param waitsFor what has to come before it delivers, in a few words; empty if nothing has to
- * @param order empty unless its metadata asks for the order of keys
+ * @param order empty unless its metadata asks for the order of keys, or it still holds messages
  * @param delay empty where only the leader is to report it
  * @param activity empty unless the leader was asked for this consumer alone
  */
@@ -79,6 +79,11 @@ public record ConsumerInfo(
         order.map(each -> each.shownTo(limit)),
         delay,
         activity);
+  }
+
+  /** This info without the key that it waits for, which may be the value of a header. */
+  public ConsumerInfo withoutHeaderValues() {
+    return with(pending, Blocker.hide(waitsFor, List.of()), order, delay, activity);
   }
 
   /** This info without what only the leader reports, so that sums over servers are right. */

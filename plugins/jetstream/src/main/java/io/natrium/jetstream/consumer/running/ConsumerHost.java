@@ -9,9 +9,8 @@ import io.natrium.jetstream.consumer.delivery.ConsumerContext;
 import io.natrium.jetstream.consumer.protocol.Status;
 import io.natrium.jetstream.consumer.state.ConfigTemplate;
 import io.natrium.jetstream.messages.StoredMessages;
-import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Supplier;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,7 +30,8 @@ public final class ConsumerHost implements GaugedStream {
   private boolean isReplicated;
   private final AtomicInteger count = new AtomicInteger();
   private @Nullable Runnable onDurableChange;
-  private Supplier<Optional<String>> orderObstacle = Optional::empty;
+
+  private LongSupplier historyEnd = () -> 0;
 
   public ConsumerHost(
       StreamConfig config,
@@ -181,12 +181,12 @@ public final class ConsumerHost implements GaugedStream {
     }
   }
 
-  public void orderObstacle(Supplier<Optional<String>> obstacle) {
-    orderObstacle = obstacle;
+  public void historyEnd(LongSupplier ofStream) {
+    historyEnd = ofStream;
   }
 
-  /** Why a replica of the stream cannot keep the order of keys. */
-  Optional<String> orderObstacle() {
-    return isReplicated ? orderObstacle.get() : Optional.empty();
+  /** See {@link io.natrium.jetstream.stream.HostedStream#historyEnd}. */
+  public long historyEnd() {
+    return historyEnd.getAsLong();
   }
 }

@@ -1,7 +1,5 @@
 package io.natrium.jetstream.consumer.running;
 
-import io.natrium.jetstream.config.ConsumerConfig;
-import io.natrium.jetstream.config.ErrorCode;
 import io.natrium.jetstream.config.OrderBy;
 import io.natrium.jetstream.consumer.delivery.Consumer;
 import io.natrium.jetstream.consumer.delivery.KeyOrder;
@@ -14,14 +12,13 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Whether the order that a consumer's metadata asks for is in force. An earlier release may have
- * stored that metadata without obeying it; the order then begins once all replicas support it, so
- * that the others can lead the stream until they are upgraded. Owned by the stream's thread.
+ * stored that metadata without obeying it; the order then begins at the first turn, unless the
+ * value is invalid. Owned by the stream's thread.
  */
 public final class OrderSwitch {
 
   private static final Logger LOG = LoggerFactory.getLogger(OrderSwitch.class);
   private static final long NEVER = Long.MAX_VALUE;
-  private static final long RETRY = 1_000_000_000;
 
   private final ConsumerHost host;
   private final Consumer consumer;
@@ -30,28 +27,10 @@ public final class OrderSwitch {
   private @Nullable OrderBy inForce;
 
   private long due = NEVER;
-  private boolean hasWarned;
 
   OrderSwitch(ConsumerHost host, Consumer consumer) {
     this.host = host;
     this.consumer = consumer;
-  }
-
-  /**
-   * Whether a new or changed consumer keeps an order from now on. Rejects one that newly asks for
-   * it while a replica lacks support.
-   */
-  public static boolean admits(
-      ConsumerHost host, @Nullable ScheduledConsumer known, ConsumerConfig wanted) {
-    Optional<OrderBy> order = OrderBy.of(wanted);
-    if (order.isEmpty() || known != null && known.order().isOn()) {
-      return order.isPresent();
-    }
-    Optional<String> obstacle = host.orderObstacle();
-    ErrorCode.CONSUMER_CREATE_FAILED.when(
-        obstacle.isPresent() && (known == null || !OrderBy.of(known.config()).equals(order)),
-        obstacle.orElse(""));
-    return obstacle.isEmpty();
   }
 
   boolean isOn() {
@@ -78,36 +57,35 @@ public final class OrderSwitch {
     consumer.dispatcher().orderBy(inForce, isAheadOfLog ? host.log() : null);
   }
 
-  /** When to look again whether the order can begin. */
+  /** When to look whether the order can begin. */
   long due() {
     return due;
   }
 
   /** Whether an order that is not in force can begin now. */
-  boolean canBegin(long now) {
-    Optional<String> problem = problem();
-    due = OrderBy.of(consumer.config()).isPresent() ? now + RETRY : NEVER;
-    if (problem.isPresent() && !hasWarned) {
-      hasWarned = true;
-      LOG.warn("{} > {} keeps no order: {}", host.name(), consumer.name(), problem.get());
-    }
+  boolean canBegin() {
+    Optional<String> problem = OrderBy.problem(consumer.config());
+    due = NEVER;
+    problem.ifPresent(
+        why -> LOG.warn("{} > {} keeps no order: {}", host.name(), consumer.name(), why));
     return problem.isEmpty();
   }
 
-  private Optional<String> problem() {
-    return OrderBy.problem(consumer.config()).or(() -> host.orderObstacle());
-  }
-
-  /** Empty unless the metadata asks for an order. */
+  /** Empty unless the metadata asks for an order, or a former one has left messages held. */
   Optional<ConsumerInfo.Order> info() {
+    int held = consumer.state().pending().held();
     if (inForce != null) {
-      int held = consumer.state().pending().held();
       KeyOrder running = consumer.dispatcher().order();
       List<ConsumerInfo.BlockedKey> blocked = running == null ? List.of() : running.blocked();
       return Optional.of(new ConsumerInfo.Order(true, held, inForce.lookAhead(), "", blocked));
     }
-    return OrderBy.isWanted(consumer.config())
-        ? Optional.of(new ConsumerInfo.Order(false, 0, 0, problem().orElse(""), List.of()))
+    if (OrderBy.isWanted(consumer.config())) {
+      return Optional.of(
+          new ConsumerInfo.Order(
+              false, 0, 0, OrderBy.problem(consumer.config()).orElse(""), List.of()));
+    }
+    return held > 0
+        ? Optional.of(new ConsumerInfo.Order(false, held, 0, "it was switched off", List.of()))
         : Optional.empty();
   }
 

@@ -309,7 +309,7 @@ public final class ScheduledConsumer extends ConsumerSchedule.Entry implements M
     if (consumer.followStep(now)) {
       host.log().writeAll(this, now);
     }
-    if (now >= order.due() && order.canBegin(now)) {
+    if (now >= order.due() && order.canBegin()) {
       configured(true, budget);
       host.log().writeAll(this, now);
     }

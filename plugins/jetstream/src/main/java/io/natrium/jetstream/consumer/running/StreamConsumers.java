@@ -10,6 +10,7 @@ import io.natrium.jetstream.config.Standby;
 import io.natrium.jetstream.config.StreamConfig;
 import io.natrium.jetstream.consumer.delivery.Consumer;
 import io.natrium.jetstream.consumer.delivery.ConsumerContext;
+import io.natrium.jetstream.consumer.delivery.MqttFeed;
 import io.natrium.jetstream.consumer.filter.ConsumerIndex;
 import io.natrium.jetstream.consumer.filter.FilterGroup;
 import io.natrium.jetstream.consumer.filter.Member;
@@ -22,6 +23,7 @@ import io.natrium.jetstream.ingest.ByteKey;
 import io.natrium.jetstream.messages.StoredMessages;
 import io.natrium.jetstream.messages.StreamListener;
 import io.natrium.shared.log.Record;
+import io.natrium.spi.session.Message;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -52,6 +54,11 @@ public final class StreamConsumers implements StreamListener {
 
   /** The state of the consumers that run, and of the next one. */
   private ConsumerLifecycle lifecycle;
+
+  /** Both null unless the stream is a source of MQTT's, whose newest consumer has the feed. */
+  private @Nullable MqttFeed feed;
+
+  private @Nullable ScheduledConsumer feeding;
 
   /**
    * Begins without consumers.
@@ -135,6 +142,14 @@ public final class StreamConsumers implements StreamListener {
     host.count(complete, 1);
     firstComes.run();
     index.add(group, scheduled);
+    if (MqttFeed.serves(complete, host.config())) {
+      feed = feed == null ? new MqttFeed(host::config, host::historyEnd, context.heap()) : feed;
+      if (feeding != null) {
+        feeding.consumer().dispatcher().feed(null);
+      }
+      feeding = scheduled;
+      consumer.dispatcher().feed(feed);
+    }
     host.schedule().wake(scheduled);
     return scheduled;
   }
@@ -220,6 +235,10 @@ public final class StreamConsumers implements StreamListener {
 
   private void remove(ScheduledConsumer each, String status) {
     each.end(status);
+    if (each == feeding) {
+      feeding = null;
+      feed = null;
+    }
     consumers.remove(each.name());
     byte[] key = each.name().getBytes(UTF_8);
     byName.remove(new ByteKey(key, 0, key.length));
@@ -234,6 +253,9 @@ public final class StreamConsumers implements StreamListener {
       host.schedule().remove(host.queues());
     }
     retention.cancel();
+    if (feeding != null && status.equals(Status.CONSUMER_DELETED)) {
+      feeding.consumer().dispatcher().drainFeed(host.latest());
+    }
     for (ScheduledConsumer each : consumers.values()) {
       if (each.end(status) && status.equals(Status.CONSUMER_DELETED)) {
         context.events().abandoned(each.name());
@@ -289,9 +311,27 @@ public final class StreamConsumers implements StreamListener {
 
   @Override
   public void onStored(Record message) {
+    if (feed != null) {
+      feed.onStored(message);
+    }
     int count = index.match(message.message());
     for (int i = 0; i < count; i++) {
       index.matched(i).onStored(message.sequence());
+    }
+  }
+
+  @Override
+  public void onRenamed(long sequence, Message publish) {
+    if (feed != null) {
+      feed.onRenamed(sequence, publish.subject());
+    }
+  }
+
+  @Override
+  public void onRefused(Message publish, long after, boolean isAnswered) {
+    if (feed != null && feeding != null) {
+      feed.onRefused(publish, after, isAnswered);
+      host.schedule().wake(feeding);
     }
   }
 

@@ -27,6 +27,9 @@ import java.util.stream.LongStream;
 /** The messages of a stream in a sorted map: slow, and obviously right. */
 public final class SimpleStream implements StoredMessages {
 
+  /** To how many ns {@link #earliestTime} rounds down; a power of two. */
+  public long resolution = 1;
+
   /** A message. */
   public record Stored(long time, Message message) {}
 
@@ -125,7 +128,7 @@ public final class SimpleStream implements StoredMessages {
 
   @Override
   public long earliestTime(long sequence) {
-    return messages.ceilingEntry(sequence).getValue().time();
+    return messages.ceilingEntry(sequence).getValue().time() & -resolution;
   }
 
   @Override

@@ -16,8 +16,7 @@ import javax.net.ssl.SSLSocketFactory;
 
 /**
  * A blocking HTTP client for one issuer, archive or endpoint. It has no threads and needs no
- * closing, so its plugin can be unloaded at any time; {@code java.net.http} does not allow that on
- * Java 17. Thread: any.
+ * closing, so its plugin can be unloaded at any time. Thread: any.
  */
 public final class WebClient {
   private final ProxyOption proxy;

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.natrium.spi.json.JsonObject;
 import io.natrium.spi.json.JsonOut;
+import io.natrium.spi.nkey.PublicNkey;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.time.Instant;
@@ -32,8 +33,6 @@ public record ClaimsData(
     String subject,
     long expires,
     String algorithm) {
-
-  private static final String ALPHABET = "ABCDEFGHIJKLMNOPQRSTUVWXYZ234567";
 
   /** In the year 2242. A later end counts as none, because nanoseconds until then overflow. */
   private static final long LATEST = 1L << 33;
@@ -110,24 +109,11 @@ public record ClaimsData(
   }
 
   private static String id(String fields) {
-    byte[] digest;
     try {
-      digest = MessageDigest.getInstance("SHA-512/256").digest(fields.getBytes(UTF_8));
+      return PublicNkey.base32(
+          MessageDigest.getInstance("SHA-512/256").digest(fields.getBytes(UTF_8)));
     } catch (NoSuchAlgorithmException impossible) {
       throw new IllegalStateException("the JDK has no SHA-512/256", impossible);
     }
-    StringBuilder id = new StringBuilder();
-    int held = 0;
-    int bits = 0;
-    for (byte next : digest) {
-      held = held << 8 | next & 0xff;
-      bits += 8;
-      while (bits >= 5) {
-        bits -= 5;
-        id.append(ALPHABET.charAt(held >> bits & 31));
-      }
-      held &= (1 << bits) - 1;
-    }
-    return id.append(ALPHABET.charAt(held << 5 - bits & 31)).toString();
   }
 }

@@ -51,7 +51,7 @@ public abstract class LinkConnection implements StreamHandler, FrameParser.Frame
   private static final byte[] PONG = "PONG\r\n".getBytes(UTF_8);
   private static final byte[] NOTHING = {};
 
-  /** After {@code +OK}, where nats-server and earlier releases ignore any text. */
+  /** After {@code +OK}, where nats-server ignores any text. */
   private static final String RELOAD = "reload";
 
   private static final String SENDERS_ON = "verified_sender on";

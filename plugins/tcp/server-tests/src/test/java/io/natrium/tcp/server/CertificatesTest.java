@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.natrium.kernel.ReloadException;
 import io.natrium.testkit.Authority;
 import io.natrium.testkit.LogLines;
+import io.natrium.testkit.TestServers;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,12 +20,14 @@ import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLHandshakeException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Certificates of both sides: chosen, pinned, and changed while clients are connected. */
 @Timeout(60)
+@Tag("slow")
 class CertificatesTest {
 
   @TempDir private Path folder;
@@ -319,14 +322,33 @@ class CertificatesTest {
   }
 
   @Test
-  void shouldWarnIfClientsAreVerifiedWithoutAnAuthority() throws Exception {
-    String warning = "from any public CA";
+  void shouldTrustNoClientWithoutACaFile() throws Exception {
+    String warning = "trusts no peer's certificate";
     try (LogLines log = new LogLines(folder)) {
       server = TlsServer.start(folder, tls(first, ""));
       server.reload(tls(first, "\nverify: true, ca_file: '" + folder.resolve("ca.pem") + "'"));
       assertFalse(log.contain(warning));
       server.reload(tls(first, "\nverify: true"));
       log.await(warning);
+      SSLContext signed = authority.client(authority.issue("client"));
+      try (TlsPeer peer = TlsPeer.connect(server.port())) {
+        peer.line();
+        assertThrows(IOException.class, () -> peer.encrypt(signed, "TLSv1.2"));
+      }
+      log.await("no certificate is trusted without a ca_file");
+    }
+  }
+
+  @Test
+  void shouldNameAListenerWithoutACaFileInATest() throws Exception {
+    String caFile = "ca_file: '" + folder.resolve("ca.pem") + "'";
+    String pinned = "pinned_certs: ['" + "a".repeat(64) + "']";
+    for (String rules : List.of("verify: true", "verify: optional", "verify_and_map: true")) {
+      String advice = TestServers.check(tls(first, "\n" + rules)).advice().toString();
+      assertTrue(advice.contains("Safer than nats-server: without a ca_file"), advice);
+    }
+    for (String rules : List.of("", "verify: true, " + caFile, "verify: true, " + pinned)) {
+      assertEquals(List.of(), TestServers.check(tls(first, "\n" + rules)).advice());
     }
   }
 }

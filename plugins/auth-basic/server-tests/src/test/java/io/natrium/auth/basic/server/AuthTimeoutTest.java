@@ -25,12 +25,14 @@ import java.util.regex.Pattern;
 import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** How long a client may take to show its credentials. */
 @Timeout(60)
+@Tag("slow")
 class AuthTimeoutTest {
 
   private static final String LATE = "-ERR 'Authentication Timeout'";

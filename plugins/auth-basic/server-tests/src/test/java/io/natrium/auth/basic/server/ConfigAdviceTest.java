@@ -7,9 +7,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.natrium.kernel.config.ConfigRejectedException;
 import io.natrium.testkit.TestServers;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What a test of a configuration says of parts that have no effect; it passes all the same. */
+@Tag("slow")
 class ConfigAdviceTest {
 
   private static List<String> advice(String config) {

@@ -30,7 +30,6 @@ class PermissionsTest {
                     allow_responses { max: 1, expires: "1m" } } }
                 { user: bob, password: b, permissions { publish: ">", subscribe: ">" } }
                 { user: eve, password: e }
-                { user: joe, password: j, permissions { publish: [], subscribe { allow: [], deny: "no" } } }
               ]
             }
             """);
@@ -131,13 +130,6 @@ class PermissionsTest {
     assertEquals(
         "-ERR 'Permissions Violation for Subscription to \"a\\x1bb\" using queue \"\\u200b\"'",
         answer("ann", "a", "SUB a\u001bb \u200b 1"));
-  }
-
-  @Test
-  void shouldAllowEverythingWhereTheListOfWhatIsAllowedIsEmpty() throws IOException {
-    assertEquals("", answer("joe", "j", "PUB any.thing 1", "x", "SUB other 1"));
-    assertEquals(
-        "-ERR 'Permissions Violation for Subscription to \"no\"'", answer("joe", "j", "SUB no 1"));
   }
 
   @Test

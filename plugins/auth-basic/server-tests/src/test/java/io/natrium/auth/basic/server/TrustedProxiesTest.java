@@ -18,12 +18,14 @@ import java.security.SecureRandom;
 import java.util.Base64;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Users that have to come through a proxy which signs the server's challenge. */
 @Timeout(60)
+@Tag("slow")
 class TrustedProxiesTest {
 
   private static final String VIOLATION = "-ERR 'Authorization Violation'|EOF";
@@ -115,6 +117,16 @@ class TrustedProxiesTest {
     try (NatsServer server = TestServers.start(single + proxies(one))) {
       assertEquals("", enter(server, "u", "p", one));
       assertEquals(VIOLATION, enter(server, "u", "p", null));
+    }
+  }
+
+  @Test
+  void shouldRequireAProxyOfEveryUserWhereTheBlockSaysSo() throws Exception {
+    String block = "authorization { users: [{ user: u, password: p }], proxy_required: true }\n";
+    try (NatsServer server = TestServers.start(block + USERS + proxies(one))) {
+      assertEquals("", enter(server, "u", "p", one));
+      assertEquals(VIOLATION, enter(server, "u", "p", null));
+      assertEquals(VIOLATION, enter(server, "near", "pwd", null));
     }
   }
 

@@ -1,5 +1,6 @@
 package io.natrium.shared.log.encryption;
 
+import io.natrium.spi.store.PrivateFiles;
 import io.natrium.spi.store.SegmentFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -65,7 +66,7 @@ public record KeyFiles(Path directory) {
     for (String name : NAMES) {
       Path file = directory.resolve(name);
       try (FileChannel channel =
-          FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+          PrivateFiles.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
         if (channel.size() == 0) {
           SegmentFiles.forceDirectory(directory);
         }

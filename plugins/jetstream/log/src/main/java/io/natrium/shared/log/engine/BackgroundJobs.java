@@ -13,8 +13,10 @@ import io.natrium.shared.log.seal.Sealing;
 import io.natrium.shared.log.task.SlowStep;
 import io.natrium.shared.log.task.Timers;
 import io.natrium.shared.log.task.Worker;
+import io.natrium.spi.time.Backoff;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -41,6 +43,8 @@ final class BackgroundJobs {
   private static final Logger LOG = LoggerFactory.getLogger("natrium.jetstream");
 
   private static final long LOG_INTERVAL = TimeUnit.SECONDS.toNanos(10);
+  private static final Duration FIRST_RETRY = Duration.ofMillis(100);
+  private static final Duration MAX_RETRY = Duration.ofSeconds(2);
 
   private enum Kind {
     ERASE,
@@ -69,7 +73,7 @@ final class BackgroundJobs {
   private final Set<ChunkFile> wipes = new LinkedHashSet<>();
 
   /** Each kind waits by itself, so that a lasting failure of one starves no other. */
-  private final Map<Kind, RetryDelay> retries = new EnumMap<>(Kind.class);
+  private final Map<Kind, Backoff> retries = new EnumMap<>(Kind.class);
 
   /** The kinds that have had their turn since the last sealing, for which writes may be waiting. */
   private final Set<Kind> served = EnumSet.noneOf(Kind.class);
@@ -213,8 +217,8 @@ final class BackgroundJobs {
   }
 
   private boolean mayTry(Kind kind) {
-    RetryDelay retry = retries.get(kind);
-    return retry == null || retry.isOver(timers.now());
+    Backoff retry = retries.get(kind);
+    return retry == null || retry.isDue(timers.now());
   }
 
   /** A sealing takes space, which only a deletion gives back. */
@@ -419,7 +423,8 @@ final class BackgroundJobs {
 
   private void failed(Kind kind, IOException cause) {
     long now = timers.now();
-    RetryDelay retry = retries.computeIfAbsent(kind, any -> new RetryDelay());
+    Backoff retry = retries.computeIfAbsent(kind, any -> new Backoff(FIRST_RETRY, MAX_RETRY));
+    retry.resetAfter(MAX_RETRY, now);
     worker.schedule(onProgress, retry.fail(now));
     if (now - silentUntil >= 0) {
       silentUntil = now + LOG_INTERVAL;

@@ -8,10 +8,12 @@ import io.natrium.shared.log.format.RecordEncoder;
 import io.natrium.shared.log.format.RecordFormat;
 import io.natrium.shared.log.wal.BatchGroup;
 import io.natrium.shared.log.wal.SegmentWriter;
+import io.natrium.spi.store.PrivateFiles;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -77,6 +79,7 @@ public final class Insertions implements AutoCloseable {
   /** Adds any other message. */
   public void addLater(Record message) throws IOException {
     if (spool == null) {
+      PrivateFiles.open(spoolPath(), StandardOpenOption.CREATE, StandardOpenOption.WRITE).close();
       spool = new RandomAccessFile(spoolPath().toFile(), "rw");
     }
     merge(message).waiting.put(message.sequence(), spool.getFilePointer());

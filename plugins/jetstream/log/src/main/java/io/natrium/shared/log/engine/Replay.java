@@ -175,7 +175,7 @@ final class Replay implements Recovery.Receiver {
         chunks.releaseLost(chunk, at.ordinal());
         long sequence = chunk.sequenceWithoutGaps(at.ordinal());
         if (sequence > 0) {
-          lost(chunk.stream(), sequence);
+          applier.lost(chunk.stream(), sequence);
           recovery.survey().lostWithin(chunk.stream(), sequence, sequence);
           located++;
         }
@@ -253,10 +253,5 @@ final class Replay implements Recovery.Receiver {
   public void lost() {
     isDamaged = true;
     applier.lost();
-  }
-
-  @Override
-  public void lost(long stream, long sequence) {
-    applier.lost(stream, sequence);
   }
 }

@@ -1,8 +1,8 @@
 package io.natrium.shared.log.files;
 
 import io.natrium.shared.log.StoreError;
-import io.natrium.shared.log.task.Backoff;
 import io.natrium.shared.log.task.Lifecycle;
+import io.natrium.spi.time.Backoff;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
@@ -61,7 +61,7 @@ public final class ChunkFile {
   /** Its chunks in order. Those without live messages leave at the next checkpoint. */
   public final List<Chunk> chunks = new ArrayList<>(1);
 
-  public final Backoff backoff = new Backoff();
+  public final Backoff backoff = Segment.sealingBackoff();
 
   public int liveChunks;
 

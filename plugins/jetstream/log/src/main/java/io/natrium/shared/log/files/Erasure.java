@@ -23,13 +23,9 @@ public record Erasure(Segment segment, long offset) {
     return segment == other.segment && offset < other.offset && other.offset - offset < MAX_SPAN;
   }
 
-  /**
-   * Overwrites messages of one segment, and the index that has their subjects and headers. Adjacent
-   * ones share their fsyncs. Blocks.
-   */
+  /** Overwrites messages of one segment. Adjacent ones share their fsyncs. Blocks. */
   public static void run(List<Erasure> all, StoreFiles files, long secret) throws IOException {
     Segment segment = all.get(0).segment;
-    SegmentIndex.erase(files.index(segment));
     Journal journal = files.of(segment);
     int key = RecordFormat.key(secret);
     SegmentInput input = new SegmentInput(journal, segment.number, segment.size());

@@ -5,9 +5,11 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import io.natrium.shared.log.journal.HardLinks;
 import io.natrium.shared.log.loss.LossReport;
 import io.natrium.spi.store.Journal;
+import io.natrium.spi.store.PrivateFiles;
 import io.natrium.spi.store.SegmentFiles;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 
 /**
  * The folder of the files that a start or a repair could not use. Only an operator deletes them.
@@ -75,7 +78,8 @@ public final class Quarantine {
       kept = path().resolve(prefix + other + '-' + file.getFileName());
     }
     if (!Files.exists(kept) && !(mayLink && link(file, kept))) {
-      try (FileChannel copy = FileChannel.open(Files.copy(file, kept), StandardOpenOption.WRITE)) {
+      try (FileChannel copy =
+          FileChannel.open(PrivateFiles.copy(file, kept), StandardOpenOption.WRITE)) {
         copy.force(true);
       }
     }
@@ -135,9 +139,12 @@ public final class Quarantine {
 
   public void markExamined(List<Path> files) throws IOException {
     if (!files.isEmpty()) {
-      Files.write(
+      PrivateFiles.write(
           directory.path().resolve(EXAMINED),
-          files.stream().map(Quarantine::entry).toList(),
+          files.stream()
+              .map(file -> entry(file) + System.lineSeparator())
+              .collect(Collectors.joining())
+              .getBytes(StandardCharsets.UTF_8),
           StandardOpenOption.CREATE,
           StandardOpenOption.APPEND,
           StandardOpenOption.SYNC);

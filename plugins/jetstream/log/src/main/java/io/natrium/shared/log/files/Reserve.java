@@ -1,6 +1,7 @@
 package io.natrium.shared.log.files;
 
 import io.natrium.spi.store.FileIdentity;
+import io.natrium.spi.store.PrivateFiles;
 import java.io.File;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -100,7 +101,7 @@ public final class Reserve {
     if (!isWhole() && hasRoom()) {
       directory.require();
       try (FileChannel channel =
-          FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+          PrivateFiles.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
         ByteBuffer zeros = ByteBuffer.allocate(SLICE);
         for (long at = held; at < size; held = at) {
           at += channel.write(zeros.clear().limit((int) Math.min(SLICE, size - at)), at);

@@ -3,8 +3,9 @@ package io.natrium.shared.log.files;
 import io.natrium.shared.log.StoreError;
 import io.natrium.shared.log.format.OffsetSet;
 import io.natrium.shared.log.format.Position;
-import io.natrium.shared.log.task.Backoff;
 import io.natrium.shared.log.task.Lifecycle;
+import io.natrium.spi.time.Backoff;
+import java.time.Duration;
 import org.jspecify.annotations.NullMarked;
 
 /** A segment of the write-ahead log, and how much of it is live. Owner: the log's thread. */
@@ -48,7 +49,7 @@ public final class Segment {
   /** Number of the batch before its first one. */
   public final long before;
 
-  public final Backoff backoff = new Backoff();
+  public final Backoff backoff = sealingBackoff();
 
   /** What the cache has of it. */
   public BlockCache.Entry[] pages = {};
@@ -151,5 +152,10 @@ public final class Segment {
   @Override
   public String toString() {
     return (isCompacted ? "compacted/" : "journal/") + number;
+  }
+
+  /** Delays the sealing of a file after a failure, so that an unreadable one holds up no other. */
+  static Backoff sealingBackoff() {
+    return new Backoff(Duration.ofMillis(100), Duration.ofSeconds(30));
   }
 }

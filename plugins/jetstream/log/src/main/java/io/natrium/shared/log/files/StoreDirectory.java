@@ -6,11 +6,13 @@ import io.natrium.shared.log.encryption.StoreCipher;
 import io.natrium.shared.log.format.RecordFormat;
 import io.natrium.shared.log.loss.LastSequences;
 import io.natrium.spi.store.FileIdentity;
+import io.natrium.spi.store.PrivateFiles;
 import io.natrium.spi.store.SegmentFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -66,7 +68,7 @@ public final class StoreDirectory implements AutoCloseable {
    * @throws IOException if it is in use or cannot be written
    */
   StoreDirectory(Path directory) throws IOException {
-    Files.createDirectories(directory);
+    create(directory);
     path = directory.toRealPath();
     place = FileIdentity.of(path);
     // To open and close a lock file a second time would give the lock of the process away. The
@@ -78,7 +80,7 @@ public final class StoreDirectory implements AutoCloseable {
     FileChannel opened = null;
     try {
       opened =
-          FileChannel.open(
+          PrivateFiles.open(
               path.resolve(LOCK),
               StandardOpenOption.CREATE,
               StandardOpenOption.READ,
@@ -94,6 +96,22 @@ public final class StoreDirectory implements AutoCloseable {
       throw e;
     }
     lockFile = opened;
+  }
+
+  /** A shard gets the rights that the store gives its group. */
+  public static Path create(Path directory) throws IOException {
+    Path parent = directory.toAbsolutePath().getParent();
+    if (parent != null && !Files.isDirectory(directory)) {
+      PrivateFiles.createDirectories(parent);
+      try {
+        PrivateFiles.createDirectory(directory);
+      } catch (FileAlreadyExistsException e) {
+        if (!Files.isDirectory(directory)) { // else another shard has made it meanwhile
+          throw e;
+        }
+      }
+    }
+    return directory;
   }
 
   private static void close(FileChannel channel, Exception cause) {
@@ -115,7 +133,7 @@ public final class StoreDirectory implements AutoCloseable {
     Path directory = path.resolve(name);
     if (!Files.isDirectory(directory)) {
       place.require();
-      Files.createDirectory(directory);
+      PrivateFiles.createDirectory(directory);
       SegmentFiles.forceDirectory(path);
     }
     return directory;
@@ -255,7 +273,7 @@ public final class StoreDirectory implements AutoCloseable {
     place.require();
     Path draft = path.resolve(IDENTITY + ".new");
     try (FileChannel channel =
-        FileChannel.open(
+        PrivateFiles.open(
             draft,
             StandardOpenOption.CREATE,
             StandardOpenOption.TRUNCATE_EXISTING,

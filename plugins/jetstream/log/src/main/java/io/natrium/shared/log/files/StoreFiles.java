@@ -12,18 +12,22 @@ import io.natrium.shared.log.journal.ReadOnlyJournals;
 import io.natrium.shared.log.loss.MissingFiles;
 import io.natrium.spi.store.Journal;
 import io.natrium.spi.store.JournalProvider;
+import io.natrium.spi.store.PrivateFiles;
 import io.natrium.spi.store.SegmentFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -43,7 +47,6 @@ public final class StoreFiles implements AutoCloseable {
   private JournalProvider provider;
   private final JournalProvider chunkProvider;
   private final long segmentSize;
-  private final Path indexes;
   private final Reserve reserve;
   private final Quarantine quarantine;
   private final MissingFiles missing;
@@ -78,7 +81,6 @@ public final class StoreFiles implements AutoCloseable {
     try {
       missing = new MissingFiles(directory.path());
       keys = new KeyRing(directory.path(), encryption);
-      indexes = directory.path().resolve("index");
       reserve = new Reserve(directory.path().resolve("RESERVE"), segmentSize / 2);
       opened = open(provider, "journal");
       if (!Files.notExists(directory.path().resolve(COMPACTED))) { // "cannot tell" is not "absent"
@@ -89,6 +91,7 @@ public final class StoreFiles implements AutoCloseable {
       }
       if (!isReadOnly()) {
         reserve.dropSurplus();
+        eraseIndexes(directory.path().resolve("index"));
       }
     } catch (IOException | RuntimeException e) {
       try (directory;
@@ -98,6 +101,26 @@ public final class StoreFiles implements AutoCloseable {
       }
     }
     journal = opened;
+  }
+
+  /** Formats 1 and 2 kept copies of subjects and headers there, which an erasure would miss. */
+  private static void eraseIndexes(Path folder) throws IOException {
+    if (!Files.isDirectory(folder)) {
+      return;
+    }
+    ByteBuffer zeros = ByteBuffer.allocate(256 << 10);
+    try (Stream<Path> files = Files.list(folder)) {
+      for (Path file : files.toList()) {
+        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
+          for (long left = channel.size(); left > 0; ) {
+            left -= channel.write(zeros.clear().limit((int) Math.min(left, zeros.capacity())));
+          }
+          channel.force(false);
+        }
+        Files.delete(file);
+      }
+    }
+    Files.delete(folder);
   }
 
   /**
@@ -112,7 +135,8 @@ public final class StoreFiles implements AutoCloseable {
       return opened;
     }
     opened.close();
-    Path empty = Files.write(folder.resolve(SegmentFiles.name(reserved, "seg")), new byte[0]);
+    Path empty =
+        PrivateFiles.write(folder.resolve(SegmentFiles.name(reserved, "seg")), new byte[0]);
     Journal skipping = kind.open(folder, segmentSize);
     try {
       skipping.delete(reserved);
@@ -301,15 +325,6 @@ public final class StoreFiles implements AutoCloseable {
     return segment.isCompacted ? compacted : journal;
   }
 
-  /** The file of a segment's index, which only formats 1 and 2 have written. */
-  public Path index(Segment segment) {
-    return index(segment.isCompacted, segment.number);
-  }
-
-  private Path index(boolean isCompacted, int number) {
-    return indexes.resolve(SegmentFiles.name(number, folder(isCompacted)));
-  }
-
   /** The name of the folder of a segment. */
   public static String folder(boolean isCompacted) {
     return isCompacted ? COMPACTED : "journal";
@@ -355,15 +370,12 @@ public final class StoreFiles implements AutoCloseable {
     return provider.kind().equals(ReadOnlyJournals.KIND);
   }
 
-  /** Deletes a segment and its index. */
+  /** Deletes a segment. */
   public void delete(Segment segment) throws IOException {
     delete(segment.isCompacted, segment.number);
   }
 
   public void delete(boolean isCompacted, int number) throws IOException {
-    if (!isReadOnly()) {
-      Files.deleteIfExists(index(isCompacted, number));
-    }
     (isCompacted ? compacted : journal).delete(number);
   }
 

@@ -8,6 +8,7 @@ import io.natrium.shared.log.FailureText;
 import io.natrium.shared.log.files.ProcessIdentity.Life;
 import io.natrium.shared.log.journal.StoreGuard;
 import io.natrium.spi.store.FileIdentity;
+import io.natrium.spi.store.PrivateFiles;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.file.Files;
@@ -158,7 +159,7 @@ public final class StoreOwner implements AutoCloseable {
     try {
       Entry own = Entry.own(store);
       Files.deleteIfExists(store.resolve(NAME)); // it may be a hard link to the original of a copy
-      Files.writeString(store.resolve(NAME), own.line(), ISO_8859_1, CREATE_NEW);
+      PrivateFiles.write(store.resolve(NAME), own.line().getBytes(ISO_8859_1), CREATE_NEW);
       claim = Optional.of(own);
     } catch (IOException e) {
       LOG.warn("Only its lock keeps other servers from the store: {}", FailureText.of(e));

@@ -11,7 +11,6 @@ import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -32,22 +31,17 @@ final class ChunkFolder extends ForwardingJournal {
 
   private final Path directory;
   private final FileJournal files;
-  private final BooleanSupplier mayAdopt;
 
-  ChunkFolder(Path directory, FileJournal files, BooleanSupplier mayAdopt) {
+  ChunkFolder(Path directory, FileJournal files) {
     super(files);
     this.directory = directory;
     this.files = files;
-    this.mayAdopt = mayAdopt;
   }
 
   @Override
   public boolean adopt(String kind, Path folder, Journal.Segment segment) throws IOException {
     Optional<String> extension = extensionIn(folder, segment.number());
-    if (!KINDS.contains(kind)
-        || !HardLinks.areCounted(directory)
-        || !mayAdopt.getAsBoolean()
-        || extension.isEmpty()) {
+    if (!KINDS.contains(kind) || !HardLinks.areCounted(directory) || extension.isEmpty()) {
       return false;
     }
     Path source = folder.resolve(SegmentFiles.name(segment.number(), extension.get()));

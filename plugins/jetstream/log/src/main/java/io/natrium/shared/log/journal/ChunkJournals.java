@@ -4,7 +4,6 @@ import io.natrium.spi.store.Journal;
 import io.natrium.spi.store.JournalProvider;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.function.BooleanSupplier;
 
 /**
  * Opens the folder of chunk files as a journal, so that the counters, health checks and spare file
@@ -12,18 +11,6 @@ import java.util.function.BooleanSupplier;
  * write-ahead log, since each has to lie in one piece.
  */
 public final class ChunkJournals implements JournalProvider {
-  private final BooleanSupplier mayAdopt;
-
-  /** For a server outside a cluster. */
-  public ChunkJournals() {
-    this(() -> true);
-  }
-
-  /** Adopts segments only while a condition holds, which any thread may ask. */
-  public ChunkJournals(BooleanSupplier mayAdopt) {
-    this.mayAdopt = mayAdopt;
-  }
-
   @Override
   public String kind() {
     return "chunks";
@@ -33,6 +20,6 @@ public final class ChunkJournals implements JournalProvider {
   public Journal open(Path directory, long segmentSize) throws IOException {
     FileJournal files =
         new FileJournal(directory, 0, "chunk"); // no zeros ahead: its writes are large
-    return new ChunkFolder(directory, files, mayAdopt);
+    return new ChunkFolder(directory, files);
   }
 }

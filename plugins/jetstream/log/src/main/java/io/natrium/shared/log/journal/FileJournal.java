@@ -1,8 +1,8 @@
 package io.natrium.shared.log.journal;
 
 import io.natrium.shared.log.StoreError;
-import io.natrium.shared.log.files.Segment;
 import io.natrium.spi.store.Journal;
+import io.natrium.spi.store.PrivateFiles;
 import io.natrium.spi.store.SegmentFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -110,7 +110,8 @@ final class FileJournal implements Journal {
 
   private void begin() throws IOException {
     Path file = nextFile(extension);
-    begin(file, FileChannel.open(file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE), 0);
+    begin(
+        file, PrivateFiles.open(file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE), 0);
   }
 
   /** The name that the next segment would have with an extension. */

@@ -1,6 +1,7 @@
 package io.natrium.shared.log.loss;
 
 import io.natrium.shared.log.chunk.Bytes;
+import io.natrium.spi.store.PrivateFiles;
 import io.natrium.spi.store.SegmentFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -59,7 +60,8 @@ record CheckedFile(Path path) {
   void write(Bytes content) throws IOException {
     Path draft = path.resolveSibling(path.getFileName() + ".new");
     Files.deleteIfExists(draft);
-    Files.write(draft, seal(content), StandardOpenOption.CREATE_NEW, StandardOpenOption.SYNC);
+    PrivateFiles.write(
+        draft, seal(content), StandardOpenOption.CREATE_NEW, StandardOpenOption.SYNC);
     Files.move(draft, path, StandardCopyOption.ATOMIC_MOVE);
     SegmentFiles.forceDirectory(path.resolveSibling("."));
   }

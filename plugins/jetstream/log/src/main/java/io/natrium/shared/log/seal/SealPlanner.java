@@ -131,7 +131,7 @@ public final class SealPlanner {
     for (Segment segment : order) {
       newer -= segment.size();
       if (!isSealable(segment)
-          || segment.backoff.isLasting() && !segment.backoff.isDue(clock.getAsLong())) {
+          || segment.backoff.isAtMax() && !segment.backoff.isDue(clock.getAsLong())) {
         continue;
       }
       boolean isDue = isAllDue || segment.isCompacted || newer >= keptSegments * segmentSize;

@@ -5,6 +5,7 @@ import static java.nio.file.StandardOpenOption.WRITE;
 
 import io.natrium.shared.log.FailureText;
 import io.natrium.shared.log.journal.HardLinks;
+import io.natrium.spi.store.PrivateFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
@@ -13,13 +14,10 @@ import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFileAttributeView;
-import java.nio.file.attribute.PosixFilePermission;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Set;
 import java.util.UUID;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -53,8 +51,8 @@ public final class PinnedFiles implements AutoCloseable {
     removeAbandoned(store);
     folder = store.resolve(PREFIX + UUID.randomUUID());
     try {
-      Path draft = Files.createDirectory(folder).resolve(LOCK + ".new");
-      lock = FileChannel.open(draft, CREATE_NEW, WRITE);
+      Path draft = PrivateFiles.createDirectory(folder).resolve(LOCK + ".new");
+      lock = PrivateFiles.open(draft, CREATE_NEW, WRITE);
       lock.lock();
       // If the backup is killed, the server has to remove the folder.
       FileOwnership ownership = new FileOwnership(store.resolve("journal"));
@@ -109,9 +107,9 @@ public final class PinnedFiles implements AutoCloseable {
   void copy(Path file, Path target) throws IOException {
     try (FileChannel held = open.remove(file)) {
       if (held == null) {
-        Files.copy(links.getOrDefault(file, file), target);
+        PrivateFiles.copy(links.getOrDefault(file, file), target);
       } else {
-        copy(held, target, folder.resolveSibling("STORE"));
+        PrivateFiles.copy(held, target);
       }
     }
     Path link = links.get(file);
@@ -120,20 +118,6 @@ public final class PinnedFiles implements AutoCloseable {
         Files.delete(link);
       } catch (IOException e) {
         LOG.debug("The link {} stays until the backup ends", link, e);
-      }
-    }
-  }
-
-  private static void copy(FileChannel from, Path target, Path withSameMode) throws IOException {
-    try (FileChannel to = FileChannel.open(target, CREATE_NEW, WRITE)) {
-      if (Files.getFileAttributeView(target, PosixFileAttributeView.class) != null) {
-        Set<PosixFilePermission> mode = Files.getPosixFilePermissions(target);
-        if (mode.retainAll(Files.getPosixFilePermissions(withSameMode))) {
-          Files.setPosixFilePermissions(target, mode);
-        }
-      }
-      while (from.transferTo(to.position(), Integer.MAX_VALUE, to) > 0) {
-        // until the file ends
       }
     }
   }

@@ -4,6 +4,7 @@ import io.natrium.shared.log.encryption.Encryption;
 import io.natrium.shared.log.encryption.KeyFiles;
 import io.natrium.shared.log.files.StoreFiles;
 import io.natrium.shared.log.loss.LossReport;
+import io.natrium.spi.store.PrivateFiles;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -48,7 +49,7 @@ public final class StoreBackup {
     }
     int losses = 0;
     for (int i = 0; i < TRIES; i++) {
-      Files.createDirectories(to);
+      PrivateFiles.createDirectories(to);
       try {
         try (PinnedFiles pinned = new PinnedFiles(from, warnings)) {
           copy(pinned);
@@ -98,7 +99,7 @@ public final class StoreBackup {
       }
     }
     for (Path folder : folders) {
-      Files.createDirectory(folder);
+      PrivateFiles.createDirectory(folder);
     }
     for (Path file : files) {
       Path copy = to.resolve(from.relativize(file));
@@ -110,15 +111,15 @@ public final class StoreBackup {
       force(copy);
     }
     copyPresent(LossReport.FILES);
-    force(Files.createFile(to.resolve(MARKER)));
-    Files.copy(from.resolve("STORE"), to.resolve("STORE"));
+    force(PrivateFiles.write(to.resolve(MARKER), new byte[0]));
+    PrivateFiles.copy(from.resolve("STORE"), to.resolve("STORE"));
     force(to.resolve("STORE"));
   }
 
   private void copyPresent(List<String> names) throws IOException {
     for (String name : names) {
       if (!Files.notExists(from.resolve(name))) {
-        force(Files.copy(from.resolve(name), to.resolve(name)));
+        force(PrivateFiles.copy(from.resolve(name), to.resolve(name)));
       }
     }
   }

@@ -24,7 +24,6 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -38,8 +37,8 @@ public final class StoreCommand implements OfflineCommand {
 
   private static final int FAILED = 1;
   private static final int MISUSED = 2;
-  private static final String SKIP_UNREADABLE = "--skip-unreadable";
-  private static final String DRY_RUN = "--dry-run";
+  private static final String SKIP_UNREADABLE = "skip-unreadable";
+  private static final String DRY_RUN = "dry-run";
   private static final String USAGE =
       """
       usage: natrium store check DIRECTORY          read every record, name what is lost
@@ -93,9 +92,10 @@ public final class StoreCommand implements OfflineCommand {
 
   @Override
   public int run(List<String> given, PrintStream out, PrintStream err) {
-    List<String> arguments = new ArrayList<>(given);
-    boolean skips = arguments.removeIf(SKIP_UNREADABLE::equals);
-    boolean isDryRun = arguments.indexOf("repair") == 0 && arguments.removeIf(DRY_RUN::equals);
+    Arguments parsed = Arguments.parse(given, List.of(SKIP_UNREADABLE, DRY_RUN));
+    List<String> arguments = parsed.operands();
+    boolean skips = parsed.switches().contains(SKIP_UNREADABLE);
+    boolean isDryRun = parsed.switches().contains(DRY_RUN);
     UnaryOperator<JournalProvider> access = skips ? SkippingJournals::new : journals -> journals;
     String verb = arguments.isEmpty() ? "" : arguments.get(0);
     int count = arguments.size() - 1;
@@ -107,7 +107,7 @@ public final class StoreCommand implements OfflineCommand {
           case "backup" -> count == 2 && !skips;
           default -> false;
         };
-    if (!isRight) {
+    if (!isRight || (isDryRun && !verb.equals("repair"))) {
       err.print(USAGE);
       return MISUSED;
     }

@@ -350,8 +350,7 @@ public final class StoreInventory implements Recovery.Receiver, AutoCloseable {
     streams.values().forEach(stream -> stream.isBehindDamage = true);
   }
 
-  @Override
-  public void lost(long stream, long sequence) {
+  private void lost(long stream, long sequence) {
     if (!ShadowStream.isShadow(stream)) {
       stream(stream).lose(sequence, sequence);
     }

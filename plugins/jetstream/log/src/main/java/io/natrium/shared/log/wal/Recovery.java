@@ -7,7 +7,6 @@ import io.natrium.shared.log.files.Chunk;
 import io.natrium.shared.log.files.Chunks;
 import io.natrium.shared.log.files.Erasure;
 import io.natrium.shared.log.files.Segment;
-import io.natrium.shared.log.files.SegmentIndex;
 import io.natrium.shared.log.files.Segments;
 import io.natrium.shared.log.files.StoreFiles;
 import io.natrium.shared.log.format.BatchHeader;
@@ -56,8 +55,6 @@ public final class Recovery {
     default void restored(boolean isWhole) {}
 
     default void lost() {}
-
-    default void lost(long stream, long sequence) {}
   }
 
   private static final Logger LOG = LoggerFactory.getLogger("natrium.jetstream");
@@ -405,23 +402,6 @@ public final class Recovery {
 
   private void restore(Segment segment, long size) throws IOException {
     segment.become(Segment.State.CHECKPOINTED);
-    SegmentIndex.Receiver receiver =
-        (offset, bytes, at, length) -> {
-          if (segment.dead().contains(offset)) {
-            return;
-          }
-          RecordFormat.read(bytes, at, length, record);
-          if (offset + length <= size) {
-            long position = Position.of(segment.slot, offset, length);
-            segment.addMessage(position);
-            survey.counts(record);
-            applier.restore(record, position);
-          } else {
-            applier.lost(record.stream(), record.sequence());
-          }
-        };
-    long reached = SegmentIndex.read(files.index(segment), segment, secret, receiver);
-    boolean isIndexed = reached == segment.size();
     long expected = segment.size();
     if (size < expected) {
       returning.miss(segment, size);
@@ -435,9 +415,7 @@ public final class Recovery {
       segments.deleted(segment); // a new segment may get its number
     } else {
       segments.order().add(segment);
-      if (!isIndexed) {
-        scan(segment, 0, reached, receiver);
-      }
+      scan(segment);
     }
     if (size < expected) {
       lost();
@@ -445,19 +423,22 @@ public final class Recovery {
     survey.reach(expected);
   }
 
-  private void scan(Segment segment, long from, long reached, SegmentIndex.Receiver receiver)
-      throws IOException {
+  private void scan(Segment segment) throws IOException {
     new RecordScanner(
             files.of(segment),
             new Journal.Segment(segment.number, segment.size()),
-            from,
+            0,
             secret,
             new RecordScanner.Receiver() {
               @Override
               public void record(long offset, byte[] bytes, int at, int length) {
                 survey.record(offset, bytes, at, length);
-                if (offset >= reached && RecordFormat.isMessage(bytes, at)) {
-                  receiver.message(offset, bytes, at, length);
+                if (RecordFormat.isMessage(bytes, at) && !segment.dead().contains(offset)) {
+                  RecordFormat.read(bytes, at, length, record);
+                  long position = Position.of(segment.slot, offset, length);
+                  segment.addMessage(position);
+                  survey.counts(record);
+                  applier.restore(record, position);
                 }
               }
 
@@ -467,7 +448,7 @@ public final class Recovery {
                 Recovery.this.lost();
               }
             })
-        .run(from, segment.before, segment.last());
+        .run(0, segment.before, segment.last());
   }
 
   /** Applies what came after the checkpoint. */

@@ -11,6 +11,7 @@ import io.natrium.shared.log.ModelStreams;
 import io.natrium.shared.log.SealedStore;
 import io.natrium.shared.log.SimulatedDisk;
 import io.natrium.shared.log.StoreContent;
+import io.natrium.shared.log.TestLogs;
 import io.natrium.shared.log.chunk.Codec;
 import io.natrium.shared.log.encryption.Encryption;
 import io.natrium.shared.log.encryption.StoreCipher;
@@ -33,6 +34,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -40,6 +42,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The segments that one stream has filled become its chunk files, and keep nothing else. */
+@Tag("slow")
 class AdoptionTest {
   private static final int BUSY = 1;
   private static final int NEIGHBOUR = 1000;
@@ -157,11 +160,11 @@ class AdoptionTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"compression", "an older peer", "an unknown journal"})
+  @ValueSource(strings = {"compression", "no hard links", "an unknown journal"})
   void copiesAndKeepsTheFormatWith(String obstacle) throws Exception {
     switch (obstacle) {
       case "compression" -> store.codec = Codec.S2;
-      case "an older peer" -> workers = new SteppedWorkers(store, new ChunkJournals(() -> false));
+      case "no hard links" -> workers = new SteppedWorkers(store, TestLogs.chunks(false));
       default -> store.journals = counting(new AtomicLong());
     }
     String state = fill(30).state();

@@ -23,10 +23,12 @@ import jdk.jfr.Recording;
 import jdk.jfr.consumer.RecordingFile;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Background work comes in small steps, so that no commit waits long behind it. */
+@Tag("slow")
 class ShortStepsTest {
   private static final int MEGABYTE = 1 << 20;
 

@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.natrium.shared.log.ModelStreams;
 import io.natrium.shared.log.SealedStore;
+import io.natrium.shared.log.TestLogs;
 import io.natrium.shared.log.chunk.Codec;
 import io.natrium.shared.log.files.DiskBudget;
-import io.natrium.shared.log.journal.ChunkJournals;
 import io.natrium.spi.memory.MemoryBudget;
 import java.nio.file.Path;
 import java.util.List;
@@ -27,11 +27,11 @@ class SmallHeapTest {
   void comesToRest(int streamCount, Codec codec, int quarterSegments, @TempDir Path directory)
       throws Exception {
     SealedStore store = new SealedStore(directory.resolve("store"));
-    SteppedWorkers workers = new SteppedWorkers(store, new ChunkJournals(() -> false));
+    SteppedWorkers workers = new SteppedWorkers(store, TestLogs.chunks(false));
     store.codec = codec;
     store.resources =
         new JournalLog.Resources(
-            new ChunkJournals(() -> false),
+            TestLogs.chunks(false),
             new DiskBudget(() -> -1),
             workers,
             1 << 20,

@@ -9,7 +9,8 @@ import io.natrium.shared.log.SealedStore;
 import io.natrium.shared.log.SimulatedDisk;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.HashSet;
+import java.util.Collections;
+import java.util.IdentityHashMap;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -45,7 +46,7 @@ class SpareBatchesTest {
 
   /** Stores messages in one commit, and returns the arrays in which they have waited. */
   private Set<byte[]> store(int messages) {
-    Set<byte[]> arrays = new HashSet<>();
+    Set<byte[]> arrays = Collections.newSetFromMap(new IdentityHashMap<>());
     streams.onApply =
         record -> {
           if (record.type() == RecordType.MESSAGE) {

@@ -42,6 +42,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -52,6 +53,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Messages go from the write-ahead log into chunks, and the files shrink with them. AdoptionTest
  * has the segments that are not copied.
  */
+@Tag("slow")
 class SealingTest {
 
   private static final int SEGMENT = SealedStore.SEGMENT;
@@ -62,7 +64,7 @@ class SealingTest {
   @BeforeEach
   void make(@TempDir Path directory) {
     store = new SealedStore(directory.resolve("store"));
-    store.resources = TestLogs.resources(new ChunkJournals(() -> false), Runnable::run);
+    store.resources = TestLogs.resources(TestLogs.chunks(false), Runnable::run);
   }
 
   @AfterEach
@@ -262,7 +264,7 @@ class SealingTest {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void overwritesTheFileOfAnErasedMessageBeforeItIsDeleted(boolean adopts) throws Exception {
-    store.resources = TestLogs.resources(new ChunkJournals(() -> adopts), Runnable::run);
+    store.resources = TestLogs.resources(TestLogs.chunks(adopts), Runnable::run);
     store.fill(1, 4000);
     store.workers = timers;
     ModelStreams streams = store.open();

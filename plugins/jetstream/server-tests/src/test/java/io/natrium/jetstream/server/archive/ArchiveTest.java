@@ -38,6 +38,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Streams with an archive on a single server. */
 @Timeout(120)
+@Tag("slow")
 class ArchiveTest {
   private final MemoryArchive cold = new MemoryArchive();
   private ServerUnderTest server;

@@ -30,6 +30,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Restores of stream backups that fit only because their messages move to an archive. */
 @Timeout(180)
+@Tag("slow")
 class BackupBeyondDiskTest {
   private static final String SMALL_STORE = "jetstream { max_file_store: 1MB }";
   private static final String SMALL_ACCOUNT =

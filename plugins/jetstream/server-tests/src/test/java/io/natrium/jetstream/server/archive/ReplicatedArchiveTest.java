@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Streams with an archive in a cluster. */
 @Timeout(600)
+@Tag("slow")
 class ReplicatedArchiveTest {
   private static final String R3 = ",'num_replicas':3";
 

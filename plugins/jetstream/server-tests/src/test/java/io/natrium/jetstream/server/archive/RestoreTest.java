@@ -33,6 +33,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The plugin's directory store, and {@code natrium store restore} from it. */
 @Timeout(120)
+@Tag("slow")
 class RestoreTest {
   private final ByteArrayOutputStream printed = new ByteArrayOutputStream();
   @TempDir private Path archive;

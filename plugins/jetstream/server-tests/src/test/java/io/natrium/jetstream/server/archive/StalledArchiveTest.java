@@ -40,6 +40,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** While an archive hangs, only the requests that need one of its messages wait. */
 @Timeout(120)
+@Tag("slow")
 class StalledArchiveTest {
   private static final String LOCAL = "'natrium.archive':'cold','natrium.local_age':'24h'";
   private static final String COUNTERS =

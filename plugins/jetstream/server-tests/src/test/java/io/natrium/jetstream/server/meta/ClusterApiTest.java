@@ -25,12 +25,14 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @NatsServerTest(
     cluster = 3,
     config = "jetstream {}",
     plugins = @UsePlugin(id = "jetstream", type = JetStreamPlugin.class))
+@Tag("slow")
 class ClusterApiTest {
 
   private final ClusterApi api;

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Servers of a cluster with several file shards, and with one for the meta group. */
+@Tag("slow")
 class ClusterShardsTest {
 
   @TempDir Path folder;

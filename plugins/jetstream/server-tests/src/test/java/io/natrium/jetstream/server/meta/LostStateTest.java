@@ -9,6 +9,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Streams whose replicas all lose their memory or their disk. */
+@Tag("slow")
 class LostStateTest {
   private static final String ON_1 = "'retention':'interest','placement':{'tags':['n1']}";
 

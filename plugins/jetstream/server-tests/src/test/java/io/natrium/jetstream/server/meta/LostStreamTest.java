@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -26,6 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Damage takes the configuration of a stream, and the server creates the stream again. */
 @Timeout(120)
+@Tag("slow")
 class LostStreamTest {
   private static final String MARK = "doomed";
   private static final int LAST = 5;

@@ -15,9 +15,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Two of three servers start with empty stores. */
+@Tag("slow")
 class LostVolumesTest {
   private static final List<String> LOST = List.of("test-1", "test-2");
   private static final int BAD_REQUEST = 10003;

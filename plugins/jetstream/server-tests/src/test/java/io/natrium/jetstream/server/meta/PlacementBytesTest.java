@@ -10,6 +10,7 @@ import io.natrium.testkit.Await;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -18,6 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Replicas go only where their messages fit. Server 2 has room for ten messages, server 0 is large,
  * and server 1 takes no streams.
  */
+@Tag("slow")
 class PlacementBytesTest {
   private static final int NO_PEERS = 10005;
   private static final String MESSAGE = "x".repeat(100_000);

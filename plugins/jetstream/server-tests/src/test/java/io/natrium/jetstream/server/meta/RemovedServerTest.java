@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Servers that were removed while they were away, and return. */
+@Tag("slow")
 class RemovedServerTest {
   private static String on(int server) {
     return "'placement':{'tags':['n" + server + "']}";

@@ -26,6 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Stores that start again as an old copy, under another server name, or without their cluster. */
+@Tag("slow")
 class ReturningStoreTest {
   @TempDir private Path folder;
 

@@ -24,10 +24,12 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiFunction;
 import java.util.function.IntFunction;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Servers that stop, return, lose their disk, and leave for good. */
+@Tag("slow")
 class ServerChangeTest {
 
   private static String on(int server) {

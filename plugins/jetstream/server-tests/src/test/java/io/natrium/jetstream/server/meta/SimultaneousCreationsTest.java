@@ -24,9 +24,11 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Streams that are created at the same time share their fsyncs, and are checked as if in turn. */
+@Tag("slow")
 class SimultaneousCreationsTest {
 
   private static final int STREAMS = 20;

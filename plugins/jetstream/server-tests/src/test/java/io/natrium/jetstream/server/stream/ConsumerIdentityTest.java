@@ -11,12 +11,14 @@ import io.natrium.testkit.Frame;
 import io.natrium.testkit.RawClient;
 import java.io.IOException;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** An acknowledgement counts only at the consumer that has delivered the message. */
 @Timeout(60)
+@Tag("slow")
 class ConsumerIdentityTest {
 
   private static final String CONSUMER =

@@ -25,6 +25,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -33,6 +34,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Streams, consumers and buckets in the configuration. */
 @Timeout(60)
+@Tag("slow")
 class DeclaredStreamsTest {
   private static final Duration PATIENCE = Duration.ofSeconds(30);
   private static final String ALL =

@@ -41,6 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
  * producer repeats an order with its id. The worker publishes the invoice with an id made of the
  * order's sequence, and then acknowledges the order and waits for the answer.
  */
+@Tag("slow")
 class ExactlyOnceTest {
 
   private static final Duration PATIENCE = Duration.ofSeconds(30);

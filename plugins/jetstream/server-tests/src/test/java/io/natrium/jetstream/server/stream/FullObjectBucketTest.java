@@ -12,10 +12,12 @@ import io.nats.client.Nats;
 import io.nats.client.ObjectStore;
 import io.nats.client.api.ObjectStoreConfiguration;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** An object bucket that has no room for the smallest message. */
+@Tag("slow")
 class FullObjectBucketTest {
 
   @Test

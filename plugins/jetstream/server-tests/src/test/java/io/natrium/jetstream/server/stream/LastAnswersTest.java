@@ -20,11 +20,13 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** A server that ends lets its plugins answer what they were sent before it closes the clients. */
 @Timeout(60)
+@Tag("slow")
 class LastAnswersTest {
 
   /** Acknowledges nothing before it is asked to finish, as a store does that syncs at the end. */

@@ -17,10 +17,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import javax.management.JMException;
 import javax.management.ObjectName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Deleted streams and removed accounts leave the heap of a server that keeps running. */
+@Tag("slow")
 class LeftoversTest {
 
   private static final int ACCOUNTS = 20;

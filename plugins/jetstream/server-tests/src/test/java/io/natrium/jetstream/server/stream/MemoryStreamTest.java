@@ -14,11 +14,13 @@ import io.nats.client.impl.NatsMessage;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** What a plugin needs to be a stream: {@link MemoryStreamPlugin}, used by the official client. */
 @Timeout(60)
+@Tag("slow")
 class MemoryStreamTest {
 
   private static final Duration PATIENCE = Duration.ofSeconds(20);

@@ -23,12 +23,14 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Mirrors and sources of a stream in the same account, in another one, and by its domain. */
 @Timeout(60)
+@Tag("slow")
 class MirrorTest {
 
   private static final String ACCOUNTS =

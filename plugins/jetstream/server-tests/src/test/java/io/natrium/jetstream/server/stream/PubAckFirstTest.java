@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -27,6 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A plain subscriber answers each message of a stream, at once and on the publisher's thread. */
 @Timeout(120)
+@Tag("slow")
 class PubAckFirstTest {
 
   private static final int PUBLISHES = 500;

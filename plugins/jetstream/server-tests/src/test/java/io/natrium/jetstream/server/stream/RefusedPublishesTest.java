@@ -28,11 +28,13 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What NATS clients learn from an interceptor that refuses with a reason. */
+@Tag("slow")
 class RefusedPublishesTest {
   private static final Duration WAIT = Duration.ofSeconds(30);
   private static final String ERROR =

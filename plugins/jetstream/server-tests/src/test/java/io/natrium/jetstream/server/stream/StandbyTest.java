@@ -21,12 +21,14 @@ import java.util.Map;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The requests of a migration, and what other clients may do to its copy. */
 @Timeout(60)
+@Tag("slow")
 class StandbyTest {
   private static final String CONFIG =
       "{'name':'S','subjects':['s'],'max_age':100000000,'metadata':{%s}}";

@@ -13,12 +13,14 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Details of the answers of a single server on which clients of nats-server rely. */
 @Timeout(60)
+@Tag("slow")
 class StreamAnswersTest {
 
   @TempDir private Path directory;

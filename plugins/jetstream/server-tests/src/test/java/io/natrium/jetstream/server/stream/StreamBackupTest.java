@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -33,6 +34,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** A stream comes back from its backup as it was, with its consumers. */
 @Timeout(60)
+@Tag("slow")
 class StreamBackupTest {
 
   private static final Duration LIMIT = Duration.ofSeconds(20);

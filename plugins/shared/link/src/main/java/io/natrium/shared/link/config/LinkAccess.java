@@ -30,10 +30,9 @@ public record LinkAccess(String user, String password, Duration timeout) {
     refuse(fields, "users", kind + " authorization does not allow multiple users");
     refuse(fields, "token", kind + " authorization does not support tokens");
     refuse(fields, "auth_callout", kind + " authorization does not support callouts");
+    String user = fields.text("user", "username").orElse("");
     return new LinkAccess(
-        fields.text("user", "username").orElse(""),
-        fields.text("pass", "password").orElse(""),
-        timeout(fields, tls));
+        user, fields.password(!user.isEmpty(), "pass", "password"), timeout(fields, tls));
   }
 
   /** Reads the time for a handshake from a block {@code authorization}. */
