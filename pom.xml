@@ -66,6 +66,8 @@
     <module>plugins/opentelemetry</module>
     <module>plugins/http</module>
     <module>plugins/quotas</module>
+    <module>plugins/audit</module>
+    <module>plugins/schemas</module>
     <module>plugins/store-s3</module>
     <module>distribution/server/launcher</module>
     <module>distribution/tools/migrate</module>
@@ -308,6 +310,16 @@
       <dependency>
         <groupId>io.natrium</groupId>
         <artifactId>natrium-plugin-quotas</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.natrium</groupId>
+        <artifactId>natrium-plugin-audit</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.natrium</groupId>
+        <artifactId>natrium-plugin-schemas</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

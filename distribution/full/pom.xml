@@ -95,6 +95,14 @@
     </dependency>
     <dependency>
       <groupId>io.natrium</groupId>
+      <artifactId>natrium-plugin-audit</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.natrium</groupId>
+      <artifactId>natrium-plugin-schemas</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.natrium</groupId>
       <artifactId>natrium-plugin-store-s3</artifactId>
     </dependency>
     <!-- The native TLS engine, in the jar of tcp. -->

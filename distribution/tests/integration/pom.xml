@@ -140,6 +140,16 @@
     </dependency>
     <dependency>
       <groupId>io.natrium</groupId>
+      <artifactId>natrium-plugin-audit</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.natrium</groupId>
+      <artifactId>natrium-plugin-schemas</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.natrium</groupId>
       <artifactId>natrium-plugin-store-s3</artifactId>
       <scope>test</scope>
     </dependency>

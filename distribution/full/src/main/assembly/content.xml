@@ -48,6 +48,8 @@
         <exclude>*-plugin-http-*</exclude>
         <exclude>*-opentelemetry-*</exclude>
         <exclude>*-quotas-*</exclude>
+        <exclude>*-audit-*</exclude>
+        <exclude>*-schemas-*</exclude>
         <exclude>*-store-s3-*</exclude>
       </excludes>
     </fileSet>
@@ -62,6 +64,8 @@
         <include>*-plugin-http-*</include>
         <include>*-opentelemetry-*</include>
         <include>*-quotas-*</include>
+        <include>*-audit-*</include>
+        <include>*-schemas-*</include>
         <include>*-store-s3-*</include>
       </includes>
     </fileSet>

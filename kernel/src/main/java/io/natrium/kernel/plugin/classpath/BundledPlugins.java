@@ -39,6 +39,8 @@ public final class BundledPlugins {
           bundled("mqtt", "io.natrium.mqtt.MqttPlugin", "tcp", true),
           bundled("opentelemetry", "io.natrium.opentelemetry.OpenTelemetryPlugin", "", true),
           bundled("quotas", "io.natrium.quotas.QuotasPlugin", "", true),
+          bundled("audit", "io.natrium.audit.AuditPlugin", "", true),
+          bundled("schemas", "io.natrium.schemas.SchemasPlugin", "", true),
           bundled("store-chronicle", "io.natrium.chronicle.ChroniclePlugin", "", false),
           bundled("store-s3", "io.natrium.s3.S3Plugin", "", true),
           bundled("websocket", "io.natrium.websocket.WebsocketPlugin", "tcp", true));

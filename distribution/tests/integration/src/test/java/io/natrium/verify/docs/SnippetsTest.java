@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.natrium.audit.AuditPlugin;
 import io.natrium.auth.basic.BasicAuthPlugin;
 import io.natrium.auth.callout.AuthCalloutPlugin;
 import io.natrium.auth.oidc.OidcPlugin;
@@ -21,6 +22,7 @@ import io.natrium.mqtt.MqttPlugin;
 import io.natrium.opentelemetry.OpenTelemetryPlugin;
 import io.natrium.quotas.QuotasPlugin;
 import io.natrium.s3.S3Plugin;
+import io.natrium.schemas.SchemasPlugin;
 import io.natrium.tcp.TcpPlugin;
 import io.natrium.websocket.WebsocketPlugin;
 import java.io.File;
@@ -174,6 +176,8 @@ class SnippetsTest {
         .pluginWhenConfigured("opentelemetry", new OpenTelemetryPlugin())
         .pluginWhenConfigured("http", new HttpPlugin())
         .pluginWhenConfigured("quotas", new QuotasPlugin())
+        .pluginWhenConfigured("audit", new AuditPlugin())
+        .pluginWhenConfigured("schemas", new SchemasPlugin())
         .pluginWhenConfigured("store-chronicle", new ChroniclePlugin())
         .pluginWhenConfigured("store-s3", new S3Plugin())
         .pluginWhenConfigured("websocket", new WebsocketPlugin())

@@ -1,0 +1,5 @@
+/** The plugin schemas. */
+@NullMarked
+package io.natrium.schemas;
+
+import org.jspecify.annotations.NullMarked;
