@@ -3,16 +3,20 @@
 import { PASSWORD, stopAll, until } from './servers.mjs';
 import { after, test } from 'node:test';
 import assert from 'node:assert/strict';
-import { chromium } from 'playwright-core';
+import { chromium, firefox } from 'playwright-core';
 import { readFileSync } from 'node:fs';
 
 const FLAGS = ['--disable-gpu', '--disable-quic', '--disable-background-networking', '--disable-component-update', '--disable-sync'];
+
+const launch = () => (process.env.FIREFOX
+  ? firefox.launch({ channel: 'moz-firefox', executablePath: process.env.FIREFOX })
+  : chromium.launch({ executablePath: process.env.CHROMIUM, args: FLAGS }));
 
 let launched;
 let pages = [];
 
 export async function open(server, path = '', options = {}) {
-  const browser = await (launched ??= chromium.launch({ executablePath: process.env.CHROMIUM, args: FLAGS }));
+  const browser = await (launched ??= launch());
   const page = await (await browser.newContext({ viewport: { width: 1280, height: 900 }, timezoneId: 'UTC', ...options })).newPage();
   const errors = [];
   pages.push({ page, errors });

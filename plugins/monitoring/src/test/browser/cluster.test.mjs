@@ -1,6 +1,7 @@
-import { SECOND, fill, numbered, startCluster, take, until } from './servers.mjs';
+import { PASSWORD, SECOND, fill, numbered, startCluster, take, until } from './servers.mjs';
 import { button, card, go, logIn, open, openAs, row, scenario, see, submit } from './browser.mjs';
 import assert from 'node:assert/strict';
+import { createConnection } from 'node:net';
 
 // n4 has no JetStream.
 const [n1, n2, n3, n4] = await startCluster(...numbered(3, i => ({ more: `server_tags: [n${i}]` })), { jetStream: false });
@@ -27,6 +28,49 @@ scenario('a visitor sees the names of all streams, and is told what is missing',
   await see(page, 'These are the connections of n1.');
   await go(page, 'overview');
   await see(card(page, 'Needs attention'), 'Nothing in what this page can see.');
+});
+
+scenario('a follower names the leader, with every login', async () => {
+  const { leader } = (await app.jsm.streams.info('SHARED')).cluster;
+  const follower = [n1, n2, n3].find(one => one.name !== leader);
+  for (const user of [undefined, 'app', 'sys']) {
+    const page = await (user ? openAs(follower, user, 'cluster') : open(follower, 'cluster'));
+    await see(row(page, 'SHARED'), `${leader} leads`);
+    await see(row(page, 'SHARED'), 'works');
+    await go(page, 'streams/APP/SHARED');
+    await see(page, `${leader} leads`);
+    assert.equal(await page.getByText('has no leader').count(), 0);
+  }
+});
+
+scenario('every server shows a standby that has stopped, with every login', async () => {
+  await until(() => app.jsm.streams.add({ name: 'NATRIUM_MIGRATION', subjects: ['_NATRIUM.MIGRATION.>'], num_replicas: 3 }));
+  await app.js.publish('_NATRIUM.MIGRATION./follow', JSON.stringify({ oldest: new Date(Date.now() - 300_000) }));
+  for (const [server, user] of [[n1], [n2], [n3], [n1, 'app'], [n2, 'app'], [n3, 'sys'], [n4, 'sys']]) {
+    const attention = card(await (user ? openAs(server, user) : open(server)), 'Needs attention');
+    await see(attention, /NATRIUM_MIGRATION shows that the standby is [5-9]m/);
+    await see(attention, /The standby of account APP is [5-9]m/);
+  }
+  await app.jsm.streams.update('NATRIUM_MIGRATION', { num_replicas: 1 });
+  const { leader } = await until(async () => {
+    const { cluster } = await app.jsm.streams.info('NATRIUM_MIGRATION');
+    return !cluster.replicas?.length && cluster.leader && cluster;
+  });
+  await see(await open([n1, n2, n3].find(one => one.name !== leader)), 'The standby of account APP has an unknown age');
+  await app.jsm.streams.delete('NATRIUM_MIGRATION');
+});
+
+scenario('a system user sees the problems of other servers', async () => {
+  const sleeper = createConnection(n2.port, '127.0.0.1').on('error', () => {}).pause();
+  sleeper.write(`CONNECT {"user":"app","pass":"${PASSWORD}","name":"sleeper"}\r\nSUB flood 1\r\n`);
+  const { nc } = await n2.connect();
+  await until(async () => {
+    numbered(20, () => nc.publish('flood', new Uint8Array(1 << 19)));
+    await nc.flush();
+    return (await n2.read('varz')).slow_consumers;
+  });
+  sleeper.destroy();
+  await see(card(await openAs(n1, 'sys'), 'Needs attention'), 'n2: sleeper was too slow');
 });
 
 scenario('a user sees its own account on all servers', async () => {

@@ -53,7 +53,7 @@ scenario('dead letters, a full stream and a mirror without its origin need atten
   await see(attention, 'ORPHAN cannot copy from NOWHERE');
   await see(attention, 'COPY cannot copy from ORIGIN');
   assert.equal(await attention.getByText('RING is').count(), 0);
-  await see(page.locator('header.top'), /\d+ warnings/);
+  await see(page.locator('header.top'), /\d+ problems/);
   await attention.getByText('FULL is full').click();
   await page.getByRole('heading', { name: /FULL/ }).waitFor();
   const others = [page, await open(server, 'accounts'), await open(server, 'streams/APP/RING/picky')];
@@ -61,7 +61,7 @@ scenario('dead letters, a full stream and a mirror without its origin need atten
   const status = one => one.locator('header.top .pill').textContent();
   await until(async () => {
     const all = await Promise.all([overview, ...others].map(status));
-    return /\d+ warnings/.test(all[0]) && new Set(all).size === 1;
+    return /\d+ problems/.test(all[0]) && new Set(all).size === 1;
   });
 });
 
@@ -152,7 +152,8 @@ scenario('a dead letter is sent again with its payload and headers, or discarded
   assert.equal(await letters.count(), 2);
   await button(letters.filter({ hasText: 'bill 1' }), 'Send again').click();
   await submit(page, /Send dead letter/, 'Send again');
-  await see(page, 'is now message 3 of BILLS');
+  await see(page, /Dead letter \d was sent again/);
+  assert.equal((await info('BILLS', 'audit')).num_pending, 0);
   const [again] = await take(app, 'BILLS', 'billing', 1);
   assert.deepEqual([again.subject, again.string(), again.headers.get('Trace'), again.headers.has('Natrium-Reason')], ['bills.new', 'bill 1', 't1', false]);
   await button(letters.filter({ hasText: 'bill 2' }), 'Discard').click();
@@ -161,19 +162,62 @@ scenario('a dead letter is sent again with its payload and headers, or discarded
   assert.equal((await app.jsm.streams.info('GRAVE')).state.messages, 2);
 });
 
-scenario('a dead letter is kept if its consumer would not get it on another subject', async () => {
+scenario('a dead letter is kept if its consumer would not get it, or not alone', async () => {
   await fill(app, 'RETURNS');
   await fill(app, 'PARCELS', {}, [['parcels.de', 'x']]);
   await add('PARCELS', 'courier', { filter_subject: 'parcels.de', metadata: { 'natrium.dead_letter': 'RETURNS' } });
+  await add('PARCELS', 'customs');
   (await take(app, 'PARCELS', 'courier', 1))[0].term();
   await until(async () => (await app.jsm.streams.info('RETURNS')).state.messages === 1);
+  await app.jsm.consumers.update('PARCELS', 'courier', { filter_subject: 'parcels.fr' });
   const page = await openAs(server, 'app', 'streams/APP/PARCELS/courier');
   await button(page, 'Send again').click();
   const form = page.getByRole('dialog');
-  await form.getByLabel('Subject').fill('parcels.fr');
   await button(form, 'Send again').click();
-  await see(form, 'The filter of courier does not match parcels.fr');
-  for (const name of ['RETURNS', 'PARCELS']) assert.equal((await app.jsm.streams.info(name)).state.messages, 1);
+  await see(form, 'filter does not match');
+  await app.jsm.consumers.update('PARCELS', 'courier', { filter_subject: 'parcels.de' });
+  await app.jsm.streams.purge('PARCELS');
+  await button(form, 'Send again').click();
+  await see(form, 'would also reach customs');
+  assert.equal((await app.jsm.streams.info('RETURNS')).state.messages, 1);
+  await form.getByLabel('Store a copy').check();
+  await submit(page, /Send dead letter/, 'Send again');
+  assert.equal((await take(app, 'PARCELS', 'courier', 1))[0].string(), 'x');
+});
+
+scenario('the list of dead letters follows their count, and Discard all takes only those that it has counted', async () => {
+  await fill(app, 'BIN');
+  await fill(app, 'MAIL', {}, numbered(7, i => ['mail.a', `letter ${i}`]));
+  await add('MAIL', 'post', { metadata: { 'natrium.dead_letter': 'BIN' } });
+  const page = await openAs(server, 'app', 'streams/APP/MAIL/post');
+  await see(page, 'There are none.');
+  (await take(app, 'MAIL', 'post', 2)).forEach(message => message.term());
+  await see(card(page, 'Dead letters'), 'letter 2');
+  await button(page, 'Discard all').click();
+  await see(page.getByRole('dialog'), '2 dead letters will be gone');
+  (await take(app, 'MAIL', 'post', 5)).forEach(message => message.term());
+  await until(async () => (await app.jsm.streams.info('BIN')).state.messages === 7);
+  await submit(page, /Discard all/, 'Discard all');
+  assert.equal((await app.jsm.streams.info('BIN')).state.messages, 5);
+});
+
+scenario('a reset beyond the end, and an action on a consumer that was replaced, are refused', async () => {
+  await fill(app, 'SHORT', {}, numbered(3, () => ['short.a', 'x']));
+  await add('SHORT', 'reader');
+  const page = await openAs(server, 'app', 'streams/APP/SHORT/reader');
+  const form = page.getByRole('dialog');
+  await button(page, 'Reset').click();
+  await form.getByRole('spinbutton').fill('999');
+  await button(form, 'Reset').click();
+  await see(form, 'SHORT ends at 3');
+  assert.equal((await info('SHORT', 'reader')).num_pending, 3);
+  await button(form, 'Cancel').click();
+  await button(page, 'Delete').click();
+  await app.jsm.consumers.delete('SHORT', 'reader');
+  const { created } = await add('SHORT', 'reader');
+  await button(form, 'Delete').click();
+  await see(page, /created again meanwhile|There is no consumer/);
+  assert.equal((await info('SHORT', 'reader')).created, created);
 });
 
 scenario('a new consumer gets its max delay, and one of the same name is kept', async () => {
@@ -185,7 +229,7 @@ scenario('a new consumer gets its max delay, and one of the same name is kept', 
   await form.getByLabel('Name').fill('taken');
   await form.getByLabel('Late after').fill('1d12h');
   await button(form, 'Create').click();
-  await see(form, 'already exists');
+  await see(form, 'exists already');
   assert.equal((await app.jsm.consumers.info('SALES', 'taken')).config.filter_subject, 'sales.de');
   await form.getByLabel('Name').fill('daily');
   await submit(page, /Create a consumer/, 'Create');

@@ -7,6 +7,20 @@ const server = await startServer({ more: 'mqtt { listen: "127.0.0.1:-1", max_que
 const { port } = (await server.read('varz')).mqtt;
 const device = (clientId, more) => connectAsync(`mqtt://127.0.0.1:${port}`, { clientId, username: 'app', password: PASSWORD, protocolVersion: 5, reconnectPeriod: 0, ...more });
 
+scenario('the queue of a sleeping device is no problem', async () => {
+  const meter = await device('meter', { clean: false, properties: { sessionExpiryInterval: 3600 } });
+  await meter.subscribeAsync('meter/read', { qos: 1 });
+  await meter.endAsync();
+  const { jsm } = await server.connect();
+  const [{ name }] = await jsm.consumers.list('$MQTT_msgs').next();
+  await jsm.consumers.update('$MQTT_msgs', name, { metadata: { 'natrium.max_delay': '1ms' } });
+  const office = await device('office');
+  await office.publishAsync('meter/read', 'now', { qos: 1 });
+  await office.endAsync();
+  await until(async () => (await jsm.consumers.info('$MQTT_msgs', name)).num_pending === 1);
+  await see(card(await open(server), 'Needs attention'), 'all well');
+});
+
 scenario('the search finds an absent MQTT session, which only a user with the right deletes', async () => {
   const id = 'Hall/<b>Pump 7%';
   const kept = { clean: false, properties: { sessionExpiryInterval: 3600 } };

@@ -156,25 +156,18 @@ scenario('8 and 9: choose the format of a payload, and delete one message', asyn
 scenario('10: send 60 dead letters back at once', async () => {
   await replicated('BILLS', numbered(60, i => ['bills.new', `bill ${i}`]));
   for (const name of ['billing', 'audit']) {
-    await addConsumer('BILLS', name, { filter_subjects: ['*.new', 'nowhere.a', `bills.retry.${name}`], ack_wait: DAY, metadata: { 'natrium.dead_letter': 'DEAD' } });
+    await addConsumer('BILLS', name, { ack_wait: DAY, metadata: { 'natrium.dead_letter': 'DEAD' } });
     (await take(app, 'BILLS', name, 60)).forEach(message => message.term());
   }
   await until(async () => await stored('DEAD') === 120);
   const page = await atFollower('BILLS', 'billing');
   await button(page, 'Send all again').click();
-  for (const [subject, error] of [['bills.typo', 'does not match bills.typo'], ['nowhere.a', 'Nobody answers on nowhere.a']]) {
-    await enter(page, { 'Publish on': subject });
-    await button(page.getByRole('dialog'), 'Send all again').click();
-    await see(page, error);
-  }
-  assert.equal(await stored('DEAD'), 120);
+  await see(page, '60 dead letters will go to billing alone');
   await picture(page, 'dead-letters');
-  await enter(page, { 'Publish on': 'bills.retry.billing' });
   await submit(page, /Send all/, 'Send all again');
   await see(page, '60 dead letters sent again.');
   const resent = await take(app, 'BILLS', 'billing', 60);
   assert.deepEqual(resent.map(message => message.string()).sort(), numbered(60, i => `bill ${i}`).sort());
-  assert.deepEqual(['Natrium-Resent-For', 'Natrium-Original-Subject'].map(name => resent[0].headers.get(name)), ['billing', 'bills.new']);
   assert.deepEqual([await stored('DEAD'), (await app.jsm.consumers.info('BILLS', 'audit')).num_pending], [60, 0]);
 
   // A worker that fails again must not keep the run going.
@@ -182,12 +175,13 @@ scenario('10: send 60 dead letters back at once', async () => {
   await go(page, 'streams/APP/BILLS/audit');
   await page.getByRole('heading', { name: 'audit' }).waitFor();
   await button(page, 'Send all again').click();
+  await see(page, '60 dead letters will go to audit alone');
   await submit(page, /Send all/, 'Send all again');
   await until(async () => await stored('DEAD') === 60);
-  await button(page, 'Refresh').click();
   await button(page, 'Discard all').click();
+  await see(page, '60 dead letters will be gone');
   await submit(page, /Discard all/, 'Discard all');
-  assert.deepEqual([await stored('DEAD'), await stored('BILLS')], [0, 180]);
+  assert.deepEqual([await stored('DEAD'), await stored('BILLS')], [0, 60]);
 });
 
 scenario('11: close a connection', async () => {

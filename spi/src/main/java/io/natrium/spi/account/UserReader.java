@@ -58,7 +58,8 @@ public final class UserReader {
     ConfigFields fields = ConfigFields.of(map, problems);
     String nkey = fields.text("nkey").orElse("");
     String name = fields.text("user", "username").orElse("");
-    String password = fields.text("pass", "password").orElse("");
+    List<String> passwords = fields.passwords(true, "pass", "password");
+    String password = passwords.getFirst();
     Optional<Permissions> rights =
         fields.value("permission", "permissions", "authorization").flatMap(permissions::read);
     Set<ConnectionType> types =
@@ -79,7 +80,9 @@ public final class UserReader {
       problems.error(map.position(), "Nkey users do not take usernames or passwords");
       return Optional.empty();
     }
-    return Optional.of(new UserSpec(account, name, password, nkey, rights, types, proxyRequired));
+    return Optional.of(
+        new UserSpec(
+            account, name, password, nkey, rights, types, proxyRequired, passwords.getLast()));
   }
 
   private Set<ConnectionType> connectionTypes(ConfigFields fields, String... names) {

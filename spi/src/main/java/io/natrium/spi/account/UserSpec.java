@@ -17,6 +17,7 @@ import java.util.Set;
  * @param permissions what it may do, empty for everything
  * @param connectionTypes ways it may connect, empty for all
  * @param proxyRequired whether it has to come through a trusted proxy
+ * @param secondPassword one that is accepted too during a rotation, empty for none. Since SPI 1.5
  */
 @Stable
 public record UserSpec(
@@ -26,7 +27,8 @@ public record UserSpec(
     String nkey,
     Optional<Permissions> permissions,
     Set<ConnectionType> connectionTypes,
-    boolean proxyRequired) {
+    boolean proxyRequired,
+    String secondPassword) {
 
   public UserSpec {
     Objects.requireNonNull(account, "account");
@@ -34,7 +36,20 @@ public record UserSpec(
     Objects.requireNonNull(password, "password");
     Objects.requireNonNull(nkey, "nkey");
     Objects.requireNonNull(permissions, "permissions");
+    Objects.requireNonNull(secondPassword, "secondPassword");
     connectionTypes = Set.copyOf(connectionTypes);
+  }
+
+  /** Makes a user with at most one password. */
+  public UserSpec(
+      String account,
+      String name,
+      String password,
+      String nkey,
+      Optional<Permissions> permissions,
+      Set<ConnectionType> connectionTypes,
+      boolean proxyRequired) {
+    this(account, name, password, nkey, permissions, connectionTypes, proxyRequired, "");
   }
 
   /** The name it is known by: its key, or its user name. */
@@ -46,7 +61,15 @@ public record UserSpec(
   public UserSpec withDefaults(Optional<Permissions> defaults) {
     return permissions.isPresent() || defaults.isEmpty()
         ? this
-        : new UserSpec(account, name, password, nkey, defaults, connectionTypes, proxyRequired);
+        : new UserSpec(
+            account,
+            name,
+            password,
+            nkey,
+            defaults,
+            connectionTypes,
+            proxyRequired,
+            secondPassword);
   }
 
   @Override

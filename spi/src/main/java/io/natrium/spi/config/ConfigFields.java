@@ -344,11 +344,34 @@ public final class ConfigFields {
    */
   public String password(boolean hasLogin, String... names) {
     String password = text(names).orElse("");
-    if (!hasLogin && !password.isEmpty()) {
+    checkPasswordIsUsed(hasLogin || password.isEmpty(), names);
+    return password;
+  }
+
+  /**
+   * Reads a {@linkplain #password password} that may also be a list of two, for the time of a
+   * rotation. Since SPI 1.5.
+   *
+   * @return the first and the second password, each empty for none
+   */
+  public List<String> passwords(boolean hasLogin, String... names) {
+    if (!(value(names).orElse(null) instanceof ConfigList)) {
+      return List.of(password(hasLogin, names), "");
+    }
+    List<String> listed = texts(names).orElse(List.of());
+    if (listed.isEmpty() || listed.size() > 2 || listed.contains("")) {
+      problems.error(positionOf(names), "a list of passwords needs one or two, and none is empty");
+      return List.of("", "");
+    }
+    checkPasswordIsUsed(hasLogin, names);
+    return listed.size() == 2 ? listed : List.of(listed.getFirst(), "");
+  }
+
+  private void checkPasswordIsUsed(boolean isUsed, String... names) {
+    if (!isUsed) {
       problems.error(
           positionOf(names), "nobody would be asked for this password; add its user, or remove it");
     }
-    return password;
   }
 
   /**

@@ -12,6 +12,7 @@ import java.util.Optional;
  *
  * @param user the single user, empty for none
  * @param password its password in clear or as a bcrypt hash
+ * @param secondPassword one that is accepted too during a rotation, empty for none
  * @param token the single token, in clear or as a bcrypt hash, empty for none
  * @param permissions those of the single user and the token, also of a listener's own
  * @param users the users of the list, with the default permissions in place
@@ -23,6 +24,7 @@ import java.util.Optional;
 record AuthorizationOptions(
     String user,
     String password,
+    String secondPassword,
     String token,
     Optional<Permissions> permissions,
     List<UserSpec> users,
@@ -44,7 +46,7 @@ record AuthorizationOptions(
 
   static AuthorizationOptions none(String noAuthUser) {
     return new AuthorizationOptions(
-        "", "", "", Optional.empty(), List.of(), Optional.empty(), noAuthUser, false, false);
+        "", "", "", "", Optional.empty(), List.of(), Optional.empty(), noAuthUser, false, false);
   }
 
   /** Whether the block itself asks for credentials. */

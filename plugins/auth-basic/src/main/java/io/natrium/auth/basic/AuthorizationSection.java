@@ -58,8 +58,8 @@ final class AuthorizationSection implements ConfigSection<AuthorizationOptions> 
     Problems problems = block.problems();
     String user = block.text("user", "username").orElse("");
     String token = block.text("token").orElse("");
-    String password =
-        block.password(
+    List<String> passwords =
+        block.passwords(
             !user.isEmpty() || !token.isEmpty() || block.has("users"), "pass", "password");
     Optional<Duration> timeout = block.authorizationTimeout();
     Optional<ConfigValue> list = block.value("users");
@@ -74,11 +74,20 @@ final class AuthorizationSection implements ConfigSection<AuthorizationOptions> 
             .toList();
     boolean proxyRequired = block.bool("proxy_required").orElse(false);
     block.finish();
-    if ((!user.isEmpty() || !password.isEmpty()) && !token.isEmpty()) {
+    if ((!user.isEmpty() || !passwords.getFirst().isEmpty()) && !token.isEmpty()) {
       error(block, "Cannot have a user/pass and token");
     }
     return new AuthorizationOptions(
-        user, password, token, defaults, users, timeout, noAuthUser, proxyRequired, true);
+        user,
+        passwords.getFirst(),
+        passwords.getLast(),
+        token,
+        defaults,
+        users,
+        timeout,
+        noAuthUser,
+        proxyRequired,
+        true);
   }
 
   private static void error(ConfigFields block, String text) {

@@ -60,7 +60,7 @@ public final class BasicAuthPlugin implements ServerPlugin {
         users -> {
           AuthorizationOptions own =
               new AuthorizationOptions(
-                  "", "", "", Optional.empty(), users, Optional.empty(), "", false, true);
+                  "", "", "", "", Optional.empty(), users, Optional.empty(), "", false, true);
           return new BasicAuthenticator(
               () -> own, () -> ConfiguredUsers.NONE, proxies, Set::of, hashing);
         });

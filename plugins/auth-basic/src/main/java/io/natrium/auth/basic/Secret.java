@@ -3,6 +3,7 @@ package io.natrium.auth.basic;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.security.MessageDigest;
+import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.bouncycastle.crypto.generators.OpenBSDBCrypt;
@@ -23,28 +24,44 @@ final class Secret {
   private static final String DIGITS =
       "./ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789";
 
-  private final String written;
-  private final boolean hashed;
+  private final List<String> accepted;
 
-  private Secret(String written) {
-    this.written = written;
-    this.hashed = BCRYPT.matcher(written).matches();
+  private Secret(List<String> accepted) {
+    this.accepted = accepted;
   }
 
   /** Takes a secret as it was written. A hash that cannot be read matches nothing. */
   static Secret of(String written) {
-    return new Secret(written);
+    return new Secret(List.of(written));
+  }
+
+  /** Takes a password and the second one of a rotation, which is empty for none. */
+  static Secret of(String first, String second) {
+    return second.isEmpty() ? of(first) : new Secret(List.of(first, second));
   }
 
   /** Whether a comparison takes long, so that it must not run on a loop. */
   boolean isHashed() {
-    return hashed;
+    return accepted.stream().anyMatch(Secret::isHash);
+  }
+
+  /** Whether the configuration holds it in clear. */
+  boolean isPlain() {
+    return !accepted.stream().allMatch(Secret::isHash);
   }
 
   /** Whether a guess is right. */
   boolean matches(String guess) {
     byte[] bytes = guess.getBytes(UTF_8);
-    if (!hashed) {
+    return accepted.stream().anyMatch(written -> matches(written, bytes));
+  }
+
+  private static boolean isHash(String written) {
+    return BCRYPT.matcher(written).matches();
+  }
+
+  private static boolean matches(String written, byte[] bytes) {
+    if (!isHash(written)) {
       return MessageDigest.isEqual(written.getBytes(UTF_8), bytes);
     }
     Matcher hash = SOUND.matcher(written);

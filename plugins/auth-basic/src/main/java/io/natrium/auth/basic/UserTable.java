@@ -26,7 +26,7 @@ final class UserTable {
 
     static Entry of(UserSpec spec) {
       Grant grant = new Grant(spec.account(), spec.id(), spec.permissions());
-      return new Entry(spec, grant, Secret.of(spec.password()));
+      return new Entry(spec, grant, Secret.of(spec.password(), spec.secondPassword()));
     }
   }
 
@@ -44,7 +44,7 @@ final class UserTable {
     this.options = options;
     this.inAccounts = inAccounts;
     this.all = Stream.concat(options.users().stream(), inAccounts.stream()).toList();
-    this.password = Secret.of(options.password());
+    this.password = Secret.of(options.password(), options.secondPassword());
     this.token = Secret.of(options.token());
     inAccounts.forEach(this::add);
     options.users().forEach(this::add);
@@ -69,8 +69,8 @@ final class UserTable {
   }
 
   boolean hasPlainPassword() {
-    return (!options.password().isEmpty() && !password.isHashed())
-        || byName.values().stream().anyMatch(entry -> !entry.secret().isHashed());
+    return (!options.password().isEmpty() && password.isPlain())
+        || byName.values().stream().anyMatch(entry -> entry.secret().isPlain());
   }
 
   /** Whether anybody signs a challenge. */

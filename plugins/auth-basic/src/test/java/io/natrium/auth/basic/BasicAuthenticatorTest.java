@@ -65,17 +65,26 @@ class BasicAuthenticatorTest {
 
   private static AuthorizationOptions user(String name, String password) {
     return new AuthorizationOptions(
-        name, password, "", Optional.empty(), List.of(), Optional.empty(), "", false, true);
+        name, password, "", "", Optional.empty(), List.of(), Optional.empty(), "", false, true);
   }
 
   private static AuthorizationOptions token(String token) {
     return new AuthorizationOptions(
-        "", "", token, Optional.empty(), List.of(), Optional.empty(), "", false, true);
+        "", "", "", token, Optional.empty(), List.of(), Optional.empty(), "", false, true);
   }
 
   private static AuthorizationOptions users(String noAuthUser, UserSpec... users) {
     return new AuthorizationOptions(
-        "", "", "", Optional.empty(), List.of(users), Optional.empty(), noAuthUser, false, true);
+        "",
+        "",
+        "",
+        "",
+        Optional.empty(),
+        List.of(users),
+        Optional.empty(),
+        noAuthUser,
+        false,
+        true);
   }
 
   private static UserSpec named(String name, String password) {
@@ -202,6 +211,7 @@ class BasicAuthenticatorTest {
         new AuthorizationOptions(
             "ann",
             "a",
+            "",
             "",
             Optional.empty(),
             List.of(),

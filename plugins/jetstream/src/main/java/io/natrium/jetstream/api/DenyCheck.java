@@ -19,7 +19,6 @@ import io.natrium.jetstream.messages.Preparation;
 import io.natrium.jetstream.messages.Query;
 import io.natrium.jetstream.messages.StoredMessages;
 import io.natrium.spi.json.JsonObject;
-import io.natrium.spi.json.JsonOut;
 import io.natrium.spi.subject.Subjects;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -246,15 +245,14 @@ final class DenyCheck {
 
   /** Asks without a limit. The answer has no fields if the stream is gone. */
   private CompletionStage<JsonObject> ask(String subject, Map<String, ?> body) {
-    ApiRequest request = new ApiRequest(subject, null, "", new JsonOut().tree(body).text(), 0);
-    return completedStage(cluster.find(call.account(), subject).orElseThrow())
-        .thenCompose(found -> cluster.answer(call.account(), request, found))
+    return cluster
+        .ask(call.account(), subject, body)
         .handle(
             (reply, failure) -> {
               if (failure != null && !ErrorCode.STREAM_NOT_FOUND.isCauseOf(failure)) {
                 throw new CompletionException(ApiError.cause(failure));
               }
-              return JsonObject.read(failure == null ? reply.response() : "{}");
+              return failure == null ? reply : JsonObject.read("{}");
             });
   }
 }

@@ -158,12 +158,17 @@ public final class JetStreamApi {
     all.addAll(MessageEndpoints.all());
     all.addAll(new StandbyEndpoints(ofStreams::rules, cluster).all());
     all.addAll(new ConsumerEndpoints(new ConsumerInfoJson(server, options, groups)).all());
+    all.add(new ResendEndpoint(this::responder, executor).endpoint());
     LocalResponder alone =
         new LocalResponder(new Endpoints(all), hosted::served, options, executor);
     this.responder =
         cluster.isEmpty()
             ? new StandaloneResponder(accounts, hosted::stored, alone)
             : new ClusterResponder(cluster.get(), accounts, alone, streams, hosted.archiving());
+  }
+
+  private Responder responder() {
+    return responder;
   }
 
   /**

@@ -74,7 +74,12 @@ enum ReadRule {
 
   /** The info of a consumer may name the key that it waits for. */
   USES_CONSUMER(
-      "CONSUMER.INFO", "CONSUMER.RESET", "CONSUMER.PAUSE", "CONSUMER.UNPIN", "CONSUMER.DELETE"),
+      "CONSUMER.INFO",
+      "CONSUMER.RESET",
+      "CONSUMER.PAUSE",
+      "CONSUMER.UNPIN",
+      "CONSUMER.RESEND",
+      "CONSUMER.DELETE"),
 
   LISTS_CONSUMERS("CONSUMER.LIST");
 

@@ -335,6 +335,7 @@ final class StreamEndpoints {
       StreamInfoJson own = json.in(call.account().name());
       own.write(info, new Details(page, deleted), out);
       own.alternates(call, out);
+      own.symptoms(call, info, out);
     };
   }
 }

@@ -82,6 +82,22 @@ final class StreamInfoJson {
     end(out);
   }
 
+  /** Writes the fields of a stream as this replica sees it, with the leader that it follows. */
+  void writeForMonitoring(StreamInfo info, JsonOut out) {
+    config(info, true, out);
+    state(info.state(), Details.NONE, out);
+    cluster(info, out.optional("domain", domain));
+    copied(info, out);
+    end(out);
+  }
+
+  /** Writes what is wrong with the stream, if the request has the header that asks for it. */
+  void symptoms(ApiCall call, StreamInfo info, JsonOut out) {
+    if ("true".equals(call.request().header("Natrium-Symptoms"))) {
+      Symptoms.of(call.streamId(), Optional.of(info), groups).write(out);
+    }
+  }
+
   /** Clients take an info that names a leader for current, so only the leader's own state does. */
   private void clusterOfState(StreamInfo info, JsonOut out) {
     groups.ifPresentOrElse(

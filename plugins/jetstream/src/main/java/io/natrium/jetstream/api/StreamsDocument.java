@@ -1,7 +1,10 @@
 package io.natrium.jetstream.api;
 
+import io.natrium.jetstream.api.Symptoms.Kind;
+import io.natrium.jetstream.api.Symptoms.Symptom;
 import io.natrium.jetstream.cluster.GroupJson;
 import io.natrium.jetstream.cluster.StreamCatalog;
+import io.natrium.jetstream.config.Standby;
 import io.natrium.jetstream.config.StreamConfigJson;
 import io.natrium.jetstream.consumer.info.ConsumerInfo;
 import io.natrium.jetstream.meta.Assignment;
@@ -45,13 +48,6 @@ final class StreamsDocument implements MonitorEndpoint {
   private static final int MAX_DEAD_LETTER_STREAMS = 32;
   private static final String ATTENTION = "attention";
 
-  // Ranks for attention. Those of consumers lie between BEHIND and FAILING, by their severity.
-  private static final long MISSES_SERVER = 1;
-  private static final long BEHIND = 2;
-  private static final long FAILING = 9;
-  private static final long LEADERLESS = 10;
-  private static final long UNAVAILABLE = 11;
-
   private static final Comparator<ListedStream> BY_NAME =
       Comparator.<ListedStream, String>comparing(one -> one.id().name())
           .thenComparing(one -> one.id().account());
@@ -88,7 +84,7 @@ final class StreamsDocument implements MonitorEndpoint {
     int limit = Math.min(MAX_PAGE, request.limit(PAGE));
     out.beginObject().name("now").value(now.toString());
     if (request.text("stream").isEmpty()) {
-      list(chosen, request, limit, now, out);
+      list(chosen, request, limit, out);
     } else {
       out.name("total").value(chosen.size()).name("streams").beginArray();
       for (ListedStream one : load(chosen.stream().limit(1).toList(), request.offset(), limit)) {
@@ -105,10 +101,9 @@ final class StreamsDocument implements MonitorEndpoint {
     out.endObject();
   }
 
-  private void list(
-      List<ListedStream> chosen, MonitorRequest request, int limit, Instant now, JsonOut out) {
+  private void list(List<ListedStream> chosen, MonitorRequest request, int limit, JsonOut out) {
     String sort = request.text("sort");
-    ToLongFunction<ListedStream> rank = rank(sort, now);
+    ToLongFunction<ListedStream> rank = rank(sort);
     List<ListedStream> all =
         switch (sort) {
           case "", "name" -> chosen;
@@ -164,14 +159,14 @@ final class StreamsDocument implements MonitorEndpoint {
    */
   private static List<Ranked> withoutRepeats(List<Ranked> ranked) {
     return ranked.stream()
-        .filter(one -> one.rank() != UNAVAILABLE && one.rank() != MISSES_SERVER)
+        .filter(one -> one.rank() != Kind.UNAVAILABLE.rank && one.rank() != Kind.MISSES_SERVER.rank)
         .toList();
   }
 
   private static void unavailable(List<Ranked> ranked, JsonOut out) {
     List<String> names =
         ranked.stream()
-            .filter(one -> one.rank() == UNAVAILABLE)
+            .filter(one -> one.rank() == Kind.UNAVAILABLE.rank)
             .map(one -> one.stream().id().name())
             .toList();
     out.name("unavailable").value(names.size());
@@ -249,42 +244,33 @@ final class StreamsDocument implements MonitorEndpoint {
     return loaded;
   }
 
-  private ToLongFunction<ListedStream> rank(String sort, Instant now) {
+  private ToLongFunction<ListedStream> rank(String sort) {
     return switch (sort) {
       case "", "name" -> one -> 0;
       case "bytes" -> one -> one.info().map(info -> info.state().bytes()).orElse(-1L);
       case "messages" -> one -> one.info().map(info -> info.state().messages()).orElse(-1L);
       case "lag" -> ListedStream::lag;
-      case ATTENTION -> one -> urgency(one, now);
+      case ATTENTION -> this::urgency;
       default -> throw new BadMonitorRequest("invalid sorting option: " + sort);
     };
   }
 
-  private long urgency(ListedStream one, Instant now) {
-    if (is(one, StreamCatalog::lacksQuorum)) {
-      return UNAVAILABLE;
-    }
-    if (is(one, StreamCatalog::isUnavailable) || !one.offline().isEmpty()) {
-      return LEADERLESS;
-    }
-    if (leads(one) && one.info().filter(info -> Symptoms.has(info, now)).isPresent()) {
-      return FAILING;
-    }
-    if (standbyAge(one).filter(StandbyAge::isStale).isPresent()) {
-      return FAILING;
-    }
-    if (one.survey().troubled() > 0) {
-      return BEHIND + one.survey().severity();
-    }
-    if (is(one, StreamCatalog::missesServer)) {
-      return MISSES_SERVER;
-    }
-    return is(one, StreamCatalog::isDegraded) ? BEHIND : 0;
+  private long urgency(ListedStream one) {
+    long ofConsumers =
+        one.survey().troubled() > 0 ? Symptoms.CONSUMER_RANK + one.survey().severity() : 0;
+    return Math.max(ofConsumers, symptoms(one, standbyAge(one)).rank());
   }
 
+  private Symptoms symptoms(ListedStream one, Optional<StandbyAge> standby) {
+    return Symptoms.of(one.id(), one.info(), groups)
+        .and(!one.offline().isEmpty(), new Symptom(Kind.OFFLINE, "", one.offline()))
+        .and(standby.filter(StandbyAge::isStale).isPresent(), new Symptom(Kind.STANDBY_STALE));
+  }
+
+  /** A replica that has no leader may lack the last record. */
   private Optional<StandbyAge> standbyAge(ListedStream one) {
     return one.held()
-        .filter(here -> leads(one))
+        .filter(here -> !is(one, StreamCatalog::isUnavailable))
         .flatMap(here -> StandbyAge.of(here.streams(), one.config()));
   }
 
@@ -303,9 +289,12 @@ final class StreamsDocument implements MonitorEndpoint {
     int left = PAGE;
     for (ListedStream one : all) {
       Optional<StandbyAge> age = standbyAge(one);
-      if (age.isPresent() && left-- > 0) {
+      boolean isUnseen =
+          one.id().name().equals(Standby.LEDGER)
+              && (one.held().isEmpty() || is(one, StreamCatalog::isUnavailable));
+      if ((age.isPresent() || isUnseen) && left-- > 0) {
         out.beginObject().name("account_name").value(accounts.label(one.id().account()));
-        age.get().write(out);
+        age.ifPresent(known -> known.write(out));
         out.endObject();
       }
     }
@@ -351,9 +340,11 @@ final class StreamsDocument implements MonitorEndpoint {
     out.name("account").value(account).name("account_name").value(accounts.label(account));
     out.name("name").value(one.id().name()).name("leads").value(leads(one));
     out.optional("offline", one.offline());
-    standbyAge(one).ifPresent(age -> age.write(out));
+    Optional<StandbyAge> standby = standbyAge(one);
+    standby.ifPresent(age -> age.write(out));
+    symptoms(one, standby).write(out);
     if (one.info().isPresent()) {
-      streams.in(account).write(one.info().get(), StreamInfoJson.Details.NONE, out);
+      streams.in(account).writeForMonitoring(one.info().get(), out);
     } else {
       StreamConfigJson.write(one.config(), out.name("config"));
       groups.ifPresent(json -> json.cluster(one.id(), out));

@@ -2,6 +2,7 @@ package io.natrium.jetstream.cluster;
 
 import io.natrium.jetstream.meta.Assignment;
 import io.natrium.jetstream.meta.KnownServer;
+import io.natrium.jetstream.meta.StreamId;
 import io.natrium.shared.raft.ConsensusGroup;
 import io.natrium.shared.raft.GroupStatus;
 import java.util.List;
@@ -20,6 +21,10 @@ public final class StreamCatalog {
   /** Also those without a replica here. */
   public List<Assignment> all() {
     return node.state().streams().stream().filter(stream -> !node.isBeingRestored(stream)).toList();
+  }
+
+  public Optional<Assignment> find(StreamId id) {
+    return node.state().stream(id);
   }
 
   /**

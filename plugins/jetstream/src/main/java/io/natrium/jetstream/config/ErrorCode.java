@@ -238,6 +238,9 @@ public enum ErrorCode {
   STREAM_RECONFIGURE_IN_PROGRESS(400, 10226, "stream reconfiguration already in progress"),
   MESSAGE_SOURCE_HEADER_NOT_ALLOWED(400, 10227, "message stream source header is not allowed"),
   SOURCE_CONSUMER_STALLED(500, 10228, "stream source consumer stalled on flow control"),
+  DEAD_LETTER_KEPT(409, 19020, "dead letter is kept: {}"),
+  DEAD_LETTER_SHARED(
+      409, 19021, "dead letter is kept: its original is gone, and a new copy would also reach {}"),
   READ_NOT_PERMITTED(403, 19001, "no permission to read {}");
 
   private final int code;

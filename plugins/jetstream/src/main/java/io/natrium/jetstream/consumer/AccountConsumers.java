@@ -5,6 +5,7 @@ import io.natrium.jetstream.config.DurableConsumer;
 import io.natrium.jetstream.consumer.info.ConsumerInfo;
 import io.natrium.jetstream.consumer.state.ConsumerSnapshot;
 import io.natrium.jetstream.stream.StreamLifecycle.Access;
+import io.natrium.spi.session.Message;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -157,6 +158,12 @@ public interface AccountConsumers {
    * @param sequence the message to go on with, 0 for the first that is not acknowledged
    */
   CompletionStage<Reset> reset(String stream, String name, long sequence);
+
+  /** Has a consumer deliver a settled message of its stream once more, as a first delivery. */
+  CompletionStage<Void> reopen(String stream, String name, long sequence);
+
+  /** The names of the consumers whose filters match a message, also those of mirrors. */
+  CompletionStage<List<String>> matching(String stream, Message message);
 
   /** The consumers of the streams that somebody else finds. */
   AccountConsumers as(Access access);

@@ -24,6 +24,7 @@ import io.natrium.jetstream.consumer.running.StreamConsumers;
 import io.natrium.jetstream.consumer.state.ConsumerRecord;
 import io.natrium.jetstream.consumer.state.ConsumerSnapshot;
 import io.natrium.jetstream.consumer.state.ConsumerState;
+import io.natrium.jetstream.consumer.state.PendingMessages;
 import io.natrium.jetstream.consumer.state.Start;
 import io.natrium.jetstream.consumer.state.StartSearches;
 import io.natrium.jetstream.index.Lookup;
@@ -46,6 +47,9 @@ final class ConsumerAdmin {
 
   private static final Logger LOG = LoggerFactory.getLogger(ConsumerAdmin.class);
   private static final Duration EPHEMERAL_THRESHOLD = Duration.ofSeconds(5);
+
+  /** Each reopened message has the whole state written again. */
+  private static final int MAX_REOPENED = 1000;
 
   private final StreamConsumers consumers;
   private final ConsumerHost host;
@@ -271,6 +275,31 @@ final class ConsumerAdmin {
     }
     storeAndWake(known, now);
     return new AccountConsumers.Reset(known.quickInfo(false, now), first);
+  }
+
+  /** Has a consumer deliver a settled message once more. One that it still needs stays as it is. */
+  void reopen(String name, long sequence, long now) {
+    ScheduledConsumer known = consumers.existing(name);
+    ConsumerState state = known.state();
+    PendingMessages pending = state.pending();
+    ErrorCode.DEAD_LETTER_KEPT.when(
+        state.dead().containsKey(sequence)
+            || (sequence >= state.next() && sequence <= state.resume()),
+        "the consumer is not done with the message yet");
+    if (sequence < state.next() && pending.find(sequence) < 0) {
+      // The acknowledgement of a later message would settle this one before its delivery.
+      ErrorCode.DEAD_LETTER_KEPT.when(
+          known.config().ackPolicy() != AckPolicy.EXPLICIT && pending.inFlight() > 0,
+          "with the ack policy \"all\", the consumer must have no outstanding acks");
+      int lookAhead = OrderBy.of(known.config()).map(OrderBy::lookAhead).orElse(0);
+      ErrorCode.DEAD_LETTER_KEPT.when(
+          pending.held() >= lookAhead + MAX_REOPENED,
+          MAX_REOPENED + " messages that were sent again still wait for a worker");
+      state.reopen(sequence);
+      known.delay().restart();
+      known.order().restart();
+    }
+    storeAndWake(known, now);
   }
 
   private void restart(ScheduledConsumer known, long first) {

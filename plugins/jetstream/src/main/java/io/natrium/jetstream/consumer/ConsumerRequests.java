@@ -6,6 +6,7 @@ import io.natrium.jetstream.config.DurableConsumer;
 import io.natrium.jetstream.config.ErrorCode;
 import io.natrium.jetstream.config.Retention;
 import io.natrium.jetstream.config.Standby;
+import io.natrium.jetstream.consumer.filter.FilterGroup;
 import io.natrium.jetstream.consumer.info.ConsumerInfo;
 import io.natrium.jetstream.consumer.running.ConsumerHost;
 import io.natrium.jetstream.consumer.running.ConsumerLog;
@@ -19,11 +20,14 @@ import io.natrium.jetstream.messages.StoredMessages;
 import io.natrium.jetstream.stream.AccountStreams;
 import io.natrium.jetstream.stream.StreamLifecycle.Access;
 import io.natrium.shared.log.FailureText;
+import io.natrium.spi.session.Message;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -449,6 +453,32 @@ public final class ConsumerRequests implements AccountConsumers {
         (on, now) -> {
           new ConsumerAdmin(on).unpin(name, group);
           return null;
+        });
+  }
+
+  @Override
+  public CompletionStage<Void> reopen(String stream, String name, long sequence) {
+    return change(
+        stream,
+        (on, now) -> {
+          new ConsumerAdmin(on).reopen(name, sequence, now);
+          return null;
+        });
+  }
+
+  @Override
+  public CompletionStage<List<String>> matching(String stream, Message message) {
+    return read(
+        stream,
+        (on, now) -> {
+          Set<FilterGroup> groups = new HashSet<>();
+          for (int left = on.index().match(message); left > 0; left--) {
+            groups.add(on.index().matched(left - 1));
+          }
+          return on.all().stream()
+              .filter(each -> groups.contains(each.upcoming().group()))
+              .map(ScheduledConsumer::name)
+              .toList();
         });
   }
 

@@ -169,10 +169,14 @@ public final class Copying implements CopyingStream {
 
   @Override
   public Copied source(Message message, long now) {
+    return isClosed() ? turnAway() : append(ingest.transform(message), now);
+  }
+
+  @Override
+  public Copied append(Message copy, long now) {
     if (isClosed()) {
       return turnAway();
     }
-    Message copy = ingest.transform(message);
     PublishCheck check = publishing.check();
     if (check.duplicate(headers.read(copy), now) != 0) {
       return Copied

@@ -78,6 +78,9 @@ public interface CopyingStream {
    */
   Copied source(Message message, long now);
 
+  /** Likewise for a message that the stream has had before, whose subject is not transformed. */
+  Copied append(Message message, long now);
+
   /** Whether a publish or a copy that has to wait does so for a read. */
   boolean isLoading();
 

@@ -71,14 +71,17 @@ public record LeafAccess(List<UserSpec> users, String account, Duration timeout)
   private static UserSpec user(
       ConfigFields fields, String nkey, boolean proxyRequired, LocalAccounts accounts) {
     String name = fields.text("user", "username").orElse("");
+    List<String> passwords =
+        fields.passwords(
+            !name.isEmpty() || !nkey.isEmpty() || fields.has("users"), "pass", "password");
     return new UserSpec(
         accounts.read(fields, "account"),
         name,
-        fields.password(
-            !name.isEmpty() || !nkey.isEmpty() || fields.has("users"), "pass", "password"),
+        passwords.getFirst(),
         name.isEmpty() ? nkey : "",
         Optional.empty(),
         Set.of(),
-        fields.bool("proxy_required").orElse(false) || proxyRequired);
+        fields.bool("proxy_required").orElse(false) || proxyRequired,
+        passwords.getLast());
   }
 }

@@ -116,7 +116,7 @@ function App() {
   const [help, setHelp] = useState(false);
   const [searched, setSearched] = useRemembered('search', {});
   const { varz, error } = useLive();
-  const { lost, resuming } = useSession();
+  const { lost, resuming, ended } = useSession();
   const [title, View] = Object.hasOwn(VIEWS, view) ? VIEWS[view] : VIEWS.overview;
   const isSearched = SEARCHED.has(view) && ((view === 'connections' && path[0] !== 'mqtt') || !path.length);
   const typed = [history.state?.search, searched].find(one => isSearched && one?.view === view)?.text ?? '';
@@ -144,8 +144,8 @@ function App() {
       h('main', {},
         lost && h('p', { class: 'trouble', role: 'alert' }, lost),
         varz && error && h('p', { class: 'trouble', role: 'alert' }, `The server does not answer. What you see is from ${ago(varz.now)}.`),
-        varz && !resuming ? h(View, { path, theme, go, search, typed }) : h('p', { class: 'loading' }, 'Waiting for the server…'))),
-    varz && !resuming && h(Checks, {}),
+        varz && !resuming ? h(View, { key: ended, path, theme, go, search, typed }) : h('p', { class: 'loading' }, 'Waiting for the server…'))),
+    varz && !resuming && h(Checks, { key: ended }),
     h(SignIn, {}),
     help && h(Help, { onClose: () => setHelp(false) }));
 }

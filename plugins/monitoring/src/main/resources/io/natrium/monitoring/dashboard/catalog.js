@@ -56,6 +56,13 @@ export async function streamNames(client) {
   return names;
 }
 
+/** Throws unless a stream or consumer is still the one that the page has shown, and gives its info. */
+export async function requireSame(client, { stream_name: stream, name, created }) {
+  const info = await client.api(stream ? `CONSUMER.INFO.${stream}.${name}` : 'STREAM.INFO.' + name);
+  if (info.created !== created) throw new Error(`Nothing was done: ${name} was deleted and created again meanwhile.`);
+  return info;
+}
+
 export const forgetNames = client => knownNames.delete(client);
 
 /** For a server without JetStream, which knows no stream. */
@@ -68,21 +75,22 @@ const namesSource = (client, { search = '', buckets }) => ({
   },
 });
 
-/** Asks the API about consumers. nats-server ignores the headers. */
-async function withDelays(client, what, body, patience) {
-  const headers = [['Natrium-Delay', 'true'], ['Natrium-Activity', what.startsWith('INFO')]];
-  const answer = (await client.request('$JS.API.CONSUMER.' + what, JSON.stringify(body), { patience, headers })).json();
+/** Asks the API for an info with the server's verdicts. nats-server ignores the headers. */
+async function withVerdicts(client, what, body, patience) {
+  const headers = [['Natrium-Symptoms', 'true'], ['Natrium-Delay', 'true'], ['Natrium-Activity', what.startsWith('CONSUMER.INFO')]];
+  const answer = (await client.request('$JS.API.' + what, JSON.stringify(body), { patience, headers })).json();
   if (answer.error) throw new ApiError(answer.error);
   return answer;
 }
 
-/** A stream as its leader describes it to a user. */
-async function throughApi(client, name, { consumer, offset = 0, patience } = {}) {
-  const info = await client.api('STREAM.INFO.' + name, undefined, patience);
-  const row = keyed({ ...info, account: client.accountId, account_name: client.account, name, leads: true, consumers: [] }, info.ts);
+/** A stream as its leader describes it to a user. Only STREAMZ has the age of a standby, so that is kept from `local`. */
+async function throughApi(client, name, { consumer, offset = 0, patience, local } = {}) {
+  const info = await withVerdicts(client, 'STREAM.INFO.' + name, {}, patience);
+  const row = keyed({ ...info, account: client.accountId, account_name: client.account, name, leads: true, consumers: [], standby: local?.standby }, info.ts);
+  row.symptoms?.unshift(...local?.symptoms?.filter(({ kind }) => kind === 'standby_stale') ?? []);
   try {
-    if (consumer) row.consumers = [await withDelays(client, `INFO.${name}.${consumer}`, {})];
-    else if (info.state.consumer_count) row.consumers = (await withDelays(client, 'LIST.' + name, { offset }, patience)).consumers ?? [];
+    if (consumer) row.consumers = [await withVerdicts(client, `CONSUMER.INFO.${name}.${consumer}`, {})];
+    else if (info.state.consumer_count) row.consumers = (await withVerdicts(client, 'CONSUMER.LIST.' + name, { offset }, patience)).consumers ?? [];
   } catch (error) {
     if (error.code !== CONSUMER_NOT_FOUND) row.refusal = error.message;
   }
@@ -90,8 +98,8 @@ async function throughApi(client, name, { consumer, offset = 0, patience } = {})
 }
 
 /** The same as a row of a list, which has only the consumers that need attention. */
-export async function listedThroughApi(client, name) {
-  const row = await throughApi(client, name, { patience: LIST_PATIENCE });
+export async function listedThroughApi(client, name, local) {
+  const row = await throughApi(client, name, { patience: LIST_PATIENCE, local });
   const troubled = row.consumers.filter(one => consumerProblem(one, row));
   const deadLetters = new Set(row.consumers.map(deadLetterStream).filter(Boolean));
   return { ...row, lag: Math.max(0, ...row.consumers.map(one => one.num_pending)), consumers: troubled, troubled_consumers: troubled.length, deadLetters };
@@ -101,7 +109,7 @@ export const deadLetterStream = consumer => consumer.config?.metadata?.['natrium
 
 function completed(row) {
   const client = session.of(row.account);
-  return row.leads || !client || lacksQuorum(row) ? row : listedThroughApi(client, row.name).catch(error => ({ ...row, refusal: error.message }));
+  return row.leads || !client || lacksQuorum(row) ? row : listedThroughApi(client, row.name, row).catch(error => ({ ...row, refusal: error.message }));
 }
 
 /** A page of streams. Options: search, buckets, sort, as in STREAMZ. */
@@ -132,7 +140,7 @@ export async function describeStream(account, name, { consumer, offset = 0 } = {
   const client = session.of(account);
   if (client && client !== session.system && !(local && lacksQuorum(local))) {
     try {
-      const row = await throughApi(client, name, { consumer, offset });
+      const row = await throughApi(client, name, { consumer, offset, local });
       return { ...row, consumers: row.consumers.slice(0, CONSUMER_PAGE) };
     } catch (error) {
       if (error.code === STREAM_NOT_FOUND) return null;

@@ -55,7 +55,7 @@ let scans = new Map();
 /** All connections of a server that cannot search for this login. They are kept while the user types. */
 function scan(server, closed) {
   scans = new Map([...scans].filter(([, { at }]) => Date.now() - at < SCAN_FRESH_MILLIS));
-  const key = `${server.key} ${closed}`;
+  const key = `${server.key} ${closed} ${session.ended}`;
   const readAll = async () => {
     const connections = [];
     let part;

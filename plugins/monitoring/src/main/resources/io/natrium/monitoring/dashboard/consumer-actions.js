@@ -2,14 +2,16 @@
 
 import { Confirm, Field, FormDialog, Icon, h, useState } from './ui.js';
 import { sequenceAt } from './stored.js';
-import { moment, whole } from './format.js';
+import { moment, serverTime, whole } from './format.js';
+import { requireSame } from './catalog.js';
 
 const PAUSES = { 300: '5 minutes', 3600: '1 hour', 86400: '1 day', 604800: '1 week', 31536000: '1 year' };
 
 export function ConsumerActions({ client, stream, consumer, again, deleted }) {
-  const [dialog, setDialog] = useState('');
+  const [{ dialog, shown }, setState] = useState({});
+  const setDialog = chosen => setState({ dialog: chosen, shown: consumer });
   const { name } = consumer;
-  const api = (action, body) => client.api(`CONSUMER.${action}.${stream.name}.${name}`, body);
+  const api = (action, body) => requireSame(client, shown).then(() => client.api(`CONSUMER.${action}.${stream.name}.${name}`, body));
   const onClose = () => setDialog('');
   // The server's clock decides when a pause ends, and the browser's may differ.
   const pause = ({ seconds }) => api('PAUSE', { pause_until: new Date(Date.parse(consumer.ts) + seconds * 1000).toISOString() }).then(again);
@@ -35,7 +37,14 @@ function Reset({ client, stream, consumer, reset, onClose }) {
   const start = startSequence ? '#' + whole(startSequence) : startTime && moment(startTime);
   const hint = canMove ? start && `Not before its configured start, ${start}.`
     : `With the deliver policy "${policy}", NATS allows no other start. Create a new consumer to read from elsewhere.`;
-  const send = async fields => reset(to === 'time' ? await sequenceAt(client, stream.name, new Date(fields.time)) : Number(fields.sequence ?? 0));
+  // NATS accepts a start beyond the end, and then skips the messages up to there.
+  const send = async fields => {
+    if (to === 'time' && new Date(fields.time) > serverTime()) throw new Error('That time has not come yet.');
+    const seq = to === 'time' ? await sequenceAt(client, stream.name, new Date(fields.time)) : Number(fields.sequence ?? 0);
+    const { last_seq: last } = (await client.api('STREAM.INFO.' + stream.name)).state;
+    if (seq > last + 1) throw new Error(`${stream.name} ends at ${whole(last)}, so new messages would be skipped. To skip all that it has, enter ${last + 1}.`);
+    await reset(seq);
+  };
   const range = `The stream has ${whole(stream.state.first_seq)} to ${whole(stream.state.last_seq)}.`;
   return h(FormDialog, { title: `Reset ${consumer.name}?`, action: 'Reset', danger: true, send, onClose },
     h('p', { class: 'hint' }, 'It forgets what it has delivered. Messages before the new start are skipped, and those from there on are delivered again.'),

@@ -26,7 +26,13 @@ const Limits = ({ age }) => [
   h(Field, { label: age, hint: 'Such as 12h or 7d' }, h('input', { name: 'age', placeholder: 'unlimited' })),
 ];
 
+/** The API confirms a creation too if the same configuration is there. A user who may not ask for the info cannot tell. */
+async function requireNew(client, info, name) {
+  if (await client.api(info).catch(() => null)) throw new Error(`${name} exists already.`);
+}
+
 async function addStream(client, fields, own) {
+  await requireNew(client, 'STREAM.INFO.' + own.name, fields.name);
   await client.api('STREAM.CREATE.' + own.name, {
     description: fields.description, storage: fields.storage, num_replicas: Number(fields.replicas ?? 1), retention: 'limits', allow_direct: true,
     max_bytes: parseSize('Max bytes', fields.size.trim() || '-1'), max_msgs: -1, max_consumers: -1, max_msg_size: -1, max_msgs_per_subject: -1, ...own,
@@ -34,12 +40,19 @@ async function addStream(client, fields, own) {
   forgetNames(client);
 }
 
-export function CreateStream({ client, onClose, again }) {
+function subjectsIn(text) {
+  const subjects = text.split(/[\s,]+/).filter(Boolean);
+  if (!subjects.length) throw new Error('Enter at least one subject.');
+  return subjects;
+}
+
+export function CreateStream({ client, choice, onClose, again }) {
   const send = fields => addStream(client, fields, {
-    name: fields.name, subjects: fields.subjects.split(/[\s,]+/).filter(Boolean), retention: fields.retention, discard: 'old',
+    name: fields.name, subjects: subjectsIn(fields.subjects), retention: fields.retention, discard: 'old',
     max_msgs: Number(fields.messages || -1), max_age: durationIn('Max age', fields.age),
   }).then(again);
   return h(FormDialog, { title: `Create a stream in ${client.account}`, action: 'Create', send, onClose },
+    choice,
     h(Field, { label: 'Name' }, h('input', { name: 'name', required: true, autofocus: true, pattern: '[^\\s.*>\\/\\\\]+', placeholder: 'ORDERS' })),
     h(Field, { label: 'Subjects', hint: 'Separated by spaces or commas.' }, h('input', { name: 'subjects', required: true, placeholder: 'orders.>' })),
     h(Field, { label: 'Description' }, h('input', { name: 'description' })),
@@ -52,19 +65,24 @@ export function CreateStream({ client, onClose, again }) {
 /** The streams of buckets, as the official clients configure them. */
 const BUCKETS = {
   keys: ({ name, history }) => ({ name: 'KV_' + name, subjects: [`$KV.${name}.>`], max_msgs_per_subject: Number(history), deny_delete: true }),
-  objects: ({ name }) => ({ name: 'OBJ_' + name, subjects: [`$O.${name}.C.>`, `$O.${name}.M.>`] }),
+  objects: ({ name, versions }) => ({
+    name: 'OBJ_' + name, subjects: [`$O.${name}.C.>`, `$O.${name}.M.>`], metadata: Number(versions) ? { 'natrium.versions': String(Number(versions)) } : undefined,
+  }),
 };
 
-export function CreateBucket({ client, onClose, again }) {
+export function CreateBucket({ client, choice, onClose, again }) {
   const [type, setType] = useState('keys');
   const send = fields => addStream(client, fields, { ...BUCKETS[type](fields), discard: 'new', allow_rollup_hdrs: true, max_age: durationIn('TTL', fields.age) }).then(again);
   return h(FormDialog, { title: `Create a bucket in ${client.account}`, action: 'Create', send, onClose },
+    choice,
     h(Field, { label: 'Name', hint: 'Letters, digits, - and _' }, h('input', { name: 'name', required: true, autofocus: true, pattern: '[\\w\\-]+', placeholder: 'settings' })),
     h(Field, { label: 'Description' }, h('input', { name: 'description' })),
     h('div', { class: 'columns' },
       h(Select, { label: 'Type', options: { keys: 'Key-value store', objects: 'Object store' }, onChange: event => setType(event.target.value) }), h(Placement, {})),
     h('div', { class: 'columns' },
-      type === 'keys' && h(Field, { label: 'History', hint: 'Revisions of each key' }, h('input', { name: 'history', type: 'number', min: 1, max: 64, required: true, defaultValue: 1 })),
+      type === 'keys'
+        ? h(Field, { key: type, label: 'History', hint: 'Revisions of each key' }, h('input', { name: 'history', type: 'number', min: 1, max: 64, required: true, defaultValue: 1 }))
+        : h(Field, { key: type, label: 'Versions', hint: 'Former ones of each object' }, h('input', { name: 'versions', type: 'number', min: 0, placeholder: 'none' })),
       h(Limits, { age: 'TTL' })));
 }
 
@@ -72,6 +90,7 @@ export function CreateConsumer({ client, stream, onClose, again }) {
   const send = async fields => {
     const name = fields.name.trim();
     const maxDelay = fields.delay.trim();
+    await requireNew(client, `CONSUMER.INFO.${stream}.${name}`, name);
     await client.api(`CONSUMER.DURABLE.CREATE.${stream}.${name}`, {
       stream_name: stream,
       action: 'create', // or a consumer of that name would be updated

@@ -3,7 +3,7 @@
 
 import { Card, Confirm, Empty, Field, FormDialog, Trouble, h, useLifetime, useState } from './ui.js';
 import { deadLetterStream, describeStream, pathOf } from './catalog.js';
-import { header, readBackward, scan } from './stored.js';
+import { getMessage, header, readBackward, scan } from './stored.js';
 import { plural, whole } from './format.js';
 import { MessageItem } from './payload.js';
 import { session } from './session.js';
@@ -13,6 +13,8 @@ const PAGE = 25;
 const SEARCHED = 500;
 const COUNTED = 100;
 const MAX_STREAMS = 8;
+const MAX_AT_ONCE = 100_000;
+const REACHES_OTHERS = 19021;
 
 const ownerOf = letter => `${header(letter, 'Nats-Stream')} ${header(letter, 'Natrium-Consumer')}`;
 const nameOf = consumer => `${consumer.stream_name} ${consumer.name}`;
@@ -47,30 +49,20 @@ export function useDeadLetterNotes(stream) {
   };
 }
 
-/** A page of a consumer's dead letters before a sequence. `older` is where the search goes on. */
-async function search(client, name, consumer, before) {
-  const { state } = await client.api('STREAM.INFO.' + name);
+/** A page of a consumer's dead letters before a sequence; `former` if nothing has changed. `older` is where the search goes on. */
+async function search(client, name, consumer, before, former) {
+  const { state, created } = await client.api('STREAM.INFO.' + name);
+  const version = `${name} ${created} ${state.messages} ${state.last_seq} ${before}`;
+  if (former?.version === version) return former;
   const letters = [];
   let end = before || state.last_seq + 1;
   for (let seen = 0; seen < SEARCHED && letters.length < PAGE; seen += PAGE) {
     const part = await readBackward(client, name, '>', state.first_seq, end, PAGE);
     letters.push(...part.filter(letter => ownerOf(letter) === nameOf(consumer)));
     end = part.length < PAGE ? 0 : part.at(-1).seq;
-    if (end <= state.first_seq) return { letters };
+    if (end <= state.first_seq) return { letters, version };
   }
-  return { letters, older: end };
-}
-
-/** The ID makes a second try harmless, and differs from the original's, which the stream would take for a duplicate. */
-function sendAgain(client, from, letter, subject) {
-  const headers = [
-    ...letter.headers.filter(([name]) => !/^(Nats|Natrium)-/.test(name)),
-    ['Nats-Msg-Id', `again.${from}.${letter.seq}.${letter.time}`],
-    ['Nats-Expected-Stream', header(letter, 'Nats-Stream')],
-    ['Natrium-Resent-For', header(letter, 'Natrium-Consumer')],
-    ['Natrium-Original-Subject', header(letter, 'Natrium-Original-Subject') || letter.subject],
-  ];
-  return client.store(subject, letter.payload, headers);
+  return { letters, version, older: end };
 }
 
 function matches(filter, subject) {
@@ -79,49 +71,73 @@ function matches(filter, subject) {
     && wanted.every((token, i) => token === '*' || token === '>' || token === tokens[i]);
 }
 
-/** The subject, unless the consumer would never get the message, which is deleted afterwards. */
-function deliverable(subject, stream, { name, config }) {
-  const filters = config.filter_subjects ?? [config.filter_subject || '>'];
-  if (!stream.config.subject_transform && !filters.some(filter => matches(filter, subject))) throw new Error(`The filter of ${name} does not match ${subject}.`);
-  return subject;
+const resend = (client, consumer, { seq, time }, shared) =>
+  client.api(`CONSUMER.RESEND.${consumer.stream_name}.${consumer.name}`, { seq, time, shared: Boolean(shared) });
+
+async function discard(client, from, { seq, time }) {
+  if ((await getMessage(client, from, { seq }))?.time !== time) throw new Error(`Dead letter ${whole(seq)} is gone, or is another message now.`);
+  await client.api('STREAM.MSG.DELETE.' + from, { seq, no_erase: true });
 }
 
-const discard = (client, from, letter) => client.api('STREAM.MSG.DELETE.' + from, { seq: letter.seq, no_erase: true });
+/** A function that sends a letter again, and the checkbox that appears once the server says that others would get it too. */
+function useResending(client, consumer) {
+  const [isOffered, setOffered] = useState(false);
+  const send = (letter, { shared }) => resend(client, consumer, letter, shared).catch(error => {
+    if (error.code === REACHES_OTHERS) setOffered(true);
+    throw error;
+  });
+  return [send, isOffered && h('label', { class: 'check' }, h('input', { name: 'shared', type: 'checkbox' }), 'Store a copy although other consumers get it too')];
+}
 
-const Audience = ({ stream, consumer }) => h('p', { class: 'hint' },
-  `A dead letter is published as a new message of ${stream.name}, so every consumer and subscriber of its subject gets it. `,
-  stream.state?.consumer_count > 1 && `${stream.name} has ${plural(stream.state.consumer_count - 1, 'other consumer')}: to reach ${consumer.name} alone, enter a subject that only its filter matches.`);
+/** The dead letters that a consumer has now, oldest first and without their contents. */
+async function count(client, name, consumer, signal) {
+  const { state } = await client.api('STREAM.INFO.' + name);
+  const found = [];
+  for await (const letter of scan(client, name, '>', { first: state.first_seq, last: state.last_seq }, signal)) {
+    if (ownerOf(letter) === nameOf(consumer) && found.push({ seq: letter.seq, time: letter.time, subject: letter.subject }) === MAX_AT_ONCE) break;
+  }
+  return found;
+}
 
-/** Sends or discards all dead letters of a consumer, oldest first. Cancel and the first error stop it. */
-function Bulk({ client, stream, consumer, sends, report, finished, onClose }) {
+/** Sends or discards the dead letters that it has counted, oldest first. Cancel and the first error stop it. */
+function Bulk({ client, consumer, sends, report, onClose }) {
   const name = deadLetterStream(consumer);
   const signal = useLifetime();
-  const [count, setCount] = useState(0);
-  const summary = done => `${plural(done, 'dead letter')} ${sends ? 'sent again' : 'discarded'}.`;
-  const send = async ({ filter, subject }) => {
-    if (subject?.trim() && stream.config.max_msgs_per_subject > 0) throw new Error(`${stream.name} has max_msgs_per_subject, so messages on one subject would replace each other.`);
-    // The end is fixed, or a message that fails again would go round for ever.
-    const { state } = await client.api('STREAM.INFO.' + name);
-    let done = count;
+  const { data: counted, error } = usePolled(() => count(client, name, consumer, signal), [], Infinity);
+  const [filter, setFilter] = useState('');
+  const [done] = useState(() => new Set());
+  const [, draw] = useState(0);
+  const [sendAgain, sharing] = useResending(client, consumer);
+  const chosen = counted?.filter(letter => !done.has(letter) && matches(filter.trim() || '>', letter.subject));
+  const summary = () => `${plural(done.size, 'dead letter')} ${sends ? 'sent again' : 'discarded'}.`;
+  const send = async fields => {
+    if (!chosen?.length) throw new Error(chosen ? 'No dead letter matches.' : 'They are not counted yet.');
     try {
-      for await (const letter of scan(client, name, filter.trim() || '>', { first: state.first_seq, last: state.last_seq }, signal)) {
-        if (ownerOf(letter) !== nameOf(consumer)) continue;
-        if (sends) await sendAgain(client, name, letter, deliverable(subject.trim() || letter.subject, stream, consumer));
-        await discard(client, name, letter);
-        setCount(++done);
+      for (const letter of chosen) {
+        signal.throwIfAborted();
+        await (sends ? sendAgain(letter, fields) : discard(client, name, letter));
+        draw(done.add(letter).size);
       }
     } finally {
-      report(summary(done));
-      finished();
+      report(summary());
     }
   };
   const title = sends ? `Send all dead letters of ${consumer.name} again?` : `Discard all dead letters of ${consumer.name}?`;
+  const fate = sends ? `will go to ${consumer.name} alone, and then be deleted from ${name}` : 'will be gone for good';
   return h(FormDialog, { title, action: sends ? 'Send all again' : 'Discard all', danger: !sends, send, onClose },
-    sends && h(Audience, { stream, consumer }),
-    h('p', { class: 'hint' }, sends ? `Each is deleted from ${name} once it is stored.` : 'They will be gone for good.', ' Those of other consumers stay.'),
-    h(Field, { label: 'Only those on' }, h('input', { name: 'filter', placeholder: 'any subject' })),
-    sends && h(Field, { label: 'Publish on' }, h('input', { name: 'subject', placeholder: 'the subject of each' })),
-    count > 0 && h('p', { class: 'hint' }, `So far: ${summary(count)}`));
+    h(Trouble, { error }),
+    h('p', { role: 'status' }, chosen ? `${plural(chosen.length, 'dead letter')} ${fate}.` : 'Counting…'),
+    h('p', { class: 'hint' }, 'Those that arrive meanwhile stay, as do those of other consumers.'),
+    h(Field, { label: 'Only those on' }, h('input', { placeholder: 'any subject', onInput: event => setFilter(event.target.value) })),
+    sharing,
+    done.size > 0 && h('p', { class: 'hint' }, `So far: ${summary()}`));
+}
+
+function SendAgain({ client, consumer, letter, report, onClose }) {
+  const [sendAgain, sharing] = useResending(client, consumer);
+  const send = fields => sendAgain(letter, fields).then(() => report(`Dead letter ${whole(letter.seq)} was sent again.`));
+  return h(FormDialog, { title: `Send dead letter ${whole(letter.seq)} again?`, action: 'Send again', send, onClose },
+    h('p', {}, `It goes to ${consumer.name} alone, and is then deleted from ${deadLetterStream(consumer)}.`), sharing);
 }
 
 export function DeadLetters({ client, stream, consumer, changed }) {
@@ -129,23 +145,16 @@ export function DeadLetters({ client, stream, consumer, changed }) {
   const [before, setBefore] = useState(0);
   const [{ action, letter }, setDialog] = useState({});
   const [done, setDone] = useState('');
-  const { data, error, again } = usePolled(() => client && search(client, name, consumer, before), [client, name, before], Infinity);
-  const remove = () => discard(client, name, letter);
-  const finished = () => {
+  const { data, error, again } = usePolled(() => client && search(client, name, consumer, before, data), [client, name, before]);
+  const report = text => {
+    setDone(text);
     again();
     changed();
   };
-  const onClose = () => setDialog({});
-  const send = async fields => {
-    const subject = fields.subject.trim();
-    const { seq, duplicate } = await sendAgain(client, name, letter, fields.remove ? deliverable(subject, stream, consumer) : subject);
-    setDone(`Dead letter ${whole(letter.seq)} ${duplicate ? 'was already' : 'is now'} message ${whole(seq)} of ${stream.name}.`);
-    if (fields.remove) await remove();
-    finished();
-  };
+  const dialog = { client, consumer, report, onClose: () => setDialog({}) };
   const side = [
     h('a', { href: '#/' + pathOf('streams', stream.account, name) }, name),
-    client && h('button', { onClick: () => (before ? setBefore(0) : again()) }, before ? 'Newest' : 'Refresh'),
+    before > 0 && h('button', { onClick: () => setBefore(0) }, 'Newest'),
     client && Boolean(data?.letters.length || data?.older) && [
       h('button', { onClick: () => setDialog({ action: 'send all' }) }, 'Send all again'),
       h('button', { class: 'danger', onClick: () => setDialog({ action: 'discard all' }) }, 'Discard all')],
@@ -155,16 +164,13 @@ export function DeadLetters({ client, stream, consumer, changed }) {
     done && h('p', { class: 'hint', role: 'status' }, done),
     !client && h(Empty, { icon: 'plug' }, `A user of ${stream.account_name} can read them.`),
     client && data && (data.letters.length
-      ? h('ul', { class: 'messages' }, data.letters.map(one => h(MessageItem, { key: one.seq, message: one, file: `${name}-${one.seq}` },
+      ? h('ul', { class: 'messages' }, data.letters.map(one => h(MessageItem, { key: `${one.seq} ${one.time}`, message: one, file: `${name}-${one.seq}` },
         h('button', { class: 'small', onClick: () => setDialog({ action: 'send', letter: one }) }, 'Send again'),
         h('button', { class: 'small danger', onClick: () => setDialog({ action: 'discard', letter: one }) }, 'Discard'))))
       : h(Empty, {}, data.older ? `None among these ${SEARCHED} messages of ${name}.` : 'There are none.')),
     client && data?.older && h('nav', { class: 'pages' }, h('button', { onClick: () => setBefore(data.older) }, 'Older')),
-    client && action === 'send' && h(FormDialog, { title: `Send dead letter ${whole(letter.seq)} again?`, action: 'Send again', send, onClose },
-      h(Audience, { stream, consumer }),
-      h(Field, { label: 'Subject', hint: 'Change it if the stream transforms subjects.' }, h('input', { name: 'subject', required: true, defaultValue: letter.subject })),
-      h('label', { class: 'check' }, h('input', { name: 'remove', type: 'checkbox', defaultChecked: true }), `Then delete it from ${name}`)),
-    client && action?.endsWith(' all') && h(Bulk, { client, stream, consumer, sends: action === 'send all', report: setDone, finished, onClose }),
-    client && action === 'discard' && h(Confirm, { title: `Discard dead letter ${whole(letter.seq)}?`, action: 'Discard', run: remove, again, onClose },
+    client && action === 'send' && h(SendAgain, { ...dialog, letter }),
+    client && action?.endsWith(' all') && h(Bulk, { ...dialog, sends: action === 'send all' }),
+    client && action === 'discard' && h(Confirm, { title: `Discard dead letter ${whole(letter.seq)}?`, action: 'Discard', run: () => discard(client, name, letter), again, onClose: dialog.onClose },
       'It will be gone for good.'));
 }

@@ -6,6 +6,7 @@ import { decode, encode, indent, isObject } from './json.js';
 import { forgetNames, streamNames } from './catalog.js';
 import { download } from './payload.js';
 import { forApi } from './units.js';
+import { serverTime } from './format.js';
 
 const MAX_FILE_MB = 32;
 const MAX_DEFINITIONS = 50_000;
@@ -16,11 +17,11 @@ const CONSUMER_FIELDS = ['durable_name', 'ack_policy', 'deliver_policy', 'filter
 export const isServersKey = key => key.startsWith('_nats.') || key === 'natrium.waits_for';
 export const titleOf = ({ stream, consumer }) => (consumer ? `${stream} › ${consumer}` : stream);
 
-/** Without what the server writes into a configuration, and without a pause, which is state. */
+/** Without what the server writes into a configuration, and without a pause that is over. */
 export function portable(config) {
   if (!isObject(config.metadata ?? {})) throw new Error('metadata must be a JSON object.');
   const own = Object.entries(config.metadata ?? {}).filter(([key]) => !isServersKey(key));
-  return { ...config, pause_until: undefined, metadata: own.length ? Object.fromEntries(own) : undefined };
+  return { ...config, pause_until: Date.parse(config.pause_until) > serverTime() ? config.pause_until : undefined, metadata: own.length ? Object.fromEntries(own) : undefined };
 }
 
 export const saveJson = (name, value) => download(name + '.json', indent(encode(value)) + '\n');

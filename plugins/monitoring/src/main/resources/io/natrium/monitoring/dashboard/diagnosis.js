@@ -1,11 +1,8 @@
-// Says in words what is wrong with a stream or a consumer. The server judges consumers, and its class Symptoms has
-// the same conditions for streams.
+// Puts the verdicts of the server on streams and consumers into words.
 
 import { bytes, duration, plural, rate, serverName, whole } from './format.js';
 
 const IDLE_SECONDS = 30;
-const SILENT_ORIGIN_SECONDS = 10;
-const NEARLY_FULL = 0.9;
 /** Less would be shown as 0.0/s. */
 const MIN_GROWTH = 0.05;
 const BILLION = 1e9;
@@ -106,13 +103,11 @@ export function consumerState(consumer, stream, deadLetters) {
   return delayOf(consumer) ? ['good', 'on time'] : ['', 'delay unknown'];
 }
 
-export const offlineIn = group => (group?.replicas ?? []).filter(one => one.offline).map(one => serverName(one.name));
+const offlineIn = group => (group?.replicas ?? []).filter(one => one.offline).map(one => serverName(one.name));
 
-/** Whether half of a stream's servers or more are offline. */
-export function lacksQuorum({ cluster: group }) {
-  const servers = (group?.replicas?.length ?? 0) + (group?.leader ? 1 : 0);
-  return servers > 0 && 2 * offlineIn(group).length >= servers;
-}
+const has = (stream, kind) => Boolean(stream.symptoms?.some(one => one.kind === kind));
+
+export const lacksQuorum = stream => has(stream, 'unavailable');
 
 /** What is wrong with a Raft group of which this is a member's view; empty if nothing is. */
 export function replicationTrouble(group) {
@@ -121,50 +116,40 @@ export function replicationTrouble(group) {
   return offlineIn(group).length ? `misses ${offlineIn(group).join(', ')}` : '';
 }
 
-function replication(stream) {
-  const offline = offlineIn(stream.cluster).join(', ');
-  if (lacksQuorum(stream)) return ['bad', `is unavailable without ${offline}`];
-  if (stream.state && stream.cluster && !stream.cluster.leader) return ['bad', 'has no leader'];
-  if (offline) return ['warn', `misses ${offline}`];
-  const behind = stream.leads && (stream.cluster?.replicas ?? []).find(one => !one.current && one.lag > 0);
-  return behind && ['warn', `has a replica on ${serverName(behind.name)} that is ${whole(behind.lag)} behind`];
-}
-
-function fullness({ config, state }) {
-  if (config.discard !== 'new') return null;
-  const { max_msgs: maxMessages, max_bytes: maxBytes } = config;
-  const messages = `${whole(state.messages)} of ${plural(maxMessages, 'message')}`;
-  const size = `${bytes(state.bytes)} of ${bytes(maxBytes)}`;
-  if (maxMessages > 0 && state.messages >= maxMessages) return ['bad', `is full and rejects new messages: ${messages}`];
-  if (maxBytes > 0 && state.bytes + Math.floor(state.bytes / Math.max(1, state.messages)) > maxBytes) return ['bad', `is full and rejects new messages: ${size}`];
-  if (maxMessages > 0 && state.messages >= NEARLY_FULL * maxMessages) return ['warn', `is nearly full and will reject new messages: ${messages}`];
-  return maxBytes > 0 && state.bytes >= NEARLY_FULL * maxBytes && ['warn', `is nearly full and will reject new messages: ${size}`];
-}
-
 export const originsOf = stream => (stream.mirror ? [stream.mirror] : stream.sources ?? []);
-
-function cutOff(origin, stream) {
-  const silence = origin.active < 0 ? secondsBetween(stream.created, stream.ts) : origin.active / BILLION;
-  const why = origin.error?.description ?? (silence > SILENT_ORIGIN_SECONDS && `no sign of it for ${duration(silence)}`);
-  return why && ['bad', `cannot copy from ${origin.name}: ${why}`];
-}
 
 /** What follows "the standby". */
 export const standbyAge = ({ age, incomplete }) =>
   (incomplete ? `has ${plural(incomplete, 'incomplete stream')}, and has been behind for ${duration(age / 1e9)}` : `is ${duration(age / 1e9)} old`);
 
-/** What is wrong with a stream itself, each as [tone, text]. */
-export function streamProblems(stream, { withReplication = true } = {}) {
-  const { state } = stream;
-  return [
-    stream.offline && ['bad', `is offline: ${stream.offline}`],
-    withReplication && replication(stream),
-    stream.standby?.stale && ['bad', `shows that the standby ${standbyAge(stream.standby)}: ${stream.standby.problem ?? 'check that natrium migrate follow runs'}`],
-    ...(state ? [
-      fullness(stream),
-      state.lost && ['bad', `has lost ${plural(state.lost.msgs.length, 'message')}: ${ranges(state.lost.msgs)}`],
-      state.archive?.error && ['bad', `has trouble with its archive: ${state.archive.error}`],
-    ] : []),
-    ...(stream.leads && !stream.config?.metadata?.['natrium.standby'] ? originsOf(stream).map(origin => cutOff(origin, stream)) : []),
-  ].filter(Boolean);
+const usage = ({ config, state }, { name }) =>
+  (name === 'max_msgs' ? `${whole(state.messages)} of ${plural(config.max_msgs, 'message')}` : `${bytes(state.bytes)} of ${bytes(config.max_bytes)}`);
+
+const absent = stream => offlineIn(stream.cluster).join(', ') || 'a server';
+
+function lagging({ cluster: group }) {
+  const behind = group?.replicas?.find(one => !one.current && one.lag > 0);
+  return behind ? `has a replica on ${serverName(behind.name)} that is ${whole(behind.lag)} behind` : 'has a replica that is behind';
 }
+
+/** The tone and the words for each kind of the server's class Symptoms. */
+const SYMPTOMS = {
+  unavailable: stream => ['bad', `is unavailable without ${absent(stream)}`],
+  offline: (_, { reason }) => ['bad', `is offline: ${reason}`],
+  leaderless: () => ['bad', 'has no leader'],
+  standby_stale: ({ standby }) => ['bad', `shows that the standby ${standbyAge(standby)}: ${standby.problem ?? 'check that natrium migrate follow runs'}`],
+  full: (stream, symptom) => ['bad', `is full and rejects new messages: ${usage(stream, symptom)}`],
+  lost: ({ state: { lost } }) => ['bad', `has lost ${plural(lost.msgs.length, 'message')}: ${ranges(lost.msgs)}`],
+  archive: ({ state }) => ['bad', `has trouble with its archive: ${state.archive.error}`],
+  cut_off: (_, { name, reason }) => ['bad', `cannot copy from ${name}: ${reason}`],
+  nearly_full: (stream, symptom) => ['warn', `is nearly full and will reject new messages: ${usage(stream, symptom)}`],
+  replica_behind: stream => ['warn', lagging(stream)],
+  misses_server: stream => ['warn', `misses ${absent(stream)}`],
+};
+
+/** Whether a stream without problems is known to be well. nats-server and earlier releases give no verdict. */
+export const isStreamJudged = stream => Boolean(stream.state && stream.symptoms && (stream.leads || !originsOf(stream).length));
+
+/** What is wrong with a stream itself, each as [tone, text], worst first. */
+export const streamProblems = (stream, ...without) => (stream.symptoms ?? []).filter(({ kind }) => !without.includes(kind))
+  .map(symptom => SYMPTOMS[symptom.kind]?.(stream, symptom) ?? ['warn', symptom.kind.replaceAll('_', ' ')]);

@@ -41,10 +41,16 @@ export function duration(seconds) {
   }).filter((part, i) => i === 0 || !part.startsWith('0')).join(' ');
 }
 
+let skew = 0;
+
+/** Takes the server's time, since the browser's clock may be wrong. */
+export const setServerTime = time => (skew = time - Date.now());
+export const serverTime = () => Date.now() + skew;
+
 /** How long a moment is ago; nothing for the zero time of the server. */
 export function ago(time) {
   const at = new Date(time).getTime();
-  return !at || at < 0 ? 'never' : duration(Math.max(0, (Date.now() - at) / 1000)) + ' ago';
+  return !at || at < 0 ? 'never' : duration(Math.max(0, (serverTime() - at) / 1000)) + ' ago';
 }
 
 export const clock = time => new Date(time).toLocaleTimeString('en-GB');

@@ -29,13 +29,12 @@ export const warnings = new Warnings();
 /** As [tone, text, view], by the worst that is known. */
 function state() {
   const gone = lostServers();
-  const problems = live.health?.errors?.length ?? 0;
   if (live.varz.replication?.blocked) return ['bad', 'waits for lost stores', 'overview'];
   if (gone.length) return ['bad', `${gone.length === 1 ? serverName(gone[0].name) : plural(gone.length, 'server')} missing`, 'cluster'];
   if (lacksMetaLeader()) return ['bad', 'no meta leader', 'cluster'];
-  if (problems) return ['bad', plural(problems, 'problem'), 'server'];
   const { notes, streams } = warnings.found;
-  if (notes.length) return ['warn', plural(notes.length, 'warning'), 'overview'];
+  const isBad = notes.some(note => note.tone === 'bad');
+  if (notes.length) return [isBad ? 'bad' : 'warn', (streams?.more > 0 ? 'over ' : '') + plural(notes.length, isBad ? 'problem' : 'warning'), 'overview'];
   if (!live.health || !streams) return ['', 'health unknown', 'server'];
   const servers = Math.max(live.varz.jetstream?.meta?.cluster_size ?? 0, (live.varz.remotes ?? 0) + 1);
   return servers > 1 ? ['good', `${servers} servers online`, 'cluster'] : ['good', 'server healthy', 'server'];

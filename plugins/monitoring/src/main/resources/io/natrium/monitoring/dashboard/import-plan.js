@@ -4,6 +4,7 @@
 import { currentConfig, portable, titleOf } from './definitions.js';
 import { encode, isObject } from './json.js';
 import { forPeople } from './units.js';
+import { moment } from './format.js';
 
 const PATIENCE = 30_000;
 
@@ -26,7 +27,7 @@ function canonical(value, field) {
 }
 
 function differences(before, after) {
-  const [was, is] = [before, after].map(config => new Map(Object.entries(forPeople(canonical(portable(config)) ?? {}))));
+  const [was, is] = [before, after].map(config => new Map(Object.entries(forPeople(canonical({ ...portable(config), pause_until: undefined }) ?? {}))));
   return [...new Set([...was.keys(), ...is.keys()])]
     .map(field => ({ field, was: encode(was.get(field)) ?? 'not set', is: encode(is.get(field)) ?? 'not set' })).filter(one => one.was !== one.is);
 }
@@ -40,12 +41,14 @@ function update(definition, before) {
   const fixed = changes.map(({ field }) => field).filter(field => IMMUTABLE.includes(field) || (IRREVOCABLE.includes(field) && before[field])
     || (field === 'retention' && [before.retention, config.retention].includes('workqueue')));
   if (fixed.length) return { changes, action: 'refused', note: `${fixed.join(', ')} cannot be changed.` };
-  return { config, before, changes, action: changes.length ? 'update' : 'unchanged', note: config.sealed && !before.sealed && 'Sealing cannot be undone.' };
+  const note = (config.sealed && !before.sealed && 'Sealing cannot be undone.')
+    || (definition.config.pause_until && !portable(before).pause_until && 'The file has it paused, but it keeps running.');
+  return { config, before, changes, action: changes.length ? 'update' : 'unchanged', note };
 }
 
 function create({ config }) {
   const open = { ...config, sealed: undefined };
-  return { config: open, action: 'create', changes: differences({}, open), note: config.sealed && 'It is created unsealed.' };
+  return { config: open, action: 'create', changes: differences({}, open), note: (config.sealed && 'It is created unsealed.') || (config.pause_until && `It is created paused, until ${moment(config.pause_until)}.`) };
 }
 
 /** Changes nothing. */

@@ -15,12 +15,14 @@ export const isRemoved = entry => Boolean(header(entry, 'KV-Operation') || heade
 const subjectOf = (bucket, key) => `$KV.${bucket.name}.${key}`;
 const lastOf = (bucket, key) => getMessage(bucket.client, bucket.stream, { last_by_subj: subjectOf(bucket, key) });
 
-/** Stores a revision only if the one that the user has seen is still the last. */
+/** Stores a revision only if the one that the user has seen is still the last. A bucket that was created again repeats sequences. */
 async function write(bucket, key, seen, value, headers = []) {
+  const conflict = Object.assign(new Error(`${key} was changed meanwhile.`), { isConflict: true });
+  if ((await lastOf(bucket, key))?.time !== seen?.time) throw conflict;
   try {
     await bucket.client.store(subjectOf(bucket, key), value, [...headers, ['Nats-Expected-Last-Subject-Sequence', seen?.seq ?? 0]]);
   } catch (error) {
-    throw error.code === WRONG_LAST_SEQUENCE ? new Error(`${key} was changed meanwhile. Open it again to see how.`) : error;
+    throw error.code === WRONG_LAST_SEQUENCE ? conflict : error;
   }
 }
 
@@ -30,7 +32,7 @@ async function history(bucket, key) {
 }
 
 export function KeyDialog({ bucket, name, changed, onClose }) {
-  const { data: revisions, error, again } = usePolled(() => history(bucket, name), [bucket.client], Infinity);
+  const { data: revisions, error, again } = usePolled(() => history(bucket, name), [bucket.client, bucket.version], Infinity);
   const [{ action, last }, setDialog] = useState({});
   const begin = chosen => () => setDialog({ action: chosen, last: revisions[0] });
   const refresh = () => {
@@ -60,15 +62,27 @@ export function PutKey({ bucket, name, last, changed, onClose }) {
   const text = last ? textOf(last.payload) : '';
   // A text area would turn CR LF into LF.
   const editable = text !== null && !text.includes('\r');
+  /** After a conflict, the revision that the form shows as current. */
+  const [newer, setNewer] = useState();
   const send = async fields => {
     const key = name ?? fields.key.trim();
     if (!name && !KEY.test(key)) throw new Error('A key has letters, digits and - / _ =, and dots between them.');
-    const seen = name ? last : await lastOf(bucket, key);
+    if (fields.file.name && editable && fields.value && fields.value !== text) throw new Error('Enter a value or choose a file, not both.');
+    const seen = !name ? await lastOf(bucket, key) : newer === undefined ? last : newer;
     if (!name && seen && !isRemoved(seen)) throw new Error(`There is a key ${key} already.`);
-    await write(bucket, key, seen, fields.file.name ? new Uint8Array(await fields.file.arrayBuffer()) : fields.value);
-    changed();
+    try {
+      await write(bucket, key, seen, fields.file.name ? new Uint8Array(await fields.file.arrayBuffer()) : fields.value);
+    } catch (error) {
+      if (name && error.isConflict) setNewer(await lastOf(bucket, key));
+      throw error;
+    } finally {
+      changed();
+    }
   };
-  return h(FormDialog, { title: name ? `Edit ${name}` : 'Add a key', action: 'Save', send, onClose },
+  return h(FormDialog, { title: name ? `Edit ${name}` : 'Add a key', action: newer === undefined ? 'Save' : 'Overwrite', danger: newer !== undefined, send, onClose },
+    newer !== undefined && (newer && !isRemoved(newer)
+      ? h('ul', { class: 'messages' }, h(MessageItem, { key: newer.time, message: newer, file: name }, h(Pill, { tone: 'good' }, 'current')))
+      : h('p', {}, 'It was deleted.')),
     !name && h(Field, { label: 'Key' }, h('input', { name: 'key', required: true, autofocus: true })),
     editable && h(Field, { label: 'Value' }, h('textarea', { name: 'value', rows: 8, spellcheck: false, autofocus: Boolean(name), defaultValue: text })),
     h(Field, { label: editable ? 'Or a file' : 'File', hint: !editable && 'This value cannot be edited as text without changing other bytes.' },

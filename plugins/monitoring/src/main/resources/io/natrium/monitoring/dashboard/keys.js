@@ -2,8 +2,8 @@
 
 import { Card, Icon, Pill, Search, Table, Trouble, h, useRemembered, useState } from './ui.js';
 import { KeyDialog, PutKey, isRemoved } from './key.js';
-import { Pages, usePages } from './paging.js';
-import { ago, bytes, plural, whole } from './format.js';
+import { Pages, countWithDeleted, usePages } from './paging.js';
+import { ago, bytes, whole } from './format.js';
 import { getMessage } from './stored.js';
 import { textOf } from './binary.js';
 import { usePolled } from './poll.js';
@@ -39,7 +39,7 @@ export function Keys({ bucket, entry, open }) {
   const [search, setSearch] = useRemembered('filter', '');
   const [adding, setAdding] = useState(false);
   const pages = usePages(search);
-  const { data, error, again } = usePolled(() => listKeys(bucket, search, pages.number * PAGE), [bucket.client, search, pages.number], Infinity);
+  const { data, error, again } = usePolled(() => listKeys(bucket, search, pages.number * PAGE), [bucket.client, bucket.version, search, pages.number], Infinity);
   const changed = () => {
     again();
     bucket.changed();
@@ -49,7 +49,7 @@ export function Keys({ bucket, entry, open }) {
     h('button', { onClick: changed }, 'Refresh'),
     bucket.writable && h('button', { class: 'primary', onClick: () => setAdding(true) }, h(Icon, { name: 'plus' }), 'Add'),
   ];
-  return h(Card, { title: data ? plural(data.total, 'key') : 'Keys', side },
+  return h(Card, { title: data ? countWithDeleted(data.total, data.rows, row => isRemoved(row.last), 'key') : 'Keys', side },
     h(Trouble, { error }),
     data && h(Table, { rows: data.rows, onOpen: one => open(one.key), empty: search ? 'No key has that.' : 'The bucket is empty.', columns: [
       { title: 'Key', show: one => h('b', {}, one.key) },

@@ -8,7 +8,7 @@ import { answering } from './servers.js';
 import { lostServers } from './health.js';
 import { live, useRates } from './server.js';
 import { pauseFor, usePolled } from './poll.js';
-import { replicationTrouble, streamProblems } from './diagnosis.js';
+import { isStreamJudged, replicationTrouble, streamProblems } from './diagnosis.js';
 import { Replicas } from './replicas.js';
 import { listStreams } from './catalog.js';
 import { useSession } from './session.js';
@@ -66,7 +66,7 @@ export function Replication({ go }) {
   const trouble = replicationTrouble(meta);
   const rows = [
     meta && { key: 'streams', name: 'Meta group', note: 'places streams on servers', cluster: withThisServer(meta), leads: meta.leader === live.varz.server_name, problem: trouble ? [meta.leader ? 'warn' : 'bad', trouble] : ['good', 'works'] },
-    ...(data?.rows ?? []).map(one => ({ ...one, note: one.account_name, problem: streamProblems(one)[0] ?? (one.state ? ['good', 'works'] : ['', 'on other servers']) })),
+    ...(data?.rows ?? []).map(one => ({ ...one, note: one.account_name, problem: streamProblems(one)[0] ?? (isStreamJudged(one) ? ['good', 'works'] : ['', one.state ? 'known to the leader' : 'on other servers']) })),
   ].filter(Boolean);
   return h(Card, { title: 'Replication' },
     h(Trouble, { error }),

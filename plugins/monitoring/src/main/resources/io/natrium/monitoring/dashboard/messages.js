@@ -1,18 +1,45 @@
 // Publish, request and listen as a client.
 
 import { Card, Empty, Field, Icon, Pill, Trouble, h, useEffect, useRef, useState } from './ui.js';
-import { count, rate } from './format.js';
+import { count, rate, whole } from './format.js';
+import { AccountChoice } from './sign-in.js';
 import { MessageItem, Payload } from './payload.js';
 import { session, useSession } from './session.js';
 
 const KEPT = 200;
 const DRAWN_EVERY = 250;
 
-const headersOf = text => text.split('\n').filter(line => line.includes(':'))
-  .map(line => [line.slice(0, line.indexOf(':')).trim(), line.slice(line.indexOf(':') + 1).trim()]);
+function headersOf(text) {
+  return text.split('\n').filter(line => line.trim()).map(line => {
+    const [, name, value] = /^\s*([!-9;-~]+)\s*:(.*)$/.exec(line) ?? [];
+    if (!name) throw new Error(`${JSON.stringify(line)} is no header. Write each as Name: value.`);
+    return [name, value.trim()];
+  });
+}
+
+/** Whether a stream acknowledges publishes on a subject, as far as the user may ask. */
+async function isAcknowledged(client, subject) {
+  try {
+    const [name] = (await client.api('STREAM.NAMES', { subject })).streams ?? [];
+    return Boolean(name) && !(await client.api('STREAM.INFO.' + name)).config.no_ack;
+  } catch {
+    return false; // the page then claims only that the server has taken the message
+  }
+}
+
+/** Publishes, and says what the server has confirmed. */
+async function publish(client, subject, payload, headers) {
+  if (await isAcknowledged(client, subject)) {
+    const { stream, seq, duplicate } = await client.store(subject, payload, headers);
+    return duplicate ? `Not stored: it is a duplicate of message ${whole(seq)} of ${stream}.` : `Stored in ${stream} as message ${whole(seq)}.`;
+  }
+  client.publish(subject, payload, { headers });
+  await client.flush();
+  return 'The server has taken it. No stream has confirmed it.';
+}
 
 export function Messages() {
-  const { client } = useSession();
+  const { client, clients } = useSession();
   if (!client) {
     return h(Card, { class: 'welcome' },
       h(Icon, { name: 'messages' }),
@@ -20,42 +47,40 @@ export function Messages() {
       h('p', {}, 'Publish, send requests and listen, with the rights of your own user.'),
       h('button', { class: 'primary', onClick: () => session.begin() }, h(Icon, { name: 'plug' }), 'Connect'));
   }
-  return h('div', { class: 'grid' }, h(Publisher, { client }), h(Listener, { client, key: client.account }));
+  return h('div', { class: 'grid' }, h(Publisher, { client, clients }), h(Listener, { client, key: client.accountId }));
 }
 
-function Publisher({ client }) {
-  const [answer, setAnswer] = useState(null);
-  const [error, setError] = useState(null);
+function Publisher({ client, clients }) {
+  const [outcome, setOutcome] = useState({});
   const [sent, setSent] = useState(0);
-  const send = async event => {
-    event.preventDefault();
-    const asks = event.submitter?.value === 'request';
-    const fields = Object.fromEntries(new FormData(event.target));
-    const headers = headersOf(fields.headers);
-    setError(null);
-    setAnswer(null);
+  const send = async (form, asks) => {
+    const { subject, payload, headers } = Object.fromEntries(new FormData(form));
+    setOutcome({});
     try {
-      if (asks) setAnswer(await client.request(fields.subject, fields.payload, { headers }));
-      else client.publish(fields.subject, fields.payload, { headers });
+      setOutcome(asks
+        ? { client, answer: await client.request(subject, payload, { headers: headersOf(headers) }) }
+        : { client, text: await publish(client, subject, payload, headersOf(headers)) });
       setSent(last => last + 1);
-    } catch (failure) {
-      setError(failure);
+    } catch (error) {
+      setOutcome({ client, error });
     }
   };
-  useEffect(() => {
-    client.onDenied = text => {
-      setError(new Error(text));
-      if (/for Publish/.test(text)) setSent(last => last - 1);
-    };
-    return () => (client.onDenied = null);
-  }, [client]);
+  const onSubmit = event => {
+    event.preventDefault();
+    send(event.target, false);
+  };
+  const { answer, text, error } = outcome.client === client ? outcome : {};
   return h(Card, { title: `Publish in ${client.account}`, class: 'third', side: sent > 0 && h(Pill, {}, `${sent} sent`) },
-    h('form', { onSubmit: send },
+    h('form', { onSubmit },
+      h(AccountChoice, { clients, client }),
       h(Field, { label: 'Subject' }, h('input', { name: 'subject', required: true, pattern: '[^\\s]+', placeholder: 'orders.new' })),
       h(Field, { label: 'Payload' }, h('textarea', { name: 'payload', rows: 6, spellcheck: false, placeholder: '{"order": 1}' })),
       h('details', {}, h('summary', {}, 'Headers'), h('textarea', { name: 'headers', rows: 2, spellcheck: false, placeholder: 'Name: value', 'aria-label': 'Headers' })),
-      h('footer', {}, h('button', { value: 'request' }, 'Request'), h('button', { class: 'primary', value: 'publish' }, 'Publish'))),
+      h('footer', {},
+        h('button', { type: 'button', onClick: ({ currentTarget: { form } }) => form.reportValidity() && send(form, true) }, 'Request'),
+        h('button', { class: 'primary' }, 'Publish'))),
     h(Trouble, { error }),
+    text && h('p', { class: 'hint', role: 'status' }, text),
     answer && h('div', { class: 'answer' }, h('h3', {}, 'Answer'), h(Payload, { message: answer })));
 }
 
@@ -63,6 +88,7 @@ function Listener({ client }) {
   const [subject, setSubject] = useState('');
   const [paused, setPaused] = useState(false);
   const [shown, setShown] = useState([]);
+  const [error, setError] = useState(null);
   const state = useRef({ all: [], total: 0, rate: 0, before: 0 }).current;
   state.paused = paused;
   useEffect(() => {
@@ -76,6 +102,9 @@ function Listener({ client }) {
         state.all.unshift(message);
         state.all.length = Math.min(state.all.length, KEPT);
       }
+    }, failure => {
+      setError(failure);
+      setSubject(last => (last === subject ? '' : last));
     });
     let turns = 0;
     const timer = setInterval(() => {
@@ -93,6 +122,7 @@ function Listener({ client }) {
   const listen = event => {
     event.preventDefault();
     const wanted = new FormData(event.target).get('subject').trim();
+    setError(null);
     setSubject(subject === wanted ? '' : wanted);
   };
   const side = subject && [
@@ -102,6 +132,7 @@ function Listener({ client }) {
     h('form', { class: 'row', onSubmit: listen },
       h('input', { name: 'subject', required: true, pattern: '[^\\s]+', placeholder: 'orders.>', 'aria-label': 'Subject' }),
       h('button', { class: subject ? '' : 'primary' }, subject ? 'Change or stop' : 'Subscribe')),
+    h(Trouble, { error }),
     shown.length
       ? h('ul', { class: 'messages live' }, shown.map(message => h(MessageItem, { key: message.id, message, file: message.subject })))
       : h(Empty, { icon: 'messages' }, subject ? `Nothing on ${subject} yet.` : 'Subscribe to see messages as they come.'));

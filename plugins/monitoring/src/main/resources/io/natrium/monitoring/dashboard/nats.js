@@ -2,6 +2,7 @@
 
 import { encode, parse } from './json.js';
 import { read } from './server.js';
+import { serverTime } from './format.js';
 import { sign } from './nkeys.js';
 import { tokenProtocols } from './link-token.js';
 
@@ -52,6 +53,8 @@ export class Client {
   #lacking = 0;
   #subscriptions = new Map();
   #requests = new Map();
+  /** Those who wait for a PONG, each with the error that has come before it. */
+  #flushes = [];
   #next = 1;
   #inbox;
   #settle;
@@ -97,7 +100,7 @@ export class Client {
         if (code === LOGIN_ENDED) this.#failure = 'It has expired or was ended.';
         const reason = this.#failure || (this.info ? '' : await refusal(url));
         this.#settle(new Error(reason || 'The server closed the connection.'));
-        this.#requests.forEach(({ fail }) => fail(new Error('The connection is closed.')));
+        [...this.#requests.values(), ...this.#flushes].forEach(({ fail }) => fail(new Error('The connection is closed.')));
         this.onClose(reason);
       };
       this.credentials = credentials;
@@ -155,11 +158,12 @@ export class Client {
       this.#send('PONG\r\n');
     } else if (line.startsWith('PONG')) {
       this.#settle();
+      this.#flushes.shift()?.done();
     } else if (line.startsWith('-ERR')) {
       const text = line.slice(5).replace(/^'|'$/g, '');
       if (text.includes(`"${this.#inbox}.*"`)) {
         this.#settle(new Error(`This user may not subscribe to its inbox. Give an inbox prefix under "More". ${text}`));
-      } else if (/permissions violation/i.test(text)) {
+      } else if (/permissions violation|invalid (publish )?subject|maximum subscriptions/i.test(text)) {
         this.#deny(text);
       } else {
         this.#failure = text;
@@ -172,7 +176,9 @@ export class Client {
   #deny(text) {
     const denied = [...this.#requests.values()].filter(({ subject }) => text.includes(`"${subject}"`));
     denied.forEach(({ fail }) => fail(new Error(text)));
-    if (!denied.length) this.onDenied?.(text);
+    if (denied.length) return;
+    this.#flushes[0]?.fail(new Error(text));
+    this.#subscriptions.forEach(({ subject, onError }) => text.includes(`Subscription to "${subject}"`) && onError(new Error(text)));
   }
 
   #message(words, payload) {
@@ -182,7 +188,7 @@ export class Client {
     const split = headed ? Number(words[words.length - 2]) : 0;
     const message = new Message(subject, reply, payload.subarray(split), headed ? payload.subarray(0, split) : null);
     if (sid !== '0') {
-      this.#subscriptions.get(sid)?.(message);
+      this.#subscriptions.get(sid)?.listener(message);
       return;
     }
     const id = subject.slice(subject.lastIndexOf('.') + 1);
@@ -204,12 +210,22 @@ export class Client {
     this.#send(`${head ? 'HPUB' : 'PUB'} ${subject} ${reply} ${sizes}\r\n`, head ?? '', body, '\r\n');
   }
 
-  /** Calls back for each message; returns what ends it. */
-  subscribe(subject, listener) {
+  /** Completes once the server has taken all that was sent, and throws what it has refused. */
+  flush() {
+    return new Promise((done, fail) => {
+      this.#flushes.push({ done, fail });
+      this.#send('PING\r\n');
+      setTimeout(() => fail(new Error('The server does not answer.')), PATIENCE);
+    });
+  }
+
+  /** Calls back for each message, and if the server refuses or ends the subscription; returns what ends it. */
+  subscribe(subject, listener, onError) {
     requireSubject(subject);
     const sid = String(this.#next++);
-    this.#subscriptions.set(sid, listener);
+    this.#subscriptions.set(sid, { subject, listener, onError });
     this.#send(`SUB ${subject} ${sid}\r\n`);
+    this.flush().catch(onError);
     return () => {
       if (this.#subscriptions.delete(sid) && this.#socket.readyState === WebSocket.OPEN) this.#send(`UNSUB ${sid}\r\n`);
     };
@@ -257,6 +273,12 @@ export class Client {
     return this.#collect(subject, payload, { patience: GATHER_PATIENCE }, answers => (answers.length >= expected ? quiet : undefined));
   }
 
+  /** The messages of a direct get with a batch. */
+  async batch(stream, request) {
+    const answers = await this.#collect('$JS.API.DIRECT.GET.' + stream, encode(request), {}, all => (all.at(-1).status ? 0 : PATIENCE));
+    return answers.filter(answer => !answer.status);
+  }
+
   /** Asks the JetStream API. The body is an object or its JSON. */
   async api(what, body, patience) {
     const json = typeof body === 'object' ? encode(body) : body ?? '';
@@ -300,7 +322,7 @@ async function refusal(url) {
 /** A message as it was received. */
 export class Message {
   constructor(subject, reply, payload, head) {
-    Object.assign(this, { subject, reply, payload, time: Date.now() });
+    Object.assign(this, { subject, reply, payload, time: serverTime() });
     const [status, ...lines] = head ? decoder.decode(head).split('\r\n') : [''];
     this.status = status.split(' ')[1] ?? '';
     this.headers = lines.filter(Boolean).map(line => [line.slice(0, line.indexOf(':')), line.slice(line.indexOf(':') + 1).trim()]);

@@ -1,7 +1,7 @@
 // Object buckets as the clients store them: chunks on $O.bucket.C.nuid, then a description on $O.bucket.M.name.
 
-import { fromBase64, getMessage, readForward } from './stored.js';
-import { bytes } from './format.js';
+import { fromBase64, getMessage, header, scan } from './stored.js';
+import { bytes, serverTime } from './format.js';
 import { textOf } from './binary.js';
 
 const CHUNK = 128 * 1024;
@@ -9,6 +9,9 @@ const IN_FLIGHT = 8;
 /** The browser holds the whole object, to compute its digest. */
 const MAX_SIZE = 512 << 20;
 const MAX_NAMES = 200_000;
+const BATCH_BYTES = 4 << 20;
+const WRONG_LAST_SEQUENCE = 10071;
+const UPLOAD = 'natrium-upload';
 
 const base64 = data => btoa(String.fromCharCode(...data));
 const forUrls = text => text.replaceAll('+', '-').replaceAll('/', '_');
@@ -60,7 +63,7 @@ export async function describeObject(bucket, token) {
   const info = message.json();
   // A purge of "C.>" or "C.*" would remove the chunks of all objects.
   if (!/^[\w-]*$/.test(info?.nuid ?? '')) throw new Error(`The description of ${nameOf(token)} is invalid.`);
-  return { ...info, mtime: message.time };
+  return { ...info, mtime: message.time, seq: message.seq };
 }
 
 /** The versions of an object, newest first. */
@@ -70,18 +73,44 @@ export async function listVersions(bucket, token) {
     .map(([, time, key, size, state]) => ({ key, time, size: Number(size), current: state === 'current' })).reverse();
 }
 
-/** The content of an object, checked against its size and, where the browser can compute it, its digest. */
-export async function readObject(bucket, token, followsLinks = true) {
+/** Direct gets send bytes as they are. The leader gives what a user may not get that way, or what a replica lacks. */
+async function readChunks(bucket, { nuid, chunks: total }, { signal, progress }) {
+  const { client, stream } = bucket;
+  const subject = chunksOf(bucket, nuid);
+  const chunks = [];
+  let [next, size] = [1, 0];
+  const add = (seq, { payload }) => {
+    chunks.push(payload);
+    next = seq + 1;
+    size += payload.length;
+  };
+  for (let part; chunks.length < total && part?.length !== 0;) {
+    signal.throwIfAborted();
+    part = await client.batch(stream, { seq: next, next_by_subj: subject, batch: total - chunks.length, max_bytes: BATCH_BYTES }).catch(() => []);
+    part.forEach(chunk => add(Number(header(chunk, 'Nats-Sequence')), chunk));
+    progress(size);
+  }
+  if (chunks.length === total) return chunks;
+  for await (const chunk of scan(client, stream, subject, { first: next, last: Number.MAX_SAFE_INTEGER }, signal)) {
+    add(chunk.seq, chunk);
+    progress(size);
+    if (chunks.length === total) break;
+  }
+  return chunks;
+}
+
+/** The content of an object, checked against its size and, where the browser can compute it, its digest. `transfer` is {signal, progress}. */
+export async function readObject(bucket, token, transfer, followsLinks = true) {
   const info = await describeObject(bucket, token);
   if (!info || info.deleted) throw new Error(`There is no object ${nameOf(token)}.`);
   const link = info.options?.link;
   if (link) {
     if (!link.name || !followsLinks) throw new Error(`This is a link to the bucket ${link.bucket}.`);
-    return readObject(link.bucket === bucket.name ? bucket : { ...bucket, name: link.bucket, stream: 'OBJ_' + link.bucket }, tokenOf(link.name), false);
+    return readObject(link.bucket === bucket.name ? bucket : { ...bucket, name: link.bucket, stream: 'OBJ_' + link.bucket }, tokenOf(link.name), transfer, false);
   }
   requireSize(info.size);
-  const chunks = info.size ? await readForward(bucket.client, bucket.stream, chunksOf(bucket, info.nuid), 1, info.chunks) : [];
-  const content = new Blob(chunks.map(chunk => chunk.payload));
+  const chunks = info.size ? await readChunks(bucket, info, { ...transfer, progress: done => transfer.progress(done, info.size) }) : [];
+  const content = new Blob(chunks);
   const bare = digest => forUrls(String(digest).slice('SHA-256='.length)).replace(/=+$/, '');
   if (content.size !== (info.size ?? 0) || (crypto.subtle && info.digest && bare(await digestOf(await content.arrayBuffer())) !== bare(info.digest))) {
     throw new Error(`${nameOf(token)} does not match its size or digest. It is damaged, or was replaced meanwhile.`);
@@ -89,42 +118,92 @@ export async function readObject(bucket, token, followsLinks = true) {
   return content;
 }
 
-const describe = (bucket, token, info) =>
-  bucket.client.store(describing(bucket, token), JSON.stringify({ ...info, bucket: bucket.name, name: nameOf(token) }), [['Nats-Rollup', 'sub']]);
+/** Stores a description. `seen` is the one that must still be the last: null for none, undefined for any. */
+async function describe(bucket, token, info, seen) {
+  const conflict = Object.assign(new Error(`Nothing was done: ${nameOf(token)} was changed meanwhile.`), { isDefinite: true });
+  const headers = [['Nats-Rollup', 'sub']];
+  if (seen !== undefined) {
+    // A bucket that was created again repeats sequences.
+    if ((await describeObject(bucket, token))?.mtime !== seen?.mtime) throw conflict;
+    headers.push(['Nats-Expected-Last-Subject-Sequence', seen?.seq ?? 0]);
+  }
+  await bucket.client.store(describing(bucket, token), JSON.stringify({ ...info, seq: undefined, bucket: bucket.name, name: nameOf(token) }), headers)
+    .catch(error => Promise.reject(error.code === WRONG_LAST_SEQUENCE ? conflict : error));
+}
 
 /** In a bucket with versions, the server keeps the chunks that a version needs. */
 const purgeChunks = (bucket, nuid) => nuid && bucket.client.api('STREAM.PURGE.' + bucket.stream, { filter: chunksOf(bucket, nuid) });
 
-/** Stores a Blob. `former` is the description of the object that it replaces. */
-export async function putObject(bucket, token, content, former) {
+// The browser notes each upload that has no description yet, and its page holds a lock of the same name.
+const uploadsOf = bucket => `${UPLOAD} ${bucket.client.accountId} ${bucket.stream} `;
+
+/** Removes the chunks of this browser's uploads whose pages were closed or reloaded, and returns how many uploads those were. */
+export async function removeAbandoned(bucket) {
+  const keys = Object.keys(localStorage).filter(key => key.startsWith(uploadsOf(bucket)));
+  const removed = await Promise.all(keys.map(key => navigator.locks.request(key, { ifAvailable: true }, async lock => {
+    if (!lock || !localStorage.getItem(key)) return false;
+    await purgeChunks(bucket, key.split(' ').at(-1));
+    localStorage.removeItem(key);
+    return true;
+  })));
+  return removed.filter(Boolean).length;
+}
+
+async function storeChunks(bucket, nuid, data, size, { signal, progress }) {
+  for (let first = 0; first < data.length; first += IN_FLIGHT * size) {
+    signal.throwIfAborted();
+    progress(first, data.length);
+    const end = Math.min(data.length, first + IN_FLIGHT * size);
+    // All are answered before a failure is thrown, so that none arrives behind the purge.
+    const results = await Promise.allSettled(Array.from({ length: Math.ceil((end - first) / size) }, (_, i) =>
+      bucket.client.store(chunksOf(bucket, nuid), data.subarray(first + i * size, first + (i + 1) * size))));
+    for (const { reason } of results) if (reason) throw reason;
+  }
+  signal.throwIfAborted();
+}
+
+/** Stores a Blob in place of `former`, a description or null, whose own description, headers and metadata stay. */
+export async function putObject(bucket, token, content, former, transfer) {
   if (!crypto.subtle) throw new Error('The browser computes the digest of an object only on https or localhost.');
   requireSize(content.size);
   const data = new Uint8Array(await content.arrayBuffer());
   const size = Math.min(CHUNK, bucket.client.info.max_payload);
-  const chunks = Math.ceil(data.length / size);
   const nuid = crypto.randomUUID().replaceAll('-', '').slice(0, 22);
-  const info = { nuid, size: data.length, chunks, digest: await digestOf(data), mtime: new Date().toISOString(), options: { max_chunk_size: size } };
-  let described = false;
-  try {
-    for (let first = 0; first < chunks; first += IN_FLIGHT) {
-      await Promise.all(Array.from({ length: Math.min(IN_FLIGHT, chunks - first) }, (_, i) =>
-        bucket.client.store(chunksOf(bucket, nuid), data.subarray((first + i) * size, (first + i + 1) * size))));
+  const { description, headers, metadata } = former && !former.deleted ? former : {};
+  const info = {
+    description, headers, metadata, nuid, size: data.length, chunks: Math.ceil(data.length / size), digest: await digestOf(data),
+    mtime: new Date(serverTime()).toISOString(), options: { max_chunk_size: size },
+  };
+  const key = uploadsOf(bucket) + nuid;
+  await navigator.locks.request(key, async () => {
+    localStorage.setItem(key, 'open');
+    try {
+      await storeChunks(bucket, nuid, data, size, transfer);
+      localStorage.removeItem(key);
+      await describe(bucket, token, info, former);
+    } catch (error) {
+      // A description without a definite answer may have been stored, and then needs its chunks.
+      if (error.isDefinite) localStorage.setItem(key, 'open');
+      if (!localStorage.getItem(key)) throw error;
+      try {
+        if (info.chunks) await purgeChunks(bucket, nuid);
+        localStorage.removeItem(key);
+      } catch (failure) {
+        throw new Error(`${error.message} Its chunks stay: ${failure.message}`, { cause: failure });
+      }
+      throw error;
     }
-    described = true;
-    await describe(bucket, token, info);
-  } catch (error) {
-    // A description without a definite answer may have been stored, and then needs its chunks.
-    if (chunks && (!described || error.isDefinite)) await purgeChunks(bucket, nuid).catch(failure => (error.message += ` Its chunks stay: ${failure.message}`));
-    throw error;
-  }
+  });
   if (former && !former.deleted) await purgeChunks(bucket, former.nuid);
 }
 
-export const restoreVersion = (bucket, token, number) => putObject(bucket, versionToken(token, `restore=${number}`), new Blob());
+export const restoreVersion = (bucket, token, number) =>
+  putObject(bucket, versionToken(token, `restore=${number}`), new Blob(), undefined, { signal: new AbortController().signal });
 
-export async function deleteObject(bucket, token) {
-  const info = await describeObject(bucket, token);
+/** Deletes an object whose description the user has seen, or without one a version. */
+export async function deleteObject(bucket, token, seen) {
+  const info = seen ?? await describeObject(bucket, token);
   if (!info) throw new Error(`There is no object ${nameOf(token)}.`);
-  await describe(bucket, token, { ...info, deleted: true, size: 0, chunks: 0, digest: '' });
+  await describe(bucket, token, { ...info, deleted: true, size: 0, chunks: 0, digest: '' }, seen);
   await purgeChunks(bucket, info.nuid);
 }

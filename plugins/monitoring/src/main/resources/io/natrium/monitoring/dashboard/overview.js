@@ -4,8 +4,9 @@ import { Card, Empty, h } from './ui.js';
 import { Scope, ownName } from './scope.js';
 import { Sparkline, TimeChart } from './charts.js';
 import { byteRate, bytes, count, plural, rate, short, size, whole } from './format.js';
-import { live, useDocument, useLive, useRates } from './server.js';
+import { live, read, useLive, useRates } from './server.js';
 import { Attention } from './attention.js';
+import { usePolled } from './poll.js';
 
 function Tile({ title, parts: [value, unit], note, values, color, href }) {
   return h('a', { class: 'card tile', href },
@@ -21,10 +22,16 @@ function latestRate(values) {
   return [value, unit + '/s'];
 }
 
+/** CONNZ sorts by totals, so the candidates are those that have received most, sent most, or were active last. */
+async function busiest() {
+  const lists = await Promise.all(['msgs_to', 'msgs_from', 'last'].map(sort => read('connz', { sort, limit: 32 })));
+  return { now: lists[0].now, connections: [...new Map(lists.flatMap(list => list.connections ?? []).map(one => [one.cid, one])).values()] };
+}
+
 export function Overview({ theme }) {
   const { varz, series, times } = useLive();
   // The server looks at every connection for this list, so many are asked for less often.
-  const { data: top } = useDocument('connz?sort=msgs_to&limit=64', varz?.connections > 1000 ? 30000 : 4000);
+  const { data: top } = usePolled(busiest, [], varz?.connections > 1000 ? 30000 : 4000);
   return h('div', { class: 'grid' },
     h(Attention, {}),
     live.inCluster && h(Scope, { text: `The rates and the busiest connections are those of ${ownName()}. Cluster has the other servers.`, connect: false }),

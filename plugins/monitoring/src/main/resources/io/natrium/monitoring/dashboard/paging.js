@@ -1,7 +1,7 @@
 // One page of a list that several servers hold a part of.
 
 import { h, useRemembered } from './ui.js';
-import { serverName, whole } from './format.js';
+import { plural, serverName, whole } from './format.js';
 
 /**
  * Asks each source, {key, name, fetch(offset, limit)}, for the rows from its offset on, and merges them. `next` has
@@ -39,6 +39,13 @@ export function usePages(query) {
     back: () => setState({ query, passed: passed.slice(0, -1) }),
     forward: next => setState({ query, passed: [...passed, next] }),
   };
+}
+
+/** The title of a list that has deleted entries too. They are told apart only if `rows` are all. */
+export function countWithDeleted(total, rows, isDeleted, noun) {
+  if (total > rows.length) return `${plural(total, noun)}, counting deleted ones`;
+  const deleted = rows.filter(isDeleted).length;
+  return plural(rows.length - deleted, noun) + (deleted ? `, and ${whole(deleted)} deleted` : '');
 }
 
 export const Pages = ({ pages: { number, back, forward }, size, total, next, busy }) => (total > size || number > 0) && h('nav', { class: 'pages', 'aria-label': 'Pages' },

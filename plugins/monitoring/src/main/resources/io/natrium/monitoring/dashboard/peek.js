@@ -1,9 +1,9 @@
 // Finds the messages of a stream by subject, sequence, time or content.
 
-import { Card, Confirm, Dialog, Empty, Field, Table, h, useRemembered, useState } from './ui.js';
+import { Card, Confirm, Dialog, Empty, Field, Table, Trouble, h, useRemembered, useState } from './ui.js';
 import { ReadTrouble, SearchResults } from './search.js';
 import { MessageItem, preview } from './payload.js';
-import { readBackward, readForward, sequenceAt } from './stored.js';
+import { getMessage, readBackward, readForward, sequenceAt } from './stored.js';
 import { usePolled } from './poll.js';
 import { bytes, moment, whole } from './format.js';
 
@@ -45,21 +45,29 @@ function Page({ client, stream, query, setQuery, version, list }) {
   ];
 }
 
-export function Peek({ client, name, config, state, changed }) {
+/** Deletes a message, unless its sequence now belongs to another one. */
+async function deleteMessage(client, stream, { seq, time }) {
+  if ((await getMessage(client, stream, { seq }))?.time !== time) throw new Error(`Nothing was deleted: message ${whole(seq)} is gone, or is another one now.`);
+  await client.api('STREAM.MSG.DELETE.' + stream, { seq });
+}
+
+export function Peek({ client, stream: { name, config, state, created }, changed }) {
   const [query, setQuery] = useRemembered('messages', { subject: '' });
   const [initial] = useState(query);
   const [opened, setOpened] = useState(null);
   const [deleting, setDeleting] = useState(null);
-  const [deleted, setDeleted] = useState([]);
+  const [error, setError] = useState(null);
+  const removals = `${created} ${state?.last_seq - state?.messages}`;
   const look = event => {
     event.preventDefault();
     const { subject, from, time, text, header } = Object.fromEntries(new FormData(event.target));
-    setQuery({ subject: subject.trim(), from: Number(from), time: from ? '' : time, text, header: header.trim(), asked: Date.now() });
+    setError(from && time && new Error('Enter a sequence or a time, not both.'));
+    if (!from || !time) setQuery({ subject: subject.trim(), from: Number(from), time, text, header: header.trim(), asked: Date.now() });
   };
   const field = (label, input) => h(Field, { label }, h('input', { ...input, defaultValue: initial[input.name] || '' }));
   const removable = !config.deny_delete && !config.sealed;
   const list = (messages, busy) => {
-    const rows = messages.filter(({ seq }) => !deleted.includes(seq)).map(message => ({ ...message, key: message.seq }));
+    const rows = messages.map(message => ({ ...message, key: message.seq }));
     return rows.length > 0 && h('div', { class: 'stored', 'aria-busy': Boolean(busy) }, h(Table, { rows, columns: COLUMNS, onOpen: setOpened }));
   };
   const remove = () => {
@@ -74,14 +82,15 @@ export function Peek({ client, name, config, state, changed }) {
       field('Payload contains', { name: 'text' }),
       field('Header', { name: 'header', placeholder: 'Name: value' }),
       h('button', {}, 'Find')),
+    h(Trouble, { error }),
     query.text || query.header
-      ? h(SearchResults, { key: query.asked, client, stream: name, query, list })
-      : h(Page, { client, stream: name, query, setQuery, list, version: `${state?.messages === 0} ${deleted.length}` }),
+      ? h(SearchResults, { key: query.asked, client, stream: name, query, list, removals, last: state?.last_seq })
+      : h(Page, { client, stream: name, query, setQuery, list, version: `${removals} ${state?.last_seq}` }),
     opened && h(Dialog, { title: `Message ${whole(opened.seq)}`, onClose: () => setOpened(null) },
       h('ul', { class: 'messages' }, h(MessageItem, { message: opened, file: `${name}-${opened.seq}` },
         removable && h('button', { class: 'small danger', onClick: remove }, 'Delete')))),
     deleting && h(Confirm, {
-      title: `Delete message ${whole(deleting.seq)}?`, action: 'Delete', onClose: () => setDeleting(null), again: () => setDeleted([...deleted, deleting.seq]),
-      run: () => client.api('STREAM.MSG.DELETE.' + name, { seq: deleting.seq }).then(changed),
+      title: `Delete message ${whole(deleting.seq)}?`, action: 'Delete', onClose: () => setDeleting(null), again: changed,
+      run: () => deleteMessage(client, name, deleting),
     }, `The message on ${deleting.subject} will be gone for good, and its data is overwritten.`));
 }

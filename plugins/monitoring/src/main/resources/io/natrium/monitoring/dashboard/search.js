@@ -3,7 +3,8 @@
 
 import { Trouble, h, useEffect, useRef, useState } from './ui.js';
 import { plural, whole } from './format.js';
-import { scan, sequenceAt } from './stored.js';
+import { getMessage, scan, sequenceAt } from './stored.js';
+import { usePolled } from './poll.js';
 
 /** A search pauses at the first of these. */
 const MAX_MATCHES = 25;
@@ -32,6 +33,7 @@ function matcher({ text, header }) {
 /** Goes on behind the sequence `found.at`, adds to `found`, and returns how it ended. */
 async function search(client, stream, query, found, signal) {
   const { state } = await client.api('STREAM.INFO.' + stream);
+  found.last = found.at && !query.time && !query.from ? found.last : state.last_seq;
   const start = query.time ? await sequenceAt(client, stream, new Date(query.time), query.subject) : query.from;
   const range = start
     ? { first: found.at ? found.at + 1 : start, last: state.last_seq }
@@ -52,8 +54,8 @@ async function search(client, stream, query, found, signal) {
   return 'complete';
 }
 
-/** One search, which runs while it is shown. `list` draws the matches. */
-export function SearchResults({ client, stream, query, list }) {
+/** One search, which runs while it is shown. `list` draws the matches, which are looked up again when `removals` changes. */
+export function SearchResults({ client, stream, query, list, removals, last }) {
   const [shown, setShown] = useState({ phase: 'running', messages: [], matches: 0, read: 0 });
   const running = useRef();
   const isFull = shown.messages.length === MAX_MATCHES;
@@ -74,12 +76,18 @@ export function SearchResults({ client, stream, query, list }) {
     return () => running.current.abort();
   }, []);
   const { phase, messages, matches, read, at, error } = shown;
+  const { data: gone = [] } = usePolled(async () => {
+    const stored = await Promise.all(messages.map(({ seq }) => getMessage(client, stream, { seq })));
+    return messages.filter((message, i) => stored[i]?.time !== message.time);
+  }, [removals, phase], Infinity);
+  const changes = [gone.length > 0 && ` ${whole(gone.length)} of them ${gone.length === 1 ? 'is' : 'are'} gone.`,
+    phase !== 'running' && last > shown.last && ` ${plural(last - shown.last, 'newer message')} not searched.`].filter(Boolean).join('');
   const reach = at ? `, ${query.from || query.time ? 'up' : 'back'} to #${whole(at)}` : '';
   return [
-    h('p', { class: 'scope' }, h('span', { role: 'status' }, `${whole(matches)} found in ${plural(read, 'message')}${reach}. ${ENDINGS[phase]}`),
+    h('p', { class: 'scope' }, h('span', { role: 'status' }, `${whole(matches)} found in ${plural(read, 'message')}${reach}. ${ENDINGS[phase]}${changes}`),
       phase === 'running' ? h('button', { onClick: stop }, 'Stop') : phase !== 'complete' && h('button', { onClick: run }, isFull ? 'Next matches' : 'Continue')),
     h(ReadTrouble, { error }),
-    list(messages),
+    list(messages.filter(message => !gone.includes(message))),
   ];
 }
 

@@ -2,6 +2,7 @@
 
 import { Store, repeat, usePolled, useStore } from './poll.js';
 import { parse } from './json.js';
+import { setServerTime } from './format.js';
 import { useRef } from './ui.js';
 
 const PATIENCE = 10_000;
@@ -84,6 +85,7 @@ class Live extends Store {
       if (varz.server_id !== this.varz?.server_id) this.#samples = [];
       const since = this.#samples.at(-1)?.time ?? 0;
       const time = Date.parse(varz.now);
+      setServerTime(time);
       const history = await read('historyz', { since });
       // Two samples that are close together would give a rate that is mostly noise.
       const missed = history.samples.filter(one => one.time > since + 3000 && one.time < time - 1000);

@@ -13,6 +13,9 @@ class Session extends Store {
   lost = '';
   asking = false;
   resuming = true;
+  /** Counts the logins that have ended. Views are keyed by it, so that what a login has read leaves with it. */
+  ended = 0;
+  #chosen;
 
   /** The login of the system account, which sees every server. */
   get system() {
@@ -24,9 +27,14 @@ class Session extends Store {
     return this.clients.filter(client => client !== this.system);
   }
 
-  /** The login that publishes and creates streams. */
+  /** The login that publishes and creates streams: the chosen one, else the latest. */
   get client() {
-    return this.users.at(-1) ?? this.system;
+    return this.of(this.#chosen) ?? this.users.at(-1) ?? this.system;
+  }
+
+  choose(account) {
+    this.#chosen = account;
+    this.tell();
   }
 
   of(account) {
@@ -60,6 +68,7 @@ class Session extends Store {
   #add(client) {
     this.#drop(this.of(client.accountId));
     this.clients = [...this.clients, client];
+    this.#chosen = undefined;
     this.lost = '';
     client.onClose = reason => {
       if (this.clients.includes(client)) {
@@ -76,6 +85,7 @@ class Session extends Store {
   }
 
   #drop(client) {
+    if (this.clients.includes(client)) this.ended++;
     this.clients = this.clients.filter(other => other !== client);
     client?.close();
     this.tell();

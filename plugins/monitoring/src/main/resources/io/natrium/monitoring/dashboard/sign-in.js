@@ -12,6 +12,12 @@ export function AsUserOf({ account, label, children }) {
     session.clients.length ? `Connect as a user of ${label}` : 'Connect to look inside');
 }
 
+/** Chooses the account of an action, if there are several logins. */
+export function AccountChoice({ clients, client }) {
+  return clients.length > 1 && h(Field, { label: 'Account' }, h('select', { value: client.accountId, onChange: event => session.choose(event.target.value) },
+    clients.map(one => h('option', { key: one.accountId, value: one.accountId }, `${one.account}, as ${one.user || 'its user'}`))));
+}
+
 const WAYS = {
   password: 'User and password',
   token: 'Token',

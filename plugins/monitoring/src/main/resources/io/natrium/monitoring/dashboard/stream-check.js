@@ -1,6 +1,6 @@
 // Finds the streams and consumers that need attention, as far as the logins can see.
 
-import { consumerProblem, delayOf, lacksQuorum, offlineIn, problemTone, streamProblems } from './diagnosis.js';
+import { consumerProblem, delayOf, lacksQuorum, problemTone, streamProblems } from './diagnosis.js';
 import { describeStream, listStreams, listedThroughApi, pathOf, streamNames } from './catalog.js';
 import { plural, whole } from './format.js';
 import { live } from './server.js';
@@ -22,7 +22,7 @@ function consumerNote(consumer, stream) {
   const delay = delayOf(consumer);
   const problem = consumerProblem(consumer, stream);
   return problem && {
-    tone: problemTone(consumer), severity: delay?.severity ?? MINOR, excess: delay && delay.age / delay.max, title: `${stream.name} › ${consumer.name}: ${problem}`,
+    tone: problemTone(consumer), severity: delay?.severity ?? MINOR, excess: delay && delay.age / delay.max, title: `${stream.name === '$MQTT_msgs' ? 'An MQTT session' : `${stream.name} › ${consumer.name}`}: ${problem}`,
     text: `${stream.account_name} · ${whole(consumer.num_pending)} unprocessed · ${plural(consumer.num_ack_pending, 'outstanding ack')}`,
     href: '#/' + pathOf('streams', stream.account, stream.name, consumer.name),
   };
@@ -35,7 +35,7 @@ function notesOf(stream) {
   const consumers = stream.consumers.map(one => consumerNote(one, stream)).filter(Boolean).sort(worstFirst).slice(0, CONSUMERS_SHOWN);
   const more = consumers.length === CONSUMERS_SHOWN ? stream.troubled_consumers - CONSUMERS_SHOWN : 0;
   return [
-    ...streamProblems(stream, { withReplication: !offlineIn(stream.cluster).length })
+    ...streamProblems(stream, 'misses_server')
       .map(([tone, text]) => ({ ...note, tone, severity: tone === 'bad' ? FAILING : MINOR, title: `${stream.name} ${text}` })),
     ...consumers,
     ...(more > 0 ? [{ ...note, tone: 'warn', severity: 0, title: `${stream.name} has ${plural(more, 'more consumer')} with problems` }] : []),
@@ -83,7 +83,7 @@ function outageOf({ answers }) {
   return { names, unavailable: Math.max(names.length, sum(answers, 'unavailable')), degraded: sum(answers, 'degraded') };
 }
 
-/** {notes, standbys, outage, more, known, everywhere, failed, checked, total}; `more` streams have problems beyond the notes. */
+/** {notes, standbys, unjudged, outage, more, known, everywhere, failed, checked, total}; `more` streams have problems beyond the notes. */
 export async function checkStreams() {
   const page = await listStreams({ sort: 'attention', causes: true }, {}, SHOWN);
   const failed = [...page.failed];
@@ -98,6 +98,7 @@ export async function checkStreams() {
   return {
     notes: [...deadLetters.filter(Boolean), ...[...streams.values()].flatMap(notesOf)],
     standbys: page.answers.flatMap(answer => answer.standbys ?? []),
+    unjudged: checked.filter(one => !one.symptoms).length,
     outage: outageOf(page), more: page.total - page.rows.length, known: page.known, everywhere: page.everywhere, failed,
     checked: checked.length, total: own.reduce((total, round) => total + round.total, 0),
   };

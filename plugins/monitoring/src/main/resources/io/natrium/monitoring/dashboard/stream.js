@@ -1,9 +1,9 @@
 // The page of one stream: its state, consumers, messages and configuration.
 
 import { Card, Confirm, Facts, Heading, Meter, Notes, Pending, Trouble, h, useState } from './ui.js';
-import { CONSUMER_PAGE, describeStream, forgetNames, isBucket, pathOf } from './catalog.js';
-import { ago, bytes, duration, moment, plural, whole } from './format.js';
-import { originsOf, standbyAge, streamProblems } from './diagnosis.js';
+import { CONSUMER_PAGE, describeStream, forgetNames, isBucket, pathOf, requireSame } from './catalog.js';
+import { ago, bytes, duration, moment, plural, serverTime, whole } from './format.js';
+import { lacksQuorum, originsOf, standbyAge, streamProblems } from './diagnosis.js';
 import { AsUserOf } from './sign-in.js';
 import { Configuration } from './configuration.js';
 import { Consumers } from './consumers.js';
@@ -50,7 +50,7 @@ function facts(stream) {
 function Limits({ config, state }) {
   const limits = [
     ['Messages', state.messages, config.max_msgs, whole], ['Size', state.bytes, config.max_bytes, bytes],
-    ['Age', state.messages ? Math.max(0, Date.now() - Date.parse(state.first_ts)) / 1000 : 0, config.max_age / BILLION, duration],
+    ['Age', state.messages ? Math.max(0, serverTime() - Date.parse(state.first_ts)) / 1000 : 0, config.max_age / BILLION, duration],
   ].filter(([, , max]) => max > 0);
   return limits.length > 0 && h('ul', { class: 'limits' }, limits.map(([name, value, max, show]) =>
     h('li', { key: name }, h('span', {}, name), h(Meter, { value, of: max, tone: '' }), h('small', {}, `${show(value)} of ${show(max)}`))));
@@ -59,18 +59,19 @@ function Limits({ config, state }) {
 export function StreamPage({ account, name, go, theme }) {
   const session = useSession();
   const pages = usePages('');
-  const [dialog, setDialog] = useState('');
+  const [{ action, shown }, setDialog] = useState({});
   const { data: stream, error, again } = usePolled(
     () => describeStream(account, name, { offset: pages.number * CONSUMER_PAGE }), [pages.number, session.clients]);
   if (!stream) return h(Pending, { error, gone: stream === null && `There is no stream ${name}.`, back: 'streams' });
   const client = session.of(account);
   const { config, state } = stream;
-  const messages = state ? plural(state.messages, 'message') : 'All messages';
-  const confirm = { onClose: () => setDialog(''), again };
+  const messages = shown?.state ? plural(shown.state.messages, 'message') : 'All messages';
+  const confirm = { onClose: () => setDialog({}), again };
+  const begin = chosen => () => setDialog({ action: chosen, shown: stream });
   const side = [
     isBucket(name) && h('a', { href: '#/' + pathOf('buckets', account, name) }, 'Open the bucket'),
     h(AsUserOf, { account, label: stream.account_name },
-      h('button', { onClick: () => setDialog('purge') }, 'Purge'), h('button', { class: 'danger', onClick: () => setDialog('delete') }, 'Delete')),
+      h('button', { disabled: !state, onClick: begin('purge') }, 'Purge'), h('button', { class: 'danger', onClick: begin('delete') }, 'Delete')),
   ];
   return h('div', { class: 'grid' },
     h(Card, { title: h(Heading, { back: 'streams', title: name, note: stream.account_name }), side },
@@ -82,19 +83,21 @@ export function StreamPage({ account, name, go, theme }) {
       state && h(Limits, { config, state })),
     state && h(Consumers, { stream, client, pages, again, go }),
     state && h(Rate, { stream, client, theme }),
-    client && h(Peek, { key: client.info.client_id, client, name, config, state, changed: again }),
+    client && h(Peek, { key: client.info.client_id, client, stream, changed: again }),
     h(Configuration, {
       name, config, client, again,
       warning: 'Lower limits remove messages for good.',
       load: async () => members(await client.apiText('STREAM.INFO.' + name)).get('config'),
       save: json => client.api('STREAM.UPDATE.' + name, json),
     }),
-    client && dialog === 'purge' && h(Confirm, {
-      ...confirm, title: `Purge ${name}?`, action: 'Purge', run: () => client.api('STREAM.PURGE.' + name),
-    }, `${messages} will be gone for good. The stream and its consumers stay.`),
-    client && dialog === 'delete' && h(Confirm, {
+    client && action === 'purge' && h(Confirm, {
+      ...confirm, title: `Purge ${name}?`, action: 'Purge',
+      run: () => requireSame(client, shown).then(() => client.api('STREAM.PURGE.' + name, { seq: shown.state.last_seq + 1 })),
+    }, `${messages} will be gone for good. Those that arrive meanwhile stay, as do the stream and its consumers.`),
+    client && action === 'delete' && h(Confirm, {
       ...confirm, title: `Delete ${name}?`, action: 'Delete',
       async run() {
+        if (shown.state && !lacksQuorum(shown)) await requireSame(client, shown); // an unavailable stream has no info, and must be deletable
         await client.api('STREAM.DELETE.' + name);
         forgetNames(client);
         go('streams');

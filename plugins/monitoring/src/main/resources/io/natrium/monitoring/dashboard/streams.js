@@ -8,6 +8,7 @@ import { listStreams, pathOf } from './catalog.js';
 import { live, useRates } from './server.js';
 import { pauseFor, usePolled } from './poll.js';
 import { session, useSession } from './session.js';
+import { AccountChoice } from './sign-in.js';
 import { Bucket } from './bucket.js';
 import { ConsumerPage } from './consumer.js';
 import { CreateBucket, CreateStream } from './create.js';
@@ -60,7 +61,7 @@ const streamColumns = rates => [
 const bucketColumns = () => [
   { title: 'Bucket', show: one => h('span', {}, h('b', {}, one.name.replace(/^(KV|OBJ)_/, '')), h('small', {}, one.name.startsWith('KV_') ? 'keys' : 'objects')) },
   ACCOUNT,
-  { title: 'Keys', numeric: true, show: one => (one.name.startsWith('KV_') && one.state ? whole(one.state.num_subjects ?? 0) : '–') },
+  { title: 'Keys, with deleted', numeric: true, show: one => (one.name.startsWith('KV_') && one.state ? whole(one.state.num_subjects ?? 0) : '–') },
   SIZE,
   live.inCluster && SERVERS,
   STATE,
@@ -75,6 +76,7 @@ function List({ search, go, buckets }) {
     () => listStreams({ search, sort, buckets }, pages.offsets, PAGE),
     [search, sort, pages.number, clients],
     page => pauseFor(page?.known * (sort === 'name' ? 0.5 : 4)));
+  const client = users.includes(session.client) ? session.client : users.at(-1);
   const rates = useRates();
   const noun = buckets ? 'bucket' : 'stream';
   if (!live.hasJetStream && !live.inCluster && !users.length) {
@@ -93,5 +95,5 @@ function List({ search, go, buckets }) {
       h(Table, { columns: buckets ? bucketColumns() : streamColumns(rates), rows: data.rows, empty, onOpen: one => go(pathOf(noun + 's', one.account, one.name)) }),
       h(Pages, { pages, size: PAGE, total: data.total, next: data.next, busy }),
     ],
-    dialog && users.length > 0 && h(DIALOGS[dialog], { key: session.client.accountId, client: session.client, onClose: () => setDialog(''), again }));
+    dialog && client && h(DIALOGS[dialog], { client, choice: h(AccountChoice, { clients: users, client }), onClose: () => setDialog(''), again }));
 }

@@ -14,20 +14,22 @@ const TONES = { failed: 'bad', refused: 'bad', update: 'warn', updated: 'good', 
 const isDue = step => step.action === 'create' || step.action === 'update';
 const Progress = ({ done, total }) => total > 0 && h('p', { class: 'hint' }, `${whole(done)} of ${whole(total)}…`);
 
-export function Export({ client, onClose }) {
+export function Export({ client, choice, onClose }) {
   const signal = useLifetime();
   const [progress, setProgress] = useState({});
-  const { data, error } = usePolled(() => collect(client, setProgress, signal), [client], Infinity);
+  const { data: found, error } = usePolled(async () => ({ ...await collect(client, setProgress, signal), client }), [client], Infinity);
+  const data = found?.client === client && found;
   const save = () => {
     saveJson(`${client.account}-definitions`, { streams: data.streams });
     onClose();
   };
   return h(Dialog, { title: `Export the definitions of ${client.account}`, onClose },
+    choice,
     h('p', { class: 'hint' }, 'The configurations of streams, buckets and durable consumers, without messages and consumer positions. For a file that the nats CLI takes with --config, use Export on the page of one stream or consumer.'),
     h(Trouble, { error }),
     data ? h('p', { role: 'status' }, `${plural(data.streams.length, 'stream')} and ${plural(data.streams.flatMap(one => one.consumers).length, 'consumer')}.`) : h(Progress, progress),
-    data?.failed.map(text => h('p', { key: text, class: 'trouble' }, `Not included: ${text}`)),
-    h('footer', {}, h('button', { class: 'primary', disabled: !data?.streams.length, onClick: save }, data?.failed.length ? 'Download the rest' : 'Download')));
+    data && data.failed.map(text => h('p', { key: text, class: 'trouble' }, `Not included: ${text}`)),
+    h('footer', {}, h('button', { class: 'primary', disabled: !data.streams?.length, onClick: save }, data.failed?.length ? 'Download the rest' : 'Download')));
 }
 
 function Step({ step }) {
@@ -47,9 +49,11 @@ function Steps({ steps }) {
   ];
 }
 
-export function Import({ client, onClose, again }) {
+export function Import({ client, choice, onClose, again }) {
   const signal = useLifetime();
   const chooser = useRef();
+  const latest = useRef();
+  latest.current = client;
   const [steps, setSteps] = useState(null);
   const [progress, setProgress] = useState({});
   const show = result => {
@@ -57,7 +61,10 @@ export function Import({ client, onClose, again }) {
     setProgress({});
     return false;
   };
-  const review = async ({ stream }) => show(await plan(client, await readFiles(chooser.current.files, stream.trim()), setProgress, signal));
+  const review = async ({ stream }) => {
+    const planned = await plan(client, await readFiles(chooser.current.files, stream.trim()), setProgress, signal);
+    return latest.current === client && show(planned); // another account may have been chosen meanwhile
+  };
   const applyAll = async () => {
     const results = [];
     for (const step of steps) {
@@ -75,6 +82,7 @@ export function Import({ client, onClose, again }) {
   const updates = steps?.some(step => step.action === 'update');
   return h(FormDialog, { title, action: steps ? 'Apply' : 'Review', danger: updates, send: steps ? applyAll : review, onClose },
     steps ? h(Steps, { steps }) : [
+      choice,
       h(Field, { label: 'Files', hint: 'An export, or JSON of the nats CLI. Nothing changes before you have reviewed it.' },
         h('input', { ref: chooser, type: 'file', accept: '.json', multiple: true, required: true })),
       h(Field, { label: 'Stream', hint: 'Only for the bare configuration of a consumer, which does not name it.' }, h('input', { name: 'stream' }))],

@@ -139,11 +139,15 @@ export function Table({ columns: wanted, rows, sort, onOpen, empty }) {
 
 const cell = column => [column.numeric && 'number', column.wide && 'wide'].filter(Boolean).join(' ');
 
+/** How much of a transfer is done. */
+export const Progress = ({ label, done, total, text }) =>
+  h('p', { class: 'transfer' }, h('progress', { 'aria-label': label, value: done, max: total || 1 }), h('small', {}, text));
+
 /** A field of a form: label, control and what it is for. */
 export const Field = ({ label, hint, children }) =>
   h('label', { class: 'field' }, h('span', {}, label), children, hint && h('small', {}, hint));
 
-/** A window before everything else. Escape and a click beside it close it. */
+/** A window before everything else. Escape closes it, and so does a click beside it unless it has a form. */
 export function Dialog({ title, onClose, children }) {
   const dialog = useRef();
   useLayoutEffect(() => {
@@ -151,7 +155,7 @@ export function Dialog({ title, onClose, children }) {
     element.showModal();
     return () => element.close();
   }, []);
-  const outside = event => event.target === dialog.current && onClose();
+  const outside = event => event.target === dialog.current && !event.target.querySelector('form') && onClose();
   // A dialog that was removed still gets its close event, when another one may be open in its place.
   return h('dialog', { ref: dialog, onClose: event => event.target.isConnected && onClose(), onMouseDown: outside, 'aria-label': title },
     h('div', { class: 'dialog' },

@@ -53,7 +53,7 @@ export function Workers({ account, consumer, go }) {
     data && [
       h(Scope, { text: scope, failed: data.failed, connect: false }),
       data.rows.length ? h(Table, { rows: data.rows, sort: ['cid', false], onOpen: one => go(`connections/${one.cid}/${one.serverId}`), columns: [
-        { name: 'cid', title: 'Connection', show: one => h('b', {}, one.name || `#${one.cid}`) },
+        { name: 'cid', title: 'Connection', show: one => h('b', {}, one.name || one.mqtt_client || `#${one.cid}`) },
         { name: 'authorized_user', title: 'User', wide: true },
         live.inCluster && { name: 'server', title: 'Server', show: one => serverName(one.server) },
         { title: 'Address', wide: true, show: one => `${one.ip}:${one.port}` },

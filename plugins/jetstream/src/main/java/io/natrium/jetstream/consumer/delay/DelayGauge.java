@@ -1,6 +1,7 @@
 package io.natrium.jetstream.consumer.delay;
 
 import io.natrium.jetstream.config.MaxDelay;
+import io.natrium.jetstream.config.MqttQueues;
 import io.natrium.jetstream.consumer.delay.BacklogFront.Mark;
 import io.natrium.jetstream.consumer.delivery.Consumer;
 import io.natrium.jetstream.consumer.info.Activity;
@@ -166,6 +167,9 @@ public final class DelayGauge {
   private Verdict verdict(long age, int slot, double growth, long now) {
     if (host.config().isStandby()) {
       return Verdict.OK; // its workers are at the origin
+    }
+    if (host.config().name().startsWith(MqttQueues.STREAM_PREFIX) && !consumer.hasReceiver()) {
+      return Verdict.OK; // the queue of a sleeping device
     }
     if (now < consumer.pausedUntil()) {
       return Verdict.PAUSED;

@@ -180,7 +180,11 @@ final class DeadLetters {
       }
     }
     // The time tells it from a message of a former stream of that name.
-    header(block, "Nats-Msg-Id", address + sequence + '.' + record.time());
+    String letterId = address + sequence + '.' + record.time();
+    // A message that was sent again must not be taken for a duplicate of its former letter.
+    long number = state.pending().number(state.pending().find(sequence));
+    header(
+        block, "Nats-Msg-Id", sequence > state.lastReopened() ? letterId : letterId + '.' + number);
     header(block, "Nats-Stream", context.stream());
     header(block, "Nats-Subject", message.subject());
     header(block, "Nats-Sequence", Long.toString(sequence));

@@ -84,7 +84,7 @@ public final class OrderSwitch {
           new ConsumerInfo.Order(
               false, 0, 0, OrderBy.problem(consumer.config()).orElse(""), List.of()));
     }
-    return held > 0
+    return held > 0 && consumer.state().lastReopened() == 0
         ? Optional.of(new ConsumerInfo.Order(false, held, 0, "it was switched off", List.of()))
         : Optional.empty();
   }

@@ -42,6 +42,9 @@ public final class ConsumerState implements Progress.Player {
    */
   private long lastInherited;
 
+  /** The greatest sequence that was {@linkplain #reopen reopened}, 0 for none. */
+  private long lastReopened;
+
   /**
    * Records have dates, which are its times plus this. It has those dates until it {@link #start}s.
    */
@@ -131,6 +134,7 @@ public final class ConsumerState implements Progress.Player {
     }
     dropped = from.hasMore() ? from.get() : 0;
     lastInherited = from.hasMore() ? from.get() : UNKNOWN;
+    lastReopened = from.hasMore() ? from.get() : 0;
     isReordered = pending.isReordered();
   }
 
@@ -178,6 +182,9 @@ public final class ConsumerState implements Progress.Player {
     pulls.write(into);
     into.put(dropped);
     into.put(lastInherited);
+    if (lastReopened > 0) {
+      into.put(lastReopened);
+    }
   }
 
   /** Records that all deliveries from now on have a mark, unless it has. */
@@ -364,6 +371,19 @@ public final class ConsumerState implements Progress.Player {
     floorNumber = 0;
     floorSequence = first - 1;
     acknowledgedAt = 0;
+  }
+
+  /** Holds a settled message for another first delivery. Not recorded: write the state. */
+  public void reopen(long sequence) {
+    givenUp.remove(sequence);
+    pending.insertHeld(sequence, deliveredNumber + 1);
+    isReordered = true;
+    floorSequence = Math.min(floorSequence, sequence - 1);
+    lastReopened = Math.max(lastReopened, sequence);
+  }
+
+  public long lastReopened() {
+    return lastReopened;
   }
 
   /** Numbers the deliveries from 1 again. Not recorded: write the state. */

@@ -355,6 +355,21 @@ public final class PendingMessages {
     redelivered += count > 1 ? 1 : 0;
   }
 
+  /** Adds a held message that is not there, before those with greater sequences. */
+  void insertHeld(long sequence, long number) {
+    closeHoles();
+    add(sequence, number, HELD, 1);
+    Page moved = new Page(1, hasNodes);
+    int to = index(slots - 1);
+    page(to).copy(to & IN_PAGE, moved, 0);
+    for (int slot = slots - 2; slot >= 0 && sequence(slot) > sequence; slot--) {
+      int from = index(slot);
+      page(from).copy(from & IN_PAGE, page(to), to & IN_PAGE);
+      to = from;
+    }
+    moved.copy(0, page(to), to & IN_PAGE);
+  }
+
   /** Takes a message out. */
   void remove(int slot) {
     int at = index(slot);

@@ -14,6 +14,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Users, permissions and accounts that change while clients are connected. */
 @Tag("slow")
@@ -58,6 +60,34 @@ class AuthReloadTest {
       assertEquals("", c.settle());
     }
     user("a", "other").close();
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "authorization { user: a, password: %s }",
+        "authorization { users: [{user: a, password: %s}], default_permissions: {publish: x} }",
+        "accounts { A { users: [{user: a, password: %s}] } }"
+      })
+  void shouldRotateAPasswordWithoutClosingItsClients(String config) throws Exception {
+    start(config.formatted("old"));
+    try (RawClient before = user("a", "old")) {
+      reload(config.formatted("[old, fresh]"));
+      for (String wrong : new String[] {"", "other"}) {
+        try (RawClient stranger = RawClient.login(server, "a", wrong)) {
+          assertEquals("-ERR 'Authorization Violation'", stranger.rest());
+        }
+      }
+      for (String list : new String[] {"[]", "[old, '']", "[a, b, c]", "[old, {}]"}) {
+        assertThrows(ReloadException.class, () -> reload(config.formatted(list)));
+      }
+      try (RawClient after = user("a", "fresh")) {
+        assertEquals("", before.settle());
+        reload(config.formatted("[fresh]"));
+        assertEquals("-ERR 'Authorization Violation'", before.rest());
+        assertEquals("", after.settle());
+      }
+    }
   }
 
   @Test

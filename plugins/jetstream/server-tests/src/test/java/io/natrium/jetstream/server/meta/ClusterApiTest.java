@@ -223,6 +223,33 @@ class ClusterApiTest {
   }
 
   @Test
+  void shouldJudgeAStreamAlikeOnEveryServer() {
+    ok(api.create(0, "BRIMMING", "'num_replicas':3,'discard':'new','max_msgs':1"));
+    api.publish(0, "BRIMMING");
+    String leader = ok(api.info(0, "BRIMMING")).object("cluster").text("leader");
+    for (int server = 0; server < 3; server++) {
+      int asked = server;
+      Await.until(
+          "it names the leader and the symptom",
+          () -> {
+            JsonObject row =
+                api.document(asked, "STREAMZ", "{'stream':'BRIMMING'}")
+                    .objects("streams")
+                    .getFirst();
+            return row.object("cluster").text("leader").equals(leader)
+                && row.objects("symptoms").stream()
+                    .map(one -> one.text("kind"))
+                    .toList()
+                    .equals(List.of("full"));
+          });
+    }
+    JsonObject info =
+        api.request(0, "$G", "$JS.API.STREAM.INFO.BRIMMING", "NATS/1.0\r\nNatrium-Symptoms: true\r\n\r\n", "");
+    assertEquals("max_msgs", info.objects("symptoms").getFirst().text("name"));
+    assertFalse(api.info(0, "BRIMMING").has("symptoms"));
+  }
+
+  @Test
   void shouldLeaveARequestForTheLeaderToTheLeader() {
     JsonObject answer =
         api.request(0, "$SYS", "$SYS.REQ.SERVER.PING.JSZ", "", "{'leader_only':true}");
