@@ -398,6 +398,18 @@ tests:
       - {expr: *firing, eval_time: 6m, exp_samples: [{labels: '{alertname="NatriumServerUnhealthy"}', value: 1}]}
       - {expr: *firing, eval_time: 7m, exp_samples: []}
 
+  - name: audit records wait for too long, and later some are lost
+    interval: 1m
+    input_series:
+      - {series: 'natrium_audit_pending_age_seconds{job="nats", instance="a"}', values: 0+60x7 0+0x70}
+      - {series: 'natrium_audit_last_loss_timestamp_seconds{job="nats", instance="a"}', values: _x10 600+0x68}
+    promql_expr_test:
+      - {expr: *firing, eval_time: 5m, exp_samples: []}
+      - {expr: *firing, eval_time: 7m, exp_samples: [{labels: '{alertname="NatriumAuditIncomplete"}', value: 1}]}
+      - {expr: *firing, eval_time: 9m, exp_samples: []}
+      - {expr: *firing, eval_time: 60m, exp_samples: [{labels: '{alertname="NatriumAuditIncomplete"}', value: 1}]}
+      - {expr: *firing, eval_time: 72m, exp_samples: []}
+
   - name: a broken authenticator explains the failed health check, and then a file is refused
     interval: 1m
     input_series:

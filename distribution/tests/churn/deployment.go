@@ -103,6 +103,9 @@ func optionalPlugin() string {
 	if *workloadFlag == "http" {
 		return "http"
 	}
+	if *workloadFlag == "trail" {
+		return "audit"
+	}
 	if *workloadFlag == "reloads" {
 		return "http,quotas,store-s3"
 	}

@@ -25,6 +25,7 @@ case $mode in
       "-workload commands -servers 1 -ops -crash,-move,-stepdown"
       "-workload commands -servers 3 -ops purge,limit,subjects,restore,source,full-reports,stepdown,move"
       "-workload reloads -servers 1 -ops jetstream,rollback-late,others"
+      "-workload trail -servers 1 -ops plugin-audit,crash"
     )
     ;;
   one) runs=("") ;;

@@ -13,7 +13,7 @@ import (
 )
 
 var (
-	workloadFlag = flag.String("workload", "", "faults, crash, replicas, order, order-speed, qos, commands, http or reloads, in place of the catalog of streams")
+	workloadFlag = flag.String("workload", "", "faults, crash, replicas, order, order-speed, qos, commands, http, reloads or trail, in place of the catalog of streams")
 	programFlag  = flag.String("program", "", "-workload: run this executable, such as nats-server, in place of the installation's")
 	otherFlag    = flag.String("other", "", "-workload faults or crash: the executable of another build with the same store format")
 )
@@ -35,7 +35,7 @@ type workload struct {
 var workloads = map[string]workload{
 	"faults": faultsWorkload, "crash": crashWorkload, "replicas": replicasWorkload,
 	"order": orderWorkload, "order-speed": orderSpeedWorkload, "qos": qosWorkload, "commands": commandsWorkload,
-	"http": httpWorkload, "reloads": reloadsWorkload,
+	"http": httpWorkload, "reloads": reloadsWorkload, "trail": trailWorkload,
 }
 
 var (

@@ -322,6 +322,17 @@ groups:
           summary: 'A file of plugin {{ $labels.plugin }} is refused, and can stop the next start of a server of {{ $labels.job }}'
           runbook_url: docs/operations/troubleshooting.md#natriumpluginrefused
 
+      - alert: NatriumAuditIncomplete
+        expr: |
+          count by (job, instance) (
+            natrium_audit_last_loss_timestamp_seconds > time() - 3600
+            or natrium_audit_pending_age_seconds > 300
+          )
+        labels: {severity: warning}
+        annotations:
+          summary: 'The audit trail of {{ $labels.instance }} has lost events, or is not being stored'
+          runbook_url: docs/operations/troubleshooting.md#natriumauditincomplete
+
       - alert: NatriumMetricsIncomplete
         expr: |
           sum by (job) (natrium_metrics_incomplete) > 0

@@ -45,6 +45,8 @@ import io.natrium.shared.system.SystemPort;
 import io.natrium.shared.system.TrafficSnapshot;
 import io.natrium.spi.account.AccountChanges;
 import io.natrium.spi.account.ConfiguredUsers;
+import io.natrium.spi.audit.Audit;
+import io.natrium.spi.audit.AuditEvent.Outcome;
 import io.natrium.spi.config.ReloadPlan;
 import io.natrium.spi.json.JsonObject;
 import io.natrium.spi.memory.MemoryBudget;
@@ -64,6 +66,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -192,6 +195,7 @@ public final class Conductor {
     plugins.offer(AccountChanges.class, accountControl);
     plugins.offer(FeatureFlags.class, current::hasFlag);
     plugins.offer(AllowedAlgorithms.class, configuration::allowedAlgorithms);
+    plugins.offer(Audit.class, accounts.hooks().audit());
     plugins.offer(Handover.class, new LeftBuffers());
     plugins.offer(ServerKeys.class, keys);
     plugins.offer(TlsPolicy.class, () -> current.options().listener().allowNonTls());
@@ -425,6 +429,8 @@ public final class Conductor {
                         configuration.reload(
                             next -> plugins.beforeConfiguration(next::configures))));
     if (outcome instanceof ReloadOutcome.Refused refused) {
+      // The reasons may quote the configuration.
+      accounts.hooks().audit().reportChange("config.reload", Outcome.REFUSED, Map.of());
       throw new ReloadException(refused.reasons());
     }
     configured = Instant.now();
@@ -439,8 +445,15 @@ public final class Conductor {
     if (auth.takeNewcomer() || applied.reauthenticate() || !auth.absent().containsAll(absent)) {
       await(thread.run(accountControl::reauthenticate));
     }
-    lifecycle.reloaded();
     String digest = applied.config().digest();
+    accounts
+        .hooks()
+        .audit()
+        .reportChange(
+            "config.reload",
+            applied.faults().isEmpty() ? Outcome.OK : Outcome.FAILED,
+            Map.of("sections", String.join(",", applied.changed())));
+    lifecycle.reloaded();
     LOG.info("Reloaded server configuration{}", digest.isEmpty() ? "" : " (" + digest + ')');
     await(connections.lookAgain()); // at the level of the log, among others
   }

@@ -1,6 +1,7 @@
 package io.natrium.jetstream;
 
 import io.natrium.spi.account.AccountChanges;
+import io.natrium.spi.audit.Audit;
 import io.natrium.spi.link.GatewayDomains;
 import io.natrium.spi.plugin.Declaration;
 import io.natrium.spi.plugin.FeatureFlags;
@@ -18,6 +19,7 @@ final class KernelServices {
   private volatile Optional<AccountChanges> accounts = Optional.empty();
   private volatile Optional<FeatureFlags> flags = Optional.empty();
   private volatile Optional<Handover> handover = Optional.empty();
+  private volatile Optional<Audit> audit = Optional.empty();
   private volatile GatewayDomains domains = Set::of;
   private volatile boolean isReady;
 
@@ -25,6 +27,7 @@ final class KernelServices {
     declaration.uses(AccountChanges.class, true);
     declaration.uses(FeatureFlags.class, true);
     declaration.uses(Handover.class, true);
+    declaration.uses(Audit.class, true);
     declaration.uses(GatewayDomains.class, false);
   }
 
@@ -32,6 +35,7 @@ final class KernelServices {
     context.whenAvailable(AccountChanges.class, found -> accounts = found);
     context.whenAvailable(FeatureFlags.class, found -> flags = found);
     context.whenAvailable(Handover.class, found -> handover = found);
+    context.whenAvailable(Audit.class, found -> audit = found);
     context.whenAvailable(ServerReady.class, found -> isReady = found.isPresent());
     context.whenAvailable(GatewayDomains.class, found -> domains = found.orElse(Set::of));
   }
@@ -46,6 +50,10 @@ final class KernelServices {
 
   Handover handover() {
     return handover.orElseThrow();
+  }
+
+  Audit audit() {
+    return audit.orElseThrow();
   }
 
   /** The clusters behind gateways that have another domain. */

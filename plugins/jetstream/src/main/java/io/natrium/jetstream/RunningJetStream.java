@@ -162,7 +162,8 @@ final class RunningJetStream {
             () -> profile.get().maxPayload(),
             accounts,
             consumers.problems(),
-            cluster);
+            cluster,
+            Optional.of(kernel.audit()));
     services.add(kernel.accounts().observe(api::onAccountChanged));
     declarations =
         new Declarations(new OwnRequests(), context.executors().pool("declared", 1), answering);

@@ -112,6 +112,7 @@ final class Sandboxes implements JetStreamSandbox {
               () -> Integer.MAX_VALUE,
               this,
               consumers.problems(),
+              Optional.empty(),
               Optional.empty());
       api.serve(ACCOUNT, requests);
     }

@@ -3,6 +3,7 @@ package io.natrium.spi.intercept;
 import io.natrium.spi.DoNotImplement;
 import io.natrium.spi.Registration;
 import io.natrium.spi.Stable;
+import io.natrium.spi.audit.AuditObserver;
 
 /** The interceptors of the server. Thread: any. */
 @Stable
@@ -30,4 +31,13 @@ public interface Interceptors {
 
   /** Adds an observer of message traces. */
   Registration observe(TraceObserver observer);
+
+  /**
+   * Adds an observer of who does what. It is called until its plugin stops, also during the drain.
+   * While the plugin reloads or restarts, the server holds a bounded number of events, and passes
+   * them to the observer that the next start adds.
+   *
+   * @since 1.5
+   */
+  Registration audit(AuditObserver observer);
 }

@@ -44,6 +44,14 @@ public interface PeerInput {
    */
   String refusal();
 
+  /**
+   * Reports to audit observers that the protocol has refused a request because {@link
+   * PeerRights#mayPublish} was false.
+   *
+   * @since 1.5
+   */
+  void reportRefusedPublish(String subject);
+
   /** Sets who is asked about each publish that has passed all checks. Since SPI 1.5. */
   void gate(RoutingGate gate);
 

@@ -1,5 +1,7 @@
 package io.natrium.kernel.protocol;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.natrium.kernel.interest.SubscriptionEntry;
 import io.natrium.kernel.permission.ReservedSubjects;
 import io.natrium.kernel.session.Session;
@@ -46,6 +48,7 @@ record ClientSubscriptions(ClientConnection connection, Session session, ClientT
 
   private void violateSubscription(byte[] subject, byte[] queue, byte[] sid) {
     String wanted = Quoted.of(subject);
+    session.audit().refusedSubscription(new String(subject, UTF_8));
     LOG.error(
         "{} - Subscription Violation - Subject {}{}, SID {}",
         session.label(),

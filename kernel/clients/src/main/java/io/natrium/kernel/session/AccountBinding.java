@@ -77,6 +77,7 @@ public final class AccountBinding {
       cache = context.cache(granted);
     }
     pendingLogin.admitted();
+    session.audit().admitted();
     return Admission.ADMITTED;
   }
 
@@ -199,6 +200,7 @@ public final class AccountBinding {
       session.authorization().maskUser();
       error = error.masked();
     }
+    session.audit().refusedLogin(error);
     if (error.isChecked()) {
       LOG.error("{} - {}", session.label(), error.text());
       environment.events().refused(session, error);

@@ -8,6 +8,7 @@ import io.natrium.kernel.permission.ReservedSubjects;
 import io.natrium.kernel.permission.Rights;
 import io.natrium.spi.account.AccountLimits;
 import io.natrium.spi.account.ReadLimit;
+import io.natrium.spi.audit.Actor;
 import io.natrium.spi.auth.AuthRequest;
 import io.natrium.spi.auth.ClientDescription;
 import io.natrium.spi.auth.Credentials;
@@ -40,6 +41,7 @@ public final class Authorization {
   private volatile boolean tlsFirst;
   private volatile boolean isUserMasked;
   private volatile Named named; // null until a message needs it
+  private volatile Actor actor; // null until an action needs it
   private PublishGuard guard;
   private AccountLimits accountLimits = AccountLimits.NONE;
 
@@ -48,6 +50,7 @@ public final class Authorization {
   void grant(Grant newGrant, AccountLimits limits, Function<Rights, PublishGuard> guards) {
     grantedUser = masked(newGrant.user());
     grant = newGrant;
+    actor = null;
     accountLimits = limits;
     rights = newGrant.permissions().map(Rights::of).orElse(Rights.ALL);
     guard = guards.apply(rights);
@@ -147,6 +150,21 @@ public final class Authorization {
       named = known;
     }
     return known.lines();
+  }
+
+  /** The client for audit observers. Allocates once for each grant. */
+  Actor actor(Session session) {
+    Actor known = actor;
+    if (known == null) {
+      known = session.audit().actor(grant.account(), userWithoutSecret(), client.name());
+      actor = known;
+    }
+    return known;
+  }
+
+  private String userWithoutSecret() {
+    String name = user();
+    return !name.isEmpty() && isSecret(name) ? MASKED : name;
   }
 
   /** An authenticator may name a user by its token, which MQTT sends as the password. */
@@ -259,7 +277,9 @@ public final class Authorization {
     }
     json.optional("acc", account == null ? "" : account.name());
     if (detailed) {
-      json.optional("user", grantedUser);
+      // JetStream logs the user of a request that has come through the system account.
+      boolean isHidden = withServer && !grantedUser.isEmpty() && isSecret(grantedUser);
+      json.optional("user", isHidden ? MASKED : grantedUser);
       json.optional("name", client.name());
       json.optional("lang", client.language());
       json.optional("ver", client.version());

@@ -258,6 +258,11 @@ final class ProtocolSession implements PluginSession, PeerInput, PublishPipeline
   }
 
   @Override
+  public void reportRefusedPublish(String subject) {
+    session.audit().refusedPublish(subject);
+  }
+
+  @Override
   public void gate(RoutingGate gate) {
     pipeline.gate(gate);
   }
@@ -320,6 +325,7 @@ final class ProtocolSession implements PluginSession, PeerInput, PublishPipeline
     if (!session.authorization().maySubscribe(subject, queue)
         || (queue != null && ReservedSubjects.refusesQueue(queue))
         || (mostTokens > 0 && Subjects.tokens(subject, 0, subject.length) > mostTokens)) {
+      session.audit().refusedSubscription(new String(subject, UTF_8));
       throw new SecurityException("the peer may not subscribe to this subject");
     }
     if (!session.hasRoomFor(subject, queue)) {

@@ -144,6 +144,7 @@ public final class PublishPipeline {
     if (reads != null) {
       Message allowed = LimitedReads.apply(reads, message, session.limits().maxPayload());
       if (allowed == null) {
+        session.audit().refusedPublish(message.subject());
         deny(VIOLATION + Quoted.of(message.subject()) + UNREADABLE, traced);
         return PublishResult.DENIED;
       }
@@ -298,6 +299,7 @@ public final class PublishPipeline {
     if (verdict == PublishGuard.DENIED) {
       String subject = Quoted.of(buffer, offset, length);
       LOG.error("{} - Publish Violation - Subject {}", session.label(), subject);
+      session.audit().refusedPublish(message.subject());
       deny(VIOLATION + subject, traced);
     } else if (message.replyLength() > 0
         && session
@@ -305,6 +307,7 @@ public final class PublishPipeline {
             .refusesReply(buffer, message.replyOffset(), message.replyLength())) {
       String reply = Quoted.of(buffer, message.replyOffset(), message.replyLength());
       LOG.error("{} - Publish Violation - Reply {}", session.label(), reply);
+      session.audit().refusedPublish(message.subject());
       deny("Permissions Violation for Publish with Reply of " + reply, traced);
       return PublishGuard.DENIED;
     }
@@ -354,6 +357,9 @@ public final class PublishPipeline {
 
   private PublishResult deliver(MatchResult match, Publication publication, MessageTrace traced) {
     peer.routing(publication.message());
+    if (hooks.audit().wants(publication.message())) {
+      hooks.audit().reportRequest(session.actor(), session.account().name(), publication.message());
+    }
     session.pausable().takeDropped(); // of an earlier message that a sink has passed on
     if (UploadWindow.isChunk(publication.message()) && !match.isEmpty()) {
       uploads = uploads == null ? new UploadWindow(session) : uploads;
@@ -450,7 +456,8 @@ public final class PublishPipeline {
    * 0 if the first needs the checks. The stride is the distance from each message to the next.
    */
   public int publishAgain(MatchResult match, Publication publication, int times, int stride) {
-    if (isLimited() || mayRead(publication.message()) || mayNameSender(publication.message())) {
+    Message first = publication.message();
+    if (isLimited() || mayRead(first) || mayNameSender(first) || hooks.audit().wants(first)) {
       return 0;
     }
     int routed = match.isEmpty() ? times : session.route(match, publication, times, stride);

@@ -20,6 +20,7 @@ import io.natrium.kernel.trace.PeerKind;
 import io.natrium.kernel.trace.TracePeer;
 import io.natrium.spi.Registration;
 import io.natrium.spi.account.ReadLimit;
+import io.natrium.spi.audit.Actor;
 import io.natrium.spi.link.LeafPort;
 import io.natrium.spi.link.LinkRole;
 import io.natrium.spi.session.CloseReason;
@@ -181,6 +182,15 @@ public final class Session implements SubscriptionOwner, Publisher, WriteDeadlin
   /** Publishes the event that the client has connected. */
   public void announceConnected() {
     environment.events().connected(this);
+  }
+
+  public SessionAudit audit() {
+    return new SessionAudit(this);
+  }
+
+  @Override
+  public Actor actor() {
+    return authorization.actor(this);
   }
 
   /** Bytes of headers and payload that one message may have. */

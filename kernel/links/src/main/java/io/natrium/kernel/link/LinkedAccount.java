@@ -19,6 +19,7 @@ import io.natrium.kernel.route.Publisher;
 import io.natrium.kernel.subject.Origin;
 import io.natrium.kernel.trace.MessageTrace;
 import io.natrium.spi.account.ReadLimit;
+import io.natrium.spi.audit.Actor;
 import io.natrium.spi.link.InterestListener;
 import io.natrium.spi.link.LinkAccount;
 import io.natrium.spi.link.LinkRole;
@@ -237,6 +238,9 @@ final class LinkedAccount implements LinkAccount, Publisher {
     if (message == null) {
       return PublishResult.NO_INTEREST; // DENIED would let any client close the connection
     }
+    if (link.leaf() != null && account.hooks().audit().wants(message)) {
+      account.hooks().audit().reportRequest(actor(), account.name(), message);
+    }
     FanOut fanOut = link.context().fanOut();
     Publication publication = link.publication();
     if (!publication.fits(null, message)) {
@@ -422,6 +426,11 @@ final class LinkedAccount implements LinkAccount, Publisher {
   @Override
   public String requestInfo(boolean detailed, boolean server) {
     return link.leaf() == null ? null : link.leaf().session().requestInfo(detailed, server);
+  }
+
+  @Override
+  public Actor actor() {
+    return link.leaf() == null ? null : link.leaf().session().actor();
   }
 
   @Override

@@ -17,14 +17,15 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.Stream;
 
 /**
- * The limiters, trace observers and rules for senders and readers, which all accounts of a server
- * share. Thread: any.
+ * The limiters, observers and rules for senders and readers, which all accounts of a server share.
+ * Thread: any.
  */
 public final class PublishHooks {
 
   private final AtomicReference<List<PublishLimiter>> limiters = new AtomicReference<>(List.of());
   private final AtomicReference<List<TraceObserver>> observers = new AtomicReference<>(List.of());
   private final LongAdder unchecked = new LongAdder();
+  private final AuditObservers audit = new AuditObservers();
   private volatile SenderRules senders = SenderRules.OFF;
   private volatile boolean checksDenies = true;
 
@@ -35,6 +36,10 @@ public final class PublishHooks {
 
   public void checksDenies(boolean now) {
     checksDenies = now;
+  }
+
+  public AuditObservers audit() {
+    return audit;
   }
 
   public SenderRules senders() {

@@ -78,6 +78,7 @@ public final class InterceptorRegistry implements InterceptorSlots {
       vacant.forEach(slot -> owners.add(slot.owner));
     }
     LimiterSlot.left(hooks()).forEach(slot -> owners.add(slot.owner()));
+    AuditSlot.left(hooks().audit()).forEach(slot -> owners.add(slot.owner()));
     return owners;
   }
 
@@ -108,6 +109,7 @@ public final class InterceptorRegistry implements InterceptorSlots {
   public void free(String owner) {
     vacantOf(owner).forEach(Slot::close);
     LimiterSlot.leftBy(hooks(), owner).forEach(LimiterSlot::close);
+    AuditSlot.leftBy(hooks().audit(), owner).forEach(AuditSlot::close);
   }
 
   @Override

@@ -4,6 +4,7 @@ import io.natrium.kernel.account.Account;
 import io.natrium.kernel.interest.LinkReceiver;
 import io.natrium.kernel.outbound.OutboundBuffer;
 import io.natrium.spi.account.ReadLimit;
+import io.natrium.spi.audit.Actor;
 
 /** The source of a message, as far as its delivery depends on it; by default the server itself. */
 public interface Publisher {
@@ -39,6 +40,11 @@ public interface Publisher {
 
   /** Describes the publisher as JSON for services in other accounts; null for the server itself. */
   default String requestInfo(boolean detailed, boolean server) {
+    return null;
+  }
+
+  /** The client or leaf node for audit observers; null for a server. */
+  default Actor actor() {
     return null;
   }
 

@@ -4,6 +4,7 @@ import static io.natrium.kernel.subject.WellKnownSubjects.JS_ACK;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.natrium.kernel.account.Account;
+import io.natrium.kernel.account.AuditObservers;
 import io.natrium.kernel.account.MappingTable;
 import io.natrium.kernel.account.PendingReplies;
 import io.natrium.kernel.account.ServiceImport;
@@ -90,8 +91,10 @@ final class ServiceImportRoute extends ImportRoute {
       delivered = false; // whoever asks learns that nobody got it
     } else if (trace == null || !trace.isPublished()) {
       room.compose(subject, reply, headers, message);
+      audit(publisher, room.message());
       delivered = via.passOn(to, publisher, room, trace);
     } else {
+      audit(publisher, Message.of(new String(subject, UTF_8), null, null, message.payload()));
       TracedImport traced = new TracedImport(via, publisher, trace, to, message, room);
       delivered =
           service.allowTrace()
@@ -105,6 +108,14 @@ final class ServiceImportRoute extends ImportRoute {
       }
     }
     return delivered;
+  }
+
+  /** The system account only carries a request that was reported in the client's account. */
+  private void audit(Publisher publisher, Message there) {
+    AuditObservers audit = from.hooks().audit();
+    if (!toSystem && audit.wants(there) && publisher.actor() != null) {
+      audit.reportRequest(publisher.actor(), service.to().name(), there);
+    }
   }
 
   /** An allow list names the subjects of the requester's account, so it proves nothing here. */

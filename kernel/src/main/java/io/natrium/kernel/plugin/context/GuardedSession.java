@@ -175,6 +175,11 @@ final class GuardedSession implements ClientSession {
     }
 
     @Override
+    public void reportRefusedPublish(String subject) {
+      target.input().reportRefusedPublish(subject);
+    }
+
+    @Override
     public void gate(RoutingGate gate) {
       target.input().gate(scope.loader().proxy(RoutingGate.class, gate));
     }

@@ -1,5 +1,6 @@
 package io.natrium.kernel.plugin.context;
 
+import io.natrium.kernel.intercept.AuditSlot;
 import io.natrium.kernel.intercept.InterceptorSlot;
 import io.natrium.kernel.intercept.InterceptorSlots;
 import io.natrium.kernel.intercept.LimiterSlot;
@@ -7,6 +8,9 @@ import io.natrium.kernel.plugin.context.RegistrationLedger.Kind;
 import io.natrium.kernel.plugin.execution.Failures;
 import io.natrium.kernel.plugin.execution.LateBreaker;
 import io.natrium.spi.Registration;
+import io.natrium.spi.audit.Actor;
+import io.natrium.spi.audit.AuditEvent;
+import io.natrium.spi.audit.AuditObserver;
 import io.natrium.spi.intercept.Interception;
 import io.natrium.spi.intercept.InterceptorSpec;
 import io.natrium.spi.intercept.Interceptors;
@@ -25,6 +29,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -81,6 +86,71 @@ record InterceptorsView(InterceptorSlots registry, StartScope scope) implements 
   public Registration observe(TraceObserver observer) {
     GuardedObserver guarded = new GuardedObserver(scope, observer);
     return guarded.enter(Kind.INTERCEPTOR, "traces", () -> registry.hooks().observe(guarded));
+  }
+
+  @Override
+  public Registration audit(AuditObserver observer) {
+    GuardedAudit guarded = new GuardedAudit(scope, observer);
+    return scope
+        .ledger()
+        .enter(
+            Kind.AUDIT_OBSERVER,
+            "of all accounts",
+            () ->
+                new Place(
+                    AuditSlot.take(registry.hooks().audit(), scope.pluginId(), guarded), guarded));
+  }
+
+  private static final class GuardedAudit extends PluginCode<AuditObserver>
+      implements AuditObserver {
+
+    GuardedAudit(StartScope scope, AuditObserver target) {
+      super(scope, scope.inline("its audit observer"), target);
+    }
+
+    @Override
+    void revoke() {
+      super.revoke();
+      scope.loops().forget(calls);
+    }
+
+    @Override
+    public void onEvent(AuditEvent event) {
+      tell(observer -> observer.onEvent(event));
+    }
+
+    @Override
+    public void onMissed(long count) {
+      tell(observer -> observer.onMissed(count));
+    }
+
+    /** Calls without a lambda, which would allocate for three arguments. */
+    @Override
+    public void onRequest(Actor actor, String account, Message request) {
+      AuditObserver observer = target();
+      if (observer == null) {
+        return;
+      }
+      long entered = enter();
+      ClassLoader former = loader.enter();
+      try {
+        observer.onRequest(actor, account, request);
+      } catch (Throwable failure) { // code of a plugin: anything may come, and nothing may pass
+        failed(failure);
+      } finally {
+        loader.leave(former);
+        leave(entered);
+      }
+    }
+
+    private void tell(Consumer<AuditObserver> call) {
+      ask(
+          observer -> {
+            call.accept(observer);
+            return true;
+          },
+          false);
+    }
   }
 
   private static final class GuardedLimiter extends PluginCode<PublishLimiter>

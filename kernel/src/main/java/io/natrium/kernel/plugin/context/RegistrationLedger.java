@@ -30,6 +30,7 @@ public final class RegistrationLedger {
     PROTOCOL("protocol"),
     AUTHENTICATOR("authenticator"),
     INTERCEPTOR("interceptor"),
+    AUDIT_OBSERVER("audit observer"),
     ENDPOINT("monitoring endpoint"),
     SERVICE("service"),
     SERVICE_LISTENER("listener for a service"),

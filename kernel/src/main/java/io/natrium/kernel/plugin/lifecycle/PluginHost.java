@@ -11,6 +11,7 @@ import io.natrium.kernel.plugin.execution.LoopWatch;
 import io.natrium.kernel.plugin.execution.ThreadSpawner;
 import io.natrium.kernel.plugin.pause.Pauses;
 import io.natrium.kernel.plugin.source.PluginSource;
+import io.natrium.spi.audit.AuditEvent;
 import io.natrium.spi.config.ConfigSection;
 import io.natrium.spi.monitor.HealthCheck;
 import io.natrium.spi.plugin.DrainReason;
@@ -342,21 +343,23 @@ public final class PluginHost implements AutoCloseable {
 
   /** Loads a plugin from a jar and starts it. */
   public CompletableFuture<PluginResult> load(Path jar) {
-    return submit(String.valueOf(jar.getFileName()), Set::of, () -> hot.load(jar));
+    return submit(String.valueOf(jar.getFileName()), Set::of, () -> audited("load", hot.load(jar)));
   }
 
   /** Drains, stops and unloads a plugin; those that cannot do without it stop first. */
   public CompletableFuture<PluginResult> unload(String id, Duration grace) {
-    return change(id, () -> hot.unload(id, grace));
+    return change("unload", id, () -> hot.unload(id, grace));
   }
 
   /** Replaces a plugin by what its jar holds now, with the same options. */
   public CompletableFuture<PluginResult> reload(String id, Duration grace) {
-    return change(id, () -> reloading.run(id, () -> hot.reload(id, Optional.empty(), grace)));
+    return change(
+        "reload", id, () -> reloading.run(id, () -> hot.reload(id, Optional.empty(), grace)));
   }
 
   CompletableFuture<PluginResult> replace(String id, Path jar, Duration grace) {
-    return change(id, () -> reloading.run(id, () -> hot.reload(id, Optional.of(jar), grace)));
+    return change(
+        "update", id, () -> reloading.run(id, () -> hot.reload(id, Optional.of(jar), grace)));
   }
 
   Optional<String> pluginIn(Path file) {
@@ -377,17 +380,33 @@ public final class PluginHost implements AutoCloseable {
   }
 
   /** Submits an operation of the operator, after which the plugin has all its restarts again. */
-  private CompletableFuture<PluginResult> change(String id, Supplier<PluginResult> body) {
+  private CompletableFuture<PluginResult> change(
+      String action, String id, Supplier<PluginResult> body) {
     return submit(
         id,
         () -> table.relatedTo(id),
         () -> {
-          PluginResult result = body.get();
+          PluginResult result = audited(action, body.get());
           if (supervisor != null && result.outcome() != PluginResult.Outcome.REFUSED) {
             supervisor.forget(id);
           }
           return result;
         });
+  }
+
+  private PluginResult audited(String action, PluginResult result) {
+    AuditEvent.Outcome outcome =
+        switch (result.outcome()) {
+          case DONE -> AuditEvent.Outcome.OK;
+          case REFUSED -> AuditEvent.Outcome.REFUSED;
+          case FAILED -> AuditEvent.Outcome.FAILED;
+        };
+    phases
+        .interceptors()
+        .hooks()
+        .audit()
+        .reportChange("plugin." + action, outcome, Map.of("plugin", result.id()));
+    return result;
   }
 
   private void schedule(String id, Duration delay, Runnable operation) {

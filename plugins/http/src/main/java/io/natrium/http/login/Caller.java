@@ -100,7 +100,17 @@ public final class Caller {
 
   /** Fails with 403 before anything has changed. */
   public CompletableFuture<Void> requirePublish(String subject) {
-    return mayPublish(subject)
+    byte[] bytes = mapped(subject).getBytes(UTF_8);
+    return login
+        .ask(
+            exchange.loop(),
+            session -> {
+              boolean may = session.rights().mayPublish(bytes, 0, bytes.length);
+              if (!may) {
+                session.input().reportRefusedPublish(subject);
+              }
+              return may;
+            })
         .thenAccept(
             may -> {
               if (!may) {

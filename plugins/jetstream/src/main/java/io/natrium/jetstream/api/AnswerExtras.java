@@ -8,6 +8,16 @@ final class AnswerExtras {
 
   private final Map<String, String> headers = new ConcurrentHashMap<>();
   private volatile Runnable afterwards = () -> {};
+  private volatile boolean isRoutine;
+
+  /** Marks a deletion that clients make all the time, so that it stays out of the INFO log. */
+  void markRoutine() {
+    isRoutine = true;
+  }
+
+  boolean isRoutine() {
+    return isRoutine;
+  }
 
   /** Headers of the answer, filled while it is made. */
   Map<String, String> headers() {

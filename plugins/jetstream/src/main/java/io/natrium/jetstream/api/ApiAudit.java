@@ -45,7 +45,7 @@ record ApiAudit(String server, ApiAccounts accounts, IntSupplier maxPayload) {
                       - FRAME
                       - size(server + subject)
                       - client.getBytes(UTF_8).length;
-              String body = within(room, request.body());
+              String body = request.isErasure() ? OMITTED : within(room, request.body());
               out.optional("request", body);
               boolean isShown = reply.isError() || !isSecret(account, endpoint, reply.response());
               out.name("response")

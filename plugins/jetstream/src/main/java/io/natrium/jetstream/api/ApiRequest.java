@@ -1,12 +1,15 @@
 package io.natrium.jetstream.api;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.natrium.spi.account.ReadLimit;
+import io.natrium.spi.audit.Actor;
 import io.natrium.spi.json.JsonException;
 import io.natrium.spi.json.JsonObject;
 import io.natrium.spi.session.HeaderBlock;
 import io.natrium.spi.session.Message;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 
@@ -73,6 +76,41 @@ record ApiRequest(String subject, String reply, String headers, String body, lon
   String origin() {
     JsonObject client = client();
     return client.text("svc", client.text("acc"));
+  }
+
+  /**
+   * The same request with the actor that {@link #client} describes. The kernel has not set the
+   * actor of a request that has come through the system account, so its client may have.
+   */
+  ApiRequest withActorOfClient() {
+    if (headers.isEmpty()) {
+      return this;
+    }
+    JsonObject client = client();
+    Actor actor =
+        new Actor(
+            client.text("acc"),
+            client.text("user"),
+            client.text("host"),
+            client.text("client_type", client.text("kind").toLowerCase(Locale.ROOT)),
+            client.text("name"));
+    String block = new String(HeaderBlock.with(headers, Actor.HEADER, actor.json()), ISO_8859_1);
+    return new ApiRequest(subject, reply, block, body, maxStallMillis);
+  }
+
+  /** The client, also if it is in another account. */
+  Actor actor() {
+    String json = header(Actor.HEADER);
+    try {
+      return json == null ? Actor.SERVER : Actor.read(JsonObject.read(json));
+    } catch (JsonException invalid) {
+      return new Actor("", "", "", "", "");
+    }
+  }
+
+  /** Whether it is about an erasure, whose body names what must leave no trace. */
+  boolean isErasure() {
+    return ('.' + subject + '.').contains(".ERASE.");
   }
 
   /** What the server of the client says about the client; no fields if it says nothing valid. */

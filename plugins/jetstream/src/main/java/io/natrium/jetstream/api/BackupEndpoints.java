@@ -53,12 +53,15 @@ final class BackupEndpoints {
   private final HeapMeter room;
 
   private final PartLimit parts;
+  private final ChangeAudit changes;
 
   BackupEndpoints(
       StreamInfoJson json,
       Function<ApiCall, StreamRules> rules,
       BackupWorkers workers,
-      MemoryBudget memory) {
+      MemoryBudget memory,
+      ChangeAudit changes) {
+    this.changes = changes;
     room = CountedHeap.RESTORES.meter(memory);
     parts = PartLimit.forHeap(memory.total());
     this.json = json;
@@ -212,6 +215,7 @@ final class BackupEndpoints {
                       call,
                       "restore_complete",
                       out -> since(start, out).name("bytes").value(session.received()));
+                  changes.restoreEnded(call, problem == null);
                   return answer(call, info, problem);
                 }));
     return created.thenApply(info -> out -> out.name("deliver_subject").value(subject));

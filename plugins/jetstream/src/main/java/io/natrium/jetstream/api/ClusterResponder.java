@@ -49,6 +49,7 @@ final class ClusterResponder implements Responder {
   private static final Duration LONGEST_INTEREST = Duration.ofMillis(500);
 
   private static final String MAX_STALL = "max_stall_millis";
+  private static final String ROUTINE = "routine";
 
   /** Ends before the deadline of the call, so that the client learns the reason. */
   private static final long MAX_STALL_MILLIS = 3_500;
@@ -241,6 +242,9 @@ final class ClusterResponder implements Responder {
     AnswerExtras extras = new AnswerExtras();
     JsonObject headers = result.object("headers");
     headers.members().keySet().forEach(name -> extras.headers().put(name, headers.text(name)));
+    if (result.flag(ROUTINE)) {
+      extras.markRoutine();
+    }
     return new Reply(result.text("response"), false, extras);
   }
 
@@ -301,7 +305,13 @@ final class ClusterResponder implements Responder {
         .thenApply(
             reply -> {
               reply.extras().sent();
-              return Map.of("response", reply.response(), "headers", reply.extras().headers());
+              return Map.of(
+                  "response",
+                  reply.response(),
+                  "headers",
+                  reply.extras().headers(),
+                  ROUTINE,
+                  reply.extras().isRoutine());
             });
   }
 

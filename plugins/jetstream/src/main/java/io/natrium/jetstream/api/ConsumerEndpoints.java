@@ -199,6 +199,14 @@ final class ConsumerEndpoints {
 
   private static CompletionStage<Consumer<JsonOut>> delete(ApiCall call) {
     call.requireNoBody();
+    consumers(call)
+        .localInfo(call.stream(), call.consumer())
+        .thenAccept(
+            info -> {
+              if (info.config().durableName().isEmpty()) {
+                call.extras().markRoutine();
+              }
+            });
     return consumers(call)
         .delete(call.stream(), call.consumer())
         .thenApply(

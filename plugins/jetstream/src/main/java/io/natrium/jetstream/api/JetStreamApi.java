@@ -16,6 +16,7 @@ import io.natrium.jetstream.time.Monotonic;
 import io.natrium.spi.Registration;
 import io.natrium.spi.account.Accounts;
 import io.natrium.spi.account.ReadLimit;
+import io.natrium.spi.audit.Audit;
 import io.natrium.spi.link.Advertisement;
 import io.natrium.spi.memory.MemoryBudget;
 import io.natrium.spi.monitor.Monitoring;
@@ -97,6 +98,7 @@ public final class JetStreamApi {
   private final Optional<JetStreamCluster> cluster;
   private final Responder responder;
   private final ApiAudit audit;
+  private final ChangeAudit changes;
 
   /** Dropped requests of which the log and the advisory have yet to tell. */
   private final AtomicInteger untold = new AtomicInteger();
@@ -115,6 +117,7 @@ public final class JetStreamApi {
    * @param hosted gives an account's streams and consumers
    * @param troubled what is wrong with consumers at each moment
    * @param cluster empty for a server that stands alone
+   * @param observers get the changes; empty in a sandbox, whose changes are not logged either
    */
   public JetStreamApi(
       ServerIdentity server,
@@ -127,7 +130,9 @@ public final class JetStreamApi {
       IntSupplier maxPayload,
       Hosted hosted,
       Map<Address, String> troubled,
-      Optional<JetStreamCluster> cluster) {
+      Optional<JetStreamCluster> cluster,
+      Optional<Audit> observers) {
+    changes = new ChangeAudit(observers);
     this.cluster = cluster;
     Optional<GroupJson> groups = cluster.map(JetStreamCluster::json);
     this.server = server;
@@ -154,7 +159,7 @@ public final class JetStreamApi {
             sorter,
             CappedHeap.LISTING.of(memory.total()));
     all.addAll(ofStreams.all());
-    all.addAll(new BackupEndpoints(streams, ofStreams::rules, backups, memory).all());
+    all.addAll(new BackupEndpoints(streams, ofStreams::rules, backups, memory, changes).all());
     all.addAll(MessageEndpoints.all());
     all.addAll(new StandbyEndpoints(ofStreams::rules, cluster).all());
     all.addAll(new ConsumerEndpoints(new ConsumerInfoJson(server, options, groups)).all());
@@ -239,7 +244,11 @@ public final class JetStreamApi {
             prefix + '>',
             "natrium",
             new LastingSink(
-                message -> takeLent(clustered, system, ApiRequest.of(message, prefix.length()))));
+                message ->
+                    takeLent(
+                        clustered,
+                        system,
+                        ApiRequest.of(message, prefix.length()).withActorOfClient())));
   }
 
   private void takeLent(ClusterResponder clustered, ApiAccount system, ApiRequest request) {
@@ -404,8 +413,7 @@ public final class JetStreamApi {
         .thenApply(Optional::of)
         .exceptionally(failure -> requeueOrReject(account, request, found, via, failure))
         .thenAcceptAsync(
-            reply -> reply.ifPresent(known -> send(account, request, found.endpoint(), known, via)),
-            executor)
+            reply -> reply.ifPresent(known -> send(account, request, found, known, via)), executor)
         .exceptionally(
             failure -> {
               LOG.warn("JetStream API cannot answer {}", request.subject(), failure);
@@ -439,12 +447,13 @@ public final class JetStreamApi {
   }
 
   private void send(
-      ApiAccount account, ApiRequest request, Endpoint endpoint, Reply reply, ApiAccount via) {
+      ApiAccount account, ApiRequest request, Endpoints.Match found, Reply reply, ApiAccount via) {
+    changes.answered(account.name(), request, found, reply);
     account.answered(reply.isError());
     if (request.reply() != null) {
       via.client().publish(reply.to(request.reply()));
     }
-    audit.tell(account, request, endpoint, reply);
+    audit.tell(account, request, found.endpoint(), reply);
     reply.extras().sent();
   }
 }

@@ -38,6 +38,7 @@ record Forecast(List<PluginCatalog.Entry> installed, Optional<List<JsonObject>> 
 
   private static final Set<String> WITHOUT_CONNECTIONS =
       Set.of(
+          "audit",
           "auth-basic",
           "auth-callout",
           "auth-jwt",
@@ -45,6 +46,7 @@ record Forecast(List<PluginCatalog.Entry> installed, Optional<List<JsonObject>> 
           "jetstream",
           "opentelemetry",
           "quotas",
+          "schemas",
           "store-chronicle",
           "store-s3");
 

@@ -467,6 +467,16 @@ class GuidePluginsTest {
   }
 
   @Test
+  @Alone("Alarm")
+  void givesAChangeToAnAuditObserver() throws IOException {
+    start("", "Alarm");
+    try (RawClient client = subscriber("alarms")) {
+      server.unloadPlugin("absent", Duration.ZERO).join();
+      assertHas("plugin.unload REFUSED", client.message().text());
+    }
+  }
+
+  @Test
   @Alone("Rooms")
   void showsLabelledMetricsBesideAPluginWhoseMetricsFail() throws IOException {
     builder.plugin("neighbour", new Neighbour()).plugin("monitoring", new MonitoringPlugin());

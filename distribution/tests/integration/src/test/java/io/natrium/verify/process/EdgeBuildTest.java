@@ -77,6 +77,17 @@ class EdgeBuildTest {
   }
 
   @Test
+  void hasNeitherTheAuditNorTheSchemasPlugin() throws IOException {
+    try (Stream<Path> files = Files.walk(EDGE)) {
+      assertEquals(
+          List.of(),
+          files
+              .filter(file -> file.getFileName().toString().matches(".*plugin-(audit|schemas).*"))
+              .toList());
+    }
+  }
+
+  @Test
   void aTestRejectsAPluginThatCannotStartThere() throws Exception {
     copy(
         ServerUnderTest.script().resolveSibling("../plugins"),
