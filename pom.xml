@@ -116,6 +116,8 @@
     <commons-cli.version>1.11.0</commons-cli.version>
     <snakeyaml-engine.version>3.2</snakeyaml-engine.version>
     <nimbus.version>10.11.1</nimbus.version>
+    <json-schema-validator.version>3.0.9</json-schema-validator.version>
+    <re2j.version>1.8</re2j.version>
     <slf4j.version>2.0.20</slf4j.version>
     <jackson.version>3.3.1</jackson.version>
     <prometheus.version>1.10.0</prometheus.version>
@@ -438,6 +440,11 @@
       <dependency>
         <groupId>tools.jackson.core</groupId>
         <artifactId>jackson-core</artifactId>
+        <version>${jackson.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>tools.jackson.core</groupId>
+        <artifactId>jackson-databind</artifactId>
         <version>${jackson.version}</version>
       </dependency>
       <dependency>

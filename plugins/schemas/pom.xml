@@ -11,12 +11,29 @@
   <name>Natrium plugin: schemas</name>
   <properties>
     <plugin.optional>true</plugin.optional>
-    <plugin.includes>io/natrium/shared/jetstream/**</plugin.includes>
+    <plugin.excludes>META-INF/maven/**, META-INF/services/**, META-INF/versions/**, META-INF/native-image/**</plugin.excludes>
   </properties>
   <dependencies>
     <dependency>
       <groupId>io.natrium</groupId>
       <artifactId>natrium-jetstream-client</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>com.networknt</groupId>
+      <artifactId>json-schema-validator</artifactId>
+      <version>${json-schema-validator.version}</version>
+      <exclusions>
+        <exclusion>
+          <groupId>tools.jackson.dataformat</groupId>
+          <artifactId>jackson-dataformat-yaml</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <!-- Matches in linear time, which java.util.regex does not. -->
+    <dependency>
+      <groupId>com.google.re2j</groupId>
+      <artifactId>re2j</artifactId>
+      <version>${re2j.version}</version>
     </dependency>
   </dependencies>
   <build>
@@ -28,7 +45,6 @@
             <manifestEntries>
               <Plugin-Id>schemas</Plugin-Id>
               <Plugin-Class>io.natrium.schemas.SchemasPlugin</Plugin-Class>
-              <Natrium-Start>configured</Natrium-Start>
             </manifestEntries>
           </archive>
         </configuration>

@@ -1,7 +1,9 @@
 package io.natrium.jetstream;
 
+import io.natrium.jetstream.ingest.SchemaService;
 import io.natrium.spi.account.AccountChanges;
 import io.natrium.spi.audit.Audit;
+import io.natrium.spi.intercept.SchemaValidator;
 import io.natrium.spi.link.GatewayDomains;
 import io.natrium.spi.plugin.Declaration;
 import io.natrium.spi.plugin.FeatureFlags;
@@ -12,7 +14,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * What the kernel and the gateways offer JetStream beside the context of the plugin. Thread: any.
+ * What the kernel and other plugins offer JetStream beside the context of the plugin. Thread: any.
  */
 final class KernelServices {
 
@@ -22,6 +24,7 @@ final class KernelServices {
   private volatile Optional<Audit> audit = Optional.empty();
   private volatile GatewayDomains domains = Set::of;
   private volatile boolean isReady;
+  private final SchemaService schemas = new SchemaService();
 
   static void declare(Declaration declaration) {
     declaration.uses(AccountChanges.class, true);
@@ -29,6 +32,7 @@ final class KernelServices {
     declaration.uses(Handover.class, true);
     declaration.uses(Audit.class, true);
     declaration.uses(GatewayDomains.class, false);
+    declaration.uses(SchemaValidator.class, false);
   }
 
   void follow(PluginContext context) {
@@ -38,6 +42,11 @@ final class KernelServices {
     context.whenAvailable(Audit.class, found -> audit = found);
     context.whenAvailable(ServerReady.class, found -> isReady = found.isPresent());
     context.whenAvailable(GatewayDomains.class, found -> domains = found.orElse(Set::of));
+    context.whenAvailable(SchemaValidator.class, schemas::follow);
+  }
+
+  SchemaService schemas() {
+    return schemas;
   }
 
   AccountChanges accounts() {

@@ -118,6 +118,7 @@ final class RunningJetStream {
             context.executors(),
             memory,
             archives,
+            kernel.schemas(),
             entitled::limits,
             shard ->
                 new HostedConsumers(

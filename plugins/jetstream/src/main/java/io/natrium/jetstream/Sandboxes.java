@@ -10,6 +10,7 @@ import io.natrium.jetstream.consumer.ConsumerDirectory;
 import io.natrium.jetstream.consumer.ConsumerRequests;
 import io.natrium.jetstream.consumer.HostedConsumers;
 import io.natrium.jetstream.host.StreamHost;
+import io.natrium.jetstream.ingest.SchemaService;
 import io.natrium.jetstream.options.JetStreamOptions;
 import io.natrium.jetstream.source.HostedSources;
 import io.natrium.jetstream.stream.AccountStreams;
@@ -93,6 +94,7 @@ final class Sandboxes implements JetStreamSandbox {
               context.executors(),
               memory,
               archive -> Optional.empty(),
+              new SchemaService(),
               account -> Optional.of(AccountLimits.NONE),
               shard -> new HostedConsumers(shard, this::streams, consumers, "", () -> false),
               shard -> new HostedSources(shard, ""));

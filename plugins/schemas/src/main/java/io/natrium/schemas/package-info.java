@@ -1,4 +1,4 @@
-/** The plugin schemas. */
+/** Keeps the schemas of accounts current, and validates the payloads of their streams. */
 @NullMarked
 package io.natrium.schemas;
 

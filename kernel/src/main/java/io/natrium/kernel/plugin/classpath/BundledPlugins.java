@@ -40,7 +40,7 @@ public final class BundledPlugins {
           bundled("opentelemetry", "io.natrium.opentelemetry.OpenTelemetryPlugin", "", true),
           bundled("quotas", "io.natrium.quotas.QuotasPlugin", "", true),
           bundled("audit", "io.natrium.audit.AuditPlugin", "", true),
-          bundled("schemas", "io.natrium.schemas.SchemasPlugin", "", true),
+          bundled("schemas", "io.natrium.schemas.SchemasPlugin", "", false),
           bundled("store-chronicle", "io.natrium.chronicle.ChroniclePlugin", "", false),
           bundled("store-s3", "io.natrium.s3.S3Plugin", "", true),
           bundled("websocket", "io.natrium.websocket.WebsocketPlugin", "tcp", true));

@@ -1,5 +1,6 @@
 package io.natrium.jetstream.cluster;
 
+import io.natrium.jetstream.config.ApiException;
 import io.natrium.jetstream.config.ErrorCode;
 import io.natrium.jetstream.meta.Assignment;
 import io.natrium.jetstream.meta.MetaChange;
@@ -49,6 +50,15 @@ final class Decisions {
    */
   CompletionStage<Boolean> ask(
       Decision decision, Map<String, Object> arguments, Deadline deadline) {
+    if (decision == Decision.CREATE
+        || decision == Decision.UPDATE
+        || decision == Decision.RESTORE) {
+      try {
+        streams.checkNewSchema(new JsonObject(arguments));
+      } catch (ApiException refused) {
+        return CompletableFuture.failedStage(refused);
+      }
+    }
     return node.meta()
         .callLeader(decision.name(), arguments, deadline)
         .thenCompose(

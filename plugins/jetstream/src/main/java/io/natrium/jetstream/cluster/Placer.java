@@ -4,6 +4,7 @@ import io.natrium.jetstream.config.ArchivePolicy;
 import io.natrium.jetstream.config.ErrorCode;
 import io.natrium.jetstream.config.Storage;
 import io.natrium.jetstream.config.StreamConfig;
+import io.natrium.jetstream.config.StreamSchema;
 import io.natrium.jetstream.config.Versions;
 import io.natrium.jetstream.meta.Assignment;
 import io.natrium.jetstream.meta.KnownServer;
@@ -156,11 +157,16 @@ final class Placer {
         server.cluster(),
         node.peers().get(id).map(Peer::tags).orElse(server.tags()),
         node.isStaying(id),
-        node.peers().get(id).map(Peer::level).orElse(Versions.LEVEL),
+        node.peers().get(id).map(peer -> level(peer, config)).orElse(Versions.LEVEL),
         others.free(room),
         others.admits(Load.of(config, copied, 0), room),
         all.streams(),
         all.replicated());
+  }
+
+  /** A server that would ignore the stream's schema is below every level. */
+  private static int level(Peer peer, StreamConfig config) {
+    return peer.knowsSchemas() || StreamSchema.of(config).isEmpty() ? peer.level() : -1;
   }
 
   /** A server that has not been heard yet is taken to be like this one. */

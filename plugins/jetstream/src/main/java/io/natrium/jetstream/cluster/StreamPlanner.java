@@ -9,12 +9,15 @@ import io.natrium.jetstream.config.Storage;
 import io.natrium.jetstream.config.StreamConfig;
 import io.natrium.jetstream.config.StreamConfigJson;
 import io.natrium.jetstream.config.StreamRules;
+import io.natrium.jetstream.config.StreamSchema;
 import io.natrium.jetstream.config.Versions;
 import io.natrium.jetstream.meta.AssignedConfig;
 import io.natrium.jetstream.meta.Assignment;
+import io.natrium.jetstream.meta.KnownServer;
 import io.natrium.jetstream.meta.MetaState;
 import io.natrium.jetstream.meta.PeerSet;
 import io.natrium.jetstream.meta.StreamId;
+import io.natrium.jetstream.peer.Peer;
 import io.natrium.spi.json.JsonObject;
 import io.natrium.spi.subject.AccountHash;
 import java.util.Comparator;
@@ -66,14 +69,47 @@ final class StreamPlanner {
     ConfiguredStreams streams =
         new PlannedStreams(new Assigned(node.state(), id.account()), planned);
     StreamConfig config = rules(id, streams).create(config(arguments), arguments.flag("pedantic"));
-    return streams.config(id.name()).isPresent()
-        ? Optional.empty()
-        : Optional.of(found(id, config, placer.place(id, config, arguments.text("cluster"))));
+    if (streams.config(id.name()).isPresent()) {
+      return Optional.empty();
+    }
+    requireSchemas(config, List.of());
+    return Optional.of(found(id, config, placer.place(id, config, arguments.text("cluster"))));
+  }
+
+  /** Checks at the server that asks, since a meta leader of 0.7.0 would not. Thread: any. */
+  void checkNewSchema(JsonObject arguments) {
+    if (arguments.text("config").contains(StreamSchema.KEY)
+        && node.state().stream(StreamId.read(arguments))
+            .flatMap(stream -> StreamSchema.of(stream.config()))
+            .isEmpty()) {
+      requireSchemas(config(arguments), List.of());
+    }
+  }
+
+  /**
+   * Rejects a schema while a server of an earlier release could come to lead the stream.
+   *
+   * @param replicas servers that must have been heard, since their release is unknown otherwise
+   */
+  private void requireSchemas(StreamConfig config, List<String> replicas) {
+    if (StreamSchema.of(config).isEmpty()) {
+      return;
+    }
+    for (KnownServer server : node.state().members()) {
+      ErrorCode.STREAM_INVALID_CONFIG.when(
+          !node.peers()
+              .get(server.id())
+              .map(Peer::knowsSchemas)
+              .orElse(!replicas.contains(server.id()) || server.id().equals(node.self())),
+          "metadata %s needs release 0.8.0 on all servers, which %s has not announced"
+              .formatted(StreamSchema.KEY, server.name()));
+    }
   }
 
   /** The stream begins on one server. The update at the end of the restore adds the others. */
   Assignment restore(StreamId id, JsonObject arguments) {
     ErrorCode.STREAM_NAME_EXISTS_RESTORE_FAILED.when(node.state().stream(id).isPresent());
+    requireSchemas(config(arguments), List.of());
     return found(id, config(arguments), members(List.of(arguments.text("peer"))));
   }
 
@@ -143,6 +179,9 @@ final class StreamPlanner {
       rules(id).requireFree(config); // the server that restores has checked the rest
     } else {
       config = rules(id).update(id.name(), config, arguments.flag("pedantic"));
+    }
+    if (StreamSchema.of(stream.config()).isEmpty()) {
+      requireSchemas(config, stream.peers());
     }
     int level = Versions.requiredLevel(config.metadata());
     ErrorCode.REQUIRED_API_LEVEL.when(

@@ -16,6 +16,9 @@ import org.slf4j.LoggerFactory;
  */
 public record ApiError(int code, int errCode, String description) {
 
+  /** The code of all refusals by plugins. */
+  private static final int INVALID_PAYLOAD = 19002;
+
   private static final Logger LOG = LoggerFactory.getLogger(ApiError.class);
 
   /** What a client is told of a failure. A failure that is no rejection is also logged. */
@@ -35,6 +38,16 @@ public record ApiError(int code, int errCode, String description) {
         : failure;
   }
 
+  /** The error for a payload that does not fit its schema. The log gets only the summary. */
+  public static ApiError invalidPayload(String summary, String detail) {
+    return new ApiError(400, INVALID_PAYLOAD, summary + ": " + detail);
+  }
+
+  /** Whether this is an {@link #invalidPayload}, which no retry mends. */
+  public boolean isInvalidPayload() {
+    return errCode == INVALID_PAYLOAD;
+  }
+
   /** Reads what {@link #write} wrote. */
   public static ApiError read(JsonObject error) {
     return new ApiError(
@@ -48,7 +61,8 @@ public record ApiError(int code, int errCode, String description) {
     }
     boolean quotes =
         errCode == ErrorCode.STREAM_WRONG_LAST_MSG_ID.number()
-            || errCode == ErrorCode.STREAM_ROLLUP_FAILED.number();
+            || errCode == ErrorCode.STREAM_ROLLUP_FAILED.number()
+            || isInvalidPayload();
     int colon = quotes ? description.indexOf(':') : -1;
     return colon < 0 ? description : description.substring(0, colon);
   }

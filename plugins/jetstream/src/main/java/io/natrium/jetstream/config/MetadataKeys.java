@@ -17,7 +17,8 @@ public enum MetadataKeys {
       "stream",
       "natrium.archive natrium.compression natrium.direct_get natrium.incomplete"
           + " natrium.local_age natrium.local_bytes natrium.max_queued_age"
-          + " natrium.max_queued_messages natrium.standby natrium.versions"),
+          + " natrium.max_queued_messages natrium.schema natrium.schema_mode natrium.standby"
+          + " natrium.versions"),
   CONSUMER(
       "consumer",
       "natrium.dead_letter natrium.look_ahead natrium.max_delay natrium.order_by"

@@ -53,6 +53,7 @@ public record StreamRules(
         add(wanted.isStandby() ? wanted : forMqtt(wanted), pedantic, wanted.isStandby());
     if (!wanted.isStandby()) {
       KeptVersions.check(config, streams.config(config.name()));
+      StreamSchema.check(config, streams.config(config.name()));
     }
     return config;
   }
@@ -123,6 +124,7 @@ public record StreamRules(
     StreamConfig changed = StreamChange.check(current, config);
     if (!hasExisted) {
       KeptVersions.check(changed, Optional.of(current));
+      StreamSchema.check(changed, Optional.of(current));
     }
     checkKeys(changed, current.metadata());
     List<StreamConfig> others = others(changed);

@@ -2,6 +2,7 @@ package io.natrium.jetstream.host;
 
 import io.natrium.jetstream.archive.Archiving;
 import io.natrium.jetstream.ingest.OpenBatches;
+import io.natrium.jetstream.ingest.SchemaService;
 import io.natrium.jetstream.options.JetStreamOptions;
 import io.natrium.jetstream.shard.Overload;
 import io.natrium.jetstream.shard.Shard;
@@ -39,6 +40,7 @@ record ShardSettings(
     AccountClients clients,
     Function<String, LocalStreams> accounts,
     OpenBatches batches,
+    SchemaService schemas,
     Archiving archiving,
     Function<Shard, ShardConsumers> consumers,
     Function<Shard, ShardSources> sources,
@@ -149,7 +151,7 @@ record ShardSettings(
 
     @Override
     public StreamTable.Listener listener(Shard shard) {
-      return new Subscriptions(shard, accounts, options, batches);
+      return new Subscriptions(shard, accounts, options, batches, schemas);
     }
   }
 

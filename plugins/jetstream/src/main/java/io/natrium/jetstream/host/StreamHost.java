@@ -8,6 +8,7 @@ import io.natrium.jetstream.config.StreamConfig;
 import io.natrium.jetstream.heap.CappedHeap;
 import io.natrium.jetstream.ingest.HeapBudget;
 import io.natrium.jetstream.ingest.OpenBatches;
+import io.natrium.jetstream.ingest.SchemaService;
 import io.natrium.jetstream.ingest.StorageUsage;
 import io.natrium.jetstream.options.JetStreamOptions;
 import io.natrium.jetstream.peer.Environment;
@@ -151,6 +152,7 @@ public final class StreamHost extends ReplicaHost implements HealthCheck {
       PluginExecutors executors,
       MemoryBudget budget,
       Archives archives,
+      SchemaService schemas,
       Function<String, Optional<AccountLimits>> limits,
       Function<Shard, ShardConsumers> consumers,
       Function<Shard, ShardSources> sources) {
@@ -191,6 +193,7 @@ public final class StreamHost extends ReplicaHost implements HealthCheck {
             clients,
             this::local,
             batches,
+            schemas,
             archiving,
             consumers,
             sources,

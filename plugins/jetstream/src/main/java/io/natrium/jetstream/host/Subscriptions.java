@@ -8,6 +8,8 @@ import io.natrium.jetstream.direct.DirectGets;
 import io.natrium.jetstream.ingest.OpenBatches;
 import io.natrium.jetstream.ingest.Outbox;
 import io.natrium.jetstream.ingest.Receiver;
+import io.natrium.jetstream.ingest.SchemaCheck;
+import io.natrium.jetstream.ingest.SchemaService;
 import io.natrium.jetstream.ingest.StorageUsage;
 import io.natrium.jetstream.options.JetStreamOptions;
 import io.natrium.jetstream.shard.Junction;
@@ -113,13 +115,18 @@ final class Subscriptions implements StreamTable.Listener {
   private final Function<String, LocalStreams> accounts;
   private final Supplier<JetStreamOptions> options;
   private final OpenBatches batches;
+  private final SchemaService schemas;
+  private final Runnable wake;
   private final Map<Stream, Interest> interests = new HashMap<>();
 
   Subscriptions(
       Shard shard,
       Function<String, LocalStreams> accounts,
       Supplier<JetStreamOptions> options,
-      OpenBatches batches) {
+      OpenBatches batches,
+      SchemaService schemas) {
+    this.schemas = schemas;
+    wake = () -> shard.execute(() -> {});
     this.shard = shard;
     this.accounts = accounts;
     this.options = options;
@@ -129,15 +136,18 @@ final class Subscriptions implements StreamTable.Listener {
   @Override
   public Stream make(long number, StreamState state) {
     StorageUsage usage = accounts.apply(state.account()).bytes();
-    return new Stream(
-        number,
-        state,
-        shard.log(),
-        usage,
-        batches,
-        options.get().domain(),
-        shard.clock(),
-        shard.buffers());
+    Stream stream =
+        new Stream(
+            number,
+            state,
+            shard.log(),
+            usage,
+            batches,
+            options.get().domain(),
+            shard.clock(),
+            shard.buffers());
+    stream.validateWith(new SchemaCheck.Context(schemas, state.account(), wake));
+    return stream;
   }
 
   @Override

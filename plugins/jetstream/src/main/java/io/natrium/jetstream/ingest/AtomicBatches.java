@@ -10,6 +10,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import io.natrium.jetstream.config.ApiError;
 import io.natrium.jetstream.config.ErrorCode;
 import io.natrium.jetstream.config.StreamConfig;
+import io.natrium.jetstream.config.StreamSchema;
 import io.natrium.jetstream.config.Versions;
 import io.natrium.jetstream.ingest.Publishing.Outcome;
 import io.natrium.shared.log.Packed;
@@ -21,6 +22,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.ListIterator;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.LongConsumer;
 
 /**
@@ -76,6 +78,12 @@ final class AtomicBatches {
   }
 
   void configure(StreamConfig changed) {
+    if (StreamSchema.of(changed)
+        .filter(
+            schema -> schema.isEnforced() && !StreamSchema.of(config).equals(Optional.of(schema)))
+        .isPresent()) {
+      close("the stream has got another schema");
+    }
     config = changed;
     if (!changed.allowAtomic()) {
       close(ErrorCode.ATOMIC_PUBLISH_DISABLED.with().description());
@@ -122,6 +130,13 @@ final class AtomicBatches {
       return abandon(batch, "large", answer, tooLarge());
     }
     batch.active(now);
+    Outcome payload = isEnd ? Outcome.STORE : publishing.check().checkPayload(message, of, answer);
+    if (payload == Outcome.ANSWER) {
+      return abandon(batch, "incomplete", answer, answer.error());
+    }
+    if (payload == Outcome.WAIT) {
+      return payload;
+    }
     Message clean = message;
     if (of.has(REQUIRED_API_LEVEL)) {
       byte[] block = of.without(REQUIRED_API_LEVEL, message);

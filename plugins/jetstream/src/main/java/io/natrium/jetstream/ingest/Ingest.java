@@ -7,6 +7,7 @@ import io.natrium.jetstream.config.ApiError;
 import io.natrium.jetstream.config.ApiException;
 import io.natrium.jetstream.config.ErrorCode;
 import io.natrium.jetstream.config.StreamConfig;
+import io.natrium.jetstream.config.StreamSchema;
 import io.natrium.jetstream.index.Lookup;
 import io.natrium.jetstream.ingest.Publishing.Outcome;
 import io.natrium.shared.log.Packed;
@@ -168,6 +169,11 @@ public final class Ingest {
     }
     release();
     return outcome;
+  }
+
+  /** Whether a message may have to wait for the validation of its payload. */
+  public boolean hasSchema() {
+    return StreamSchema.of(stream.config()).isPresent();
   }
 
   /** Lets go of the last message, or each stream would keep an array of the inbox alive. */

@@ -21,6 +21,7 @@ import io.natrium.jetstream.config.ErrorCode;
 import io.natrium.jetstream.config.Reads;
 import io.natrium.jetstream.config.Standby;
 import io.natrium.jetstream.config.StreamConfig;
+import io.natrium.jetstream.config.StreamSchema;
 import io.natrium.jetstream.index.DuplicateWindow;
 import io.natrium.jetstream.index.Lookup;
 import io.natrium.jetstream.index.SubjectIndex;
@@ -83,6 +84,12 @@ public final class PublishCheck {
   /** Null while it checks a message of a client. */
   private Ingest.Own own;
 
+  /** Null unless the stream has payloads to validate. */
+  private SchemaCheck schema;
+
+  /** Null in a stream that no server hosts. */
+  private SchemaCheck.Context schemaContext;
+
   private boolean isRoomWaived;
   private long bytesWhenFull = NOT_FULL;
 
@@ -106,7 +113,24 @@ public final class PublishCheck {
   }
 
   void configure(StreamConfig changed) {
+    boolean hasOtherSchema = !StreamSchema.of(changed).equals(StreamSchema.of(config));
     config = changed;
+    if (hasOtherSchema && schemaContext != null) {
+      validateWith(schemaContext);
+    }
+  }
+
+  /** Connects the stream with the plugin that validates payloads. */
+  public void validateWith(SchemaCheck.Context context) {
+    schemaContext = context;
+    schema = SchemaCheck.of(context, config);
+  }
+
+  /** Checks a payload against the stream's schema. */
+  Outcome checkPayload(Message message, PublishHeaders headers, Answer answer) {
+    return schema == null || own == Ingest.Own.MARKER
+        ? Outcome.STORE
+        : schema.check(message, headers, messages.queries().readers().meter(), answer);
   }
 
   /** Sets what the next ones are if the server itself makes them, and null for a client's. */
@@ -143,11 +167,11 @@ public final class PublishCheck {
   }
 
   /**
-   * Whether a publish that has to {@linkplain Outcome#WAIT wait} does so for a read, or for a long
-   * removal.
+   * Whether a publish that has to {@linkplain Outcome#WAIT wait} does so for a read, a validation
+   * or a long removal.
    */
   public boolean isLoading() {
-    return reads.isWaiting() || changes.holdsForLong();
+    return reads.isWaiting() || changes.holdsForLong() || (schema != null && schema.isWaiting());
   }
 
   public PublishReads reads() {
@@ -213,7 +237,11 @@ public final class PublishCheck {
         return reject(answer, error);
       }
     }
-    return checkRoom(headers, now, batch, answer);
+    Outcome outcome = checkRoom(headers, now, batch, answer);
+    // The payloads of an atomic batch are checked as they come, so that its commit stays short.
+    return outcome == Outcome.STORE && batch == BatchCheck.NONE
+        ? checkPayload(message, headers, answer)
+        : outcome;
   }
 
   /**
@@ -230,6 +258,9 @@ public final class PublishCheck {
   /** Checks a copy likewise that stands beside other messages, so that its number is added. */
   public Outcome checkSourced(Message message, PublishHeaders headers, long now, Answer answer) {
     Outcome outcome = checkCopy(message, headers, now, answer);
+    if (outcome == Outcome.STORE) {
+      outcome = checkPayload(message, headers, answer);
+    }
     if (outcome != Outcome.STORE || !config.allowMsgCounter()) {
       return outcome;
     }

@@ -1,6 +1,7 @@
 package io.natrium.jetstream.peer;
 
 import io.natrium.jetstream.config.Storage;
+import io.natrium.jetstream.config.StreamSchema;
 import io.natrium.spi.json.JsonObject;
 import io.natrium.spi.json.JsonOut;
 import io.natrium.spi.subject.AccountHash;
@@ -50,6 +51,7 @@ public record Peer(
           "natrium.replica_checksums",
           "natrium.usage_reports",
           "natrium.schedule_ends",
+          StreamSchema.KEY,
           "natrium.standby",
           "natrium.versions");
 
@@ -145,6 +147,11 @@ public record Peer(
   /** Whether it runs a release that cannot share a cluster with this one. */
   boolean isTooOld() {
     return !features.contains(OLDEST_ACCEPTED);
+  }
+
+  /** Whether its release knows schemas. One that does not would store messages unchecked. */
+  public boolean knowsSchemas() {
+    return features.contains(StreamSchema.KEY);
   }
 
   public boolean hasTag(String tag) {

@@ -186,6 +186,10 @@ public final class Copying implements CopyingStream {
       return result(Outcome.WAIT);
     }
     Outcome outcome = check.checkSourced(copy, headers, now, answer);
+    if (outcome == Outcome.ANSWER && answer.error().isInvalidPayload()) {
+      ingest.drops().dropped(1, answer.error().reason()); // it would hold up the source for ever
+      return result(Outcome.STORE);
+    }
     if (outcome == Outcome.STORE && !removeEndedSchedule(now)) {
       return result(Outcome.WAIT);
     }

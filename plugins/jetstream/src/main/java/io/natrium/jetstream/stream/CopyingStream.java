@@ -13,7 +13,7 @@ public interface CopyingStream {
 
   /** What becomes of a copy. */
   enum Copied {
-    /** It is on its way into the log. */
+    /** It is on its way into the log, or passed over as a duplicate or for its schema. */
     STORED,
     /** It has to come again once what is in flight is applied. */
     WAIT,

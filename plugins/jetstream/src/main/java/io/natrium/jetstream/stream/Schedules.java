@@ -392,8 +392,13 @@ final class Schedules {
     }
     messages.queries().readers().meter().spend(WorkMeter.sending(1, copy.payloadLength()));
     Answer answer = new Answer();
-    if (ingest.publishOwn(copy, Ingest.Own.SCHEDULED, now, answer) == Outcome.STORE) {
+    Outcome outcome = ingest.publishOwn(copy, Ingest.Own.SCHEDULED, now, answer);
+    if (outcome == Outcome.STORE) {
       firing.add(sequence);
+      return;
+    }
+    if (outcome == Outcome.WAIT && ingest.hasSchema()) { // its turn must not pass meanwhile
+      retry(sequence, time, clock.date() + SECOND / 10);
       return;
     }
     if (next > 0 && answer.error() != null) {

@@ -17,6 +17,7 @@ import io.natrium.jetstream.ingest.PublishTarget;
 import io.natrium.jetstream.ingest.Publishing;
 import io.natrium.jetstream.ingest.Removals;
 import io.natrium.jetstream.ingest.ScheduleEnds;
+import io.natrium.jetstream.ingest.SchemaCheck;
 import io.natrium.jetstream.ingest.ShardBuffers;
 import io.natrium.jetstream.ingest.StorageUsage;
 import io.natrium.jetstream.messages.SourceInfo;
@@ -126,6 +127,11 @@ public final class Stream implements PublishTarget {
 
     acknowledgement = Answer.start(config.name(), domain);
     prepareStandby();
+  }
+
+  /** Connects it with the plugin that validates payloads. */
+  public void validateWith(SchemaCheck.Context context) {
+    publishing.check().validateWith(context);
   }
 
   ShardBuffers buffers() {

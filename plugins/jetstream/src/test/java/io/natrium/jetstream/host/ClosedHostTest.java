@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.fail;
 
 import io.natrium.jetstream.config.ApiException;
 import io.natrium.jetstream.config.StreamConfig;
+import io.natrium.jetstream.ingest.SchemaService;
 import io.natrium.jetstream.options.JetStreamOptions;
 import io.natrium.kernel.NatsServer;
 import io.natrium.spi.memory.MemoryBudget;
@@ -46,6 +47,7 @@ class ClosedHostTest {
               context.executors(),
               MemoryBudget.of(16 << 20),
               archive -> Optional.empty(),
+              new SchemaService(),
               account -> Optional.empty(),
               shard -> fail("no shard opens"),
               shard -> fail("no shard opens"));

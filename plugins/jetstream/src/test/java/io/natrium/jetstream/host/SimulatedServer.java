@@ -14,6 +14,7 @@ import io.natrium.jetstream.index.Lookup;
 import io.natrium.jetstream.index.MessageIndex;
 import io.natrium.jetstream.index.Waiter;
 import io.natrium.jetstream.ingest.OpenBatches;
+import io.natrium.jetstream.ingest.SchemaService;
 import io.natrium.jetstream.ingest.StorageUsage;
 import io.natrium.jetstream.messages.ReadResult;
 import io.natrium.jetstream.messages.StreamMessages;
@@ -406,7 +407,8 @@ final class SimulatedServer implements SimulatedWorld.Node, ShardSetting {
                 of,
                 account -> streams,
                 () -> options,
-                new OpenBatches(options.limits()::batches, memory()))),
+                new OpenBatches(options.limits()::batches, memory()),
+                new SchemaService())),
         this);
   }
 

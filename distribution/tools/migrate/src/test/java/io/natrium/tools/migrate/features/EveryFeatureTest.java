@@ -207,6 +207,8 @@ class EveryFeatureTest {
   private static Contents build(
       Site site, List<Plan> plans, boolean finishesInOrder, Runnable beforeChanges) {
     site.api("STREAM.CREATE.QUOTA", "{'name':'QUOTA'}");
+    site.api("STREAM.CREATE.KV_schemas", "{'name':'KV_schemas','subjects':['$KV.schemas.>']}");
+    site.send(Site.message("$KV.schemas.short", "{\"type\":\"string\",\"maxLength\":100}"));
     Random random = new Random(SEED);
     byte[] bytes = new byte[60_000];
     for (int i = 0; i < 30; i++) {

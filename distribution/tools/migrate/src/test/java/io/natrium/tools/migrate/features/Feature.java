@@ -112,6 +112,10 @@ record Feature(String name, String needs, String fields, boolean mixes) {
           key("natrium.incomplete", "true").alone(),
           key("natrium.max_queued_age", "1h"),
           key("natrium.max_queued_messages", "3"),
+          key("natrium.schema", "short").alone(),
+          key("natrium.schema_mode", "warn")
+              .needing("'metadata':{'natrium.schema':'short'}")
+              .alone(),
           key("natrium.versions", "2")
               .needing(
                   "'subjects':['$O.%B.C.>','$O.%B.M.>'],'discard':'new','allow_rollup_hdrs':true")

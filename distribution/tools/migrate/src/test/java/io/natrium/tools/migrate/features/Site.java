@@ -7,6 +7,7 @@ import io.natrium.junit.ClusterUnderTest;
 import io.natrium.junit.ServerUnderTest;
 import io.natrium.quotas.QuotasPlugin;
 import io.natrium.s3.S3Plugin;
+import io.natrium.schemas.SchemasPlugin;
 import io.natrium.spi.json.JsonObject;
 import io.natrium.spi.session.InternalClient;
 import io.natrium.spi.session.Message;
@@ -24,7 +25,10 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** A server or a cluster with quotas and an archive, and a client to which no quota applies. */
+/**
+ * A server or a cluster with quotas, schemas and an archive, and a client to which no quota
+ * applies.
+ */
 final class Site implements AutoCloseable {
   static final List<String> SERVERS = List.of("test-0", "test-1", "test-2");
   static final Duration PATIENCE = Duration.ofSeconds(30);
@@ -88,6 +92,7 @@ final class Site implements AutoCloseable {
     return server
         .withJetStream()
         .plugin("quotas", QuotasPlugin::new)
+        .plugin("schemas", SchemasPlugin::new)
         .plugin("store-s3", S3Plugin::new);
   }
 

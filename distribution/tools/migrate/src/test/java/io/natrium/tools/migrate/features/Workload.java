@@ -175,6 +175,8 @@ final class Workload {
         note("sequence", lastSequence(name));
       } else if (config.flag("allow_msg_counter") && kind < 8) {
         publish(name + key, "", "Nats-Incr: +" + kind);
+      } else if (plan.stream().toString().contains("natrium.schema")) {
+        write(name + key, '"' + value + '"', kind); // the long ones do not fit
       } else {
         write(name + key, value, kind);
       }
