@@ -9,7 +9,7 @@
     <relativePath>../../../pom.xml</relativePath>
   </parent>
   <artifactId>natrium-migrate</artifactId>
-  <name>Natrium commands: migrate, balance and accept-loss</name>
+  <name>Natrium commands: migrate, balance, accept-loss and erase</name>
   <properties>
     <!-- Bundles contain this jar, so it has line numbers but no names of local variables. -->
     <maven.compiler.debuglevel>source,lines</maven.compiler.debuglevel>
@@ -41,7 +41,7 @@
         <configuration>
           <archive>
             <manifestEntries>
-              <Natrium-Command>migrate io.natrium.tools.migrate.MigrateCommand, balance io.natrium.tools.migrate.balance.BalanceCommand, accept-loss io.natrium.tools.migrate.loss.AcceptLossCommand</Natrium-Command>
+              <Natrium-Command>migrate io.natrium.tools.migrate.MigrateCommand, balance io.natrium.tools.migrate.balance.BalanceCommand, accept-loss io.natrium.tools.migrate.loss.AcceptLossCommand, erase io.natrium.tools.migrate.erase.EraseCommand</Natrium-Command>
             </manifestEntries>
           </archive>
         </configuration>

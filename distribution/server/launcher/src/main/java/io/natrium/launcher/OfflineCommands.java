@@ -30,7 +30,8 @@ final class OfflineCommands {
   private static final String ATTRIBUTE = "Natrium-Command";
   private static final String EXTENDS = "Natrium-Extends-Command";
   private static final Set<String> OF_JETSTREAM = Set.of("store", "import-store");
-  private static final Set<String> OF_FULL_BUILD = Set.of("migrate", "balance", "accept-loss");
+  private static final Set<String> OF_FULL_BUILD =
+      Set.of("migrate", "balance", "accept-loss", "erase");
   private static final int FAILED = 1;
 
   private final List<Path> directories;

@@ -45,7 +45,8 @@ record ApiAudit(String server, ApiAccounts accounts, IntSupplier maxPayload) {
                       - FRAME
                       - size(server + subject)
                       - client.getBytes(UTF_8).length;
-              String body = request.isErasure() ? OMITTED : within(room, request.body());
+              boolean namesErased = endpoint.path().equals(ErasureEndpoints.PREPARE);
+              String body = namesErased ? OMITTED : within(room, request.body());
               out.optional("request", body);
               boolean isShown = reply.isError() || !isSecret(account, endpoint, reply.response());
               out.name("response")

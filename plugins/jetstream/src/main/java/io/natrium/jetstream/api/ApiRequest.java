@@ -108,11 +108,6 @@ record ApiRequest(String subject, String reply, String headers, String body, lon
     }
   }
 
-  /** Whether it is about an erasure, whose body names what must leave no trace. */
-  boolean isErasure() {
-    return ('.' + subject + '.').contains(".ERASE.");
-  }
-
   /** What the server of the client says about the client; no fields if it says nothing valid. */
   JsonObject client() {
     try {

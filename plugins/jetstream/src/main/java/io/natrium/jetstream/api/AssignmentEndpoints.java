@@ -9,6 +9,7 @@ import io.natrium.jetstream.config.ApiError;
 import io.natrium.jetstream.config.ConsumerLimits;
 import io.natrium.jetstream.config.ErrorCode;
 import io.natrium.jetstream.config.StreamConfig;
+import io.natrium.jetstream.messages.ErasureMark;
 import io.natrium.jetstream.messages.StreamInfo;
 import io.natrium.jetstream.meta.AssignedConfig;
 import io.natrium.jetstream.meta.Assignment;
@@ -229,7 +230,14 @@ final class AssignmentEndpoints {
     return description(
         id,
         new StreamInfo(
-            stream.config(), created, false, UNKNOWN, List.of(), Optional.empty(), false));
+            stream.config(),
+            created,
+            false,
+            UNKNOWN,
+            List.of(),
+            Optional.empty(),
+            ErasureMark.NONE,
+            false));
   }
 
   private CompletionStage<Consumer<JsonOut>> account(ApiCall call) {

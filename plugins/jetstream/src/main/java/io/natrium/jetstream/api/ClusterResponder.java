@@ -185,6 +185,9 @@ final class ClusterResponder implements Responder {
                       call.account(),
                       call.request()));
     }
+    if (ErasureEndpoints.NEED_SUPPORT.contains(endpoint.path())) {
+      cluster.erasures().requireSupport(call.streamId()); // an older leader could not say why
+    }
     StreamLeaders.Need need =
         switch (endpoint.type()) {
           case "stream_info" -> StreamLeaders.Need.DESCRIPTION;

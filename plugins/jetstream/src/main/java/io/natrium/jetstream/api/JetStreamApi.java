@@ -151,11 +151,14 @@ public final class JetStreamApi {
     executor.schedule(() -> {}, Long.MAX_VALUE, TimeUnit.DAYS);
     List<Endpoint> all = new ArrayList<>(AccountEndpoints.all());
     StreamInfoJson streams = new StreamInfoJson(server, options.get().domain(), groups);
+    ErasureEndpoints erasures = new ErasureEndpoints(server.name(), cluster);
+    all.addAll(erasures.all());
     StreamEndpoints ofStreams =
         new StreamEndpoints(
             streams,
             cluster.isEmpty() ? Optional.of(accounts) : Optional.empty(),
             hosted,
+            erasures,
             sorter,
             CappedHeap.LISTING.of(memory.total()));
     all.addAll(ofStreams.all());

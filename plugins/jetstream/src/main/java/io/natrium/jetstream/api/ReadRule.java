@@ -34,6 +34,8 @@ enum ReadRule {
       "STREAM.LIST",
       "STREAM.DELETE",
       "STREAM.PURGE",
+      "STREAM.ERASE.PREPARE",
+      "STREAM.ERASE.STATUS",
       "STREAM.ARCHIVE.TAKEOVER",
       "STREAM.MSG.DELETE",
       "STREAM.LEADER.STEPDOWN",
@@ -65,7 +67,7 @@ enum ReadRule {
   RESTORES("STREAM.RESTORE"),
 
   /** Takes a stream or its messages over as they are. Deny rules hold when they are read. */
-  ADOPTS("ORPHAN.ADOPT", "STANDBY.CHECK", "STANDBY.PRUNE"),
+  ADOPTS("ORPHAN.ADOPT", "STANDBY.CHECK", "STANDBY.PRUNE", "STANDBY.ERASE"),
 
   DEFINES_STREAM("STREAM.CREATE", "STREAM.UPDATE"),
   LISTS_SUBJECTS("STREAM.INFO"),

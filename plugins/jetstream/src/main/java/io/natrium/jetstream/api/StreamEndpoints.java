@@ -47,14 +47,17 @@ final class StreamEndpoints {
   private final StreamInfoJson json;
   private final JetStreamApi.Hosted hosted;
   private final Archiving archiving;
+  private final ErasureEndpoints erasures;
   private final Optional<ToLongFunction<Storage>> reserved;
 
   StreamEndpoints(
       StreamInfoJson json,
       Optional<ToLongFunction<Storage>> reserved,
       JetStreamApi.Hosted hosted,
+      ErasureEndpoints erasures,
       Executor sorter,
       long maxListing) {
+    this.erasures = erasures;
     this.sorter = sorter;
     this.maxListing = maxListing;
     this.hosted = hosted;
@@ -68,7 +71,7 @@ final class StreamEndpoints {
         Endpoint.request("STREAM.CREATE", 1, "stream_create", this::create),
         Endpoint.request("STREAM.UPDATE", 1, "stream_update", this::update),
         Endpoint.request("STREAM.DELETE", 1, "stream_delete", StreamEndpoints::delete),
-        Endpoint.request("STREAM.PURGE", 1, "stream_purge", StreamEndpoints::purge),
+        Endpoint.request("STREAM.PURGE", 1, "stream_purge", this::purge),
         Endpoint.request("STREAM.ARCHIVE.TAKEOVER", 1, "stream_archive_takeover", this::takeOver),
         Endpoint.info("STREAM.NAMES", 0, "stream_names", StreamEndpoints::names),
         Endpoint.info("STREAM.LIST", 0, "stream_list", this::list),
@@ -199,12 +202,19 @@ final class StreamEndpoints {
         .orElseThrow(ErrorCode.STREAM_NOT_FOUND::exception);
   }
 
-  private static CompletionStage<Consumer<JsonOut>> purge(ApiCall call) {
-    AccountStreams.Purge purge =
+  private CompletionStage<Consumer<JsonOut>> purge(ApiCall call) {
+    record Request(AccountStreams.Purge purge, String erasure) {}
+    Request request =
         call.readOptional(
             fields ->
-                new AccountStreams.Purge(
-                    fields.text("filter"), fields.unsigned("seq"), fields.unsigned("keep")));
+                new Request(
+                    new AccountStreams.Purge(
+                        fields.text("filter"), fields.unsigned("seq"), fields.unsigned("keep")),
+                    fields.text("erasure")));
+    AccountStreams.Purge purge = request.purge();
+    if (!request.erasure().isEmpty()) {
+      return erasures.confirm(call, purge, request.erasure());
+    }
     ErrorCode.BAD_REQUEST.when(purge.before() > 0 && purge.keep() > 0);
     config(call).requirePurgeable();
     return call.served()

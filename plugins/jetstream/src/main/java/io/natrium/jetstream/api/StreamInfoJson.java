@@ -171,6 +171,7 @@ final class StreamInfoJson {
     StreamConfigJson.write(config, out.name("config"));
     out.name("created").value(info.created().toString());
     out.optional("warnings", MetadataKeys.warnings(config));
+    info.erasure().write(out);
   }
 
   /** Writes the messages of a stream. */

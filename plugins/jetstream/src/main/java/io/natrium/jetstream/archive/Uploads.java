@@ -51,6 +51,9 @@ final class Uploads {
     final Gathering messages;
     final Slots slots;
 
+    /** The stream's last erasure before the messages were read. */
+    final long erasure = archiver.stream.erasures().last().number();
+
     /** Null until it is encoded. */
     @Nullable ChunkObject object;
 
@@ -378,7 +381,9 @@ final class Uploads {
         upload,
         folder.get().findOwner(claim::covers),
         found -> {
-          if (archiver.sweeps().confirms(claim, found)) {
+          // An erasure finds only the uploads that the ledger has.
+          if (archiver.sweeps().confirms(claim, found)
+              && archiver.stream.erasures().lastDecided() == upload.erasure) {
             announce(upload, encoded, folder.get());
           } else {
             abandonFrom(upload);

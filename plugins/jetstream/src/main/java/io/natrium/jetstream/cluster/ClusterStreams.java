@@ -2,6 +2,7 @@ package io.natrium.jetstream.cluster;
 
 import io.natrium.jetstream.config.ErrorCode;
 import io.natrium.jetstream.config.StreamConfig;
+import io.natrium.jetstream.messages.ErasureMark;
 import io.natrium.jetstream.messages.Preparation;
 import io.natrium.jetstream.messages.StoredMessages;
 import io.natrium.jetstream.messages.StreamInfo;
@@ -11,6 +12,8 @@ import io.natrium.jetstream.meta.StreamId;
 import io.natrium.jetstream.peer.Deadline;
 import io.natrium.jetstream.stream.AccountStreams;
 import io.natrium.jetstream.stream.CopyingStream;
+import io.natrium.jetstream.stream.ErasurePlan;
+import io.natrium.jetstream.stream.ErasureStatus;
 import io.natrium.jetstream.stream.StreamLifecycle.Access;
 import io.natrium.shared.log.Record;
 import io.natrium.spi.session.Message;
@@ -175,6 +178,26 @@ record ClusterStreams(
   @Override
   public CompletionStage<Long> purge(String name, Purge purge) {
     return local().purge(name, purge);
+  }
+
+  @Override
+  public CompletionStage<ErasurePlan> planErasure(String name, List<String> filters) {
+    return local().planErasure(name, filters);
+  }
+
+  @Override
+  public CompletionStage<Long> erase(String name, ErasurePlan plan, String id) {
+    return local().erase(name, plan, id);
+  }
+
+  @Override
+  public CompletionStage<Void> eraseCopy(String name, String origin, ErasureMark mark) {
+    return local().eraseCopy(name, origin, mark);
+  }
+
+  @Override
+  public CompletionStage<ErasureStatus> erasureStatus(String name) {
+    return local().erasureStatus(name);
   }
 
   @Override

@@ -81,6 +81,7 @@ public final class JetStreamCluster {
   private final AccountQuotas quotas;
   private final Admission admission;
   private final OrphanRequests orphans;
+  private final ErasureCalls erasures;
   private final ClusterEvents events;
   private final OwnerTraffic traffic;
   private final UncleanElections elections;
@@ -172,6 +173,7 @@ public final class JetStreamCluster {
     quotas = new AccountQuotas(node);
     host.allow(quotas);
     orphans = new OrphanRequests(node, reconciler);
+    erasures = new ErasureCalls(node);
     elections = new UncleanElections(context, options);
     scrub = new ReplicaScrub(node, host::report);
     summary = new ReplicationJson(node, host, scrub, elections, waits);
@@ -464,6 +466,10 @@ public final class JetStreamCluster {
 
   public OrphanRequests orphans() {
     return orphans;
+  }
+
+  public ErasureCalls erasures() {
+    return erasures;
   }
 
   public ClusterUsage usage() {

@@ -248,6 +248,22 @@ public final class Catalog {
     at(position).release(ordinal(position));
   }
 
+  /** Has every object replaced or deleted at once that may hold a message which is gone. */
+  public void eraseRemoved() {
+    ledger.erased(1, Long.MAX_VALUE);
+    for (ArchivedChunk chunk : ordered) {
+      if (chunk.live() < chunk.descriptor().count()) {
+        chunk.erased();
+      }
+    }
+  }
+
+  /** Whether the archive may still have an object with an erased message. */
+  public boolean holdsErased() {
+    return ordered.stream().anyMatch(ArchivedChunk::hasErased)
+        || ledger.entries().stream().anyMatch(LedgerEntry::hasErased);
+  }
+
   void changed(ArchivedChunk chunk) {
     changes++;
     if (chunk.live() == 0 && byId.remove(chunk.object().id(), chunk)) {

@@ -106,10 +106,9 @@ public final class Ledger {
     changes++;
   }
 
-  /** Ends the wait of each object that may hold a message. */
-  public void erased(long sequence) {
-    entries.replaceAll(
-        (name, entry) -> entry.overlaps(sequence, sequence) ? entry.erased() : entry);
+  /** Ends the wait of each object that may hold one of some messages. */
+  public void erased(long first, long last) {
+    entries.replaceAll((name, entry) -> entry.overlaps(first, last) ? entry.erased() : entry);
     erasures++;
     changes++;
   }

@@ -3,6 +3,7 @@ package io.natrium.jetstream.host;
 import io.natrium.jetstream.config.ApiException;
 import io.natrium.jetstream.config.ErrorCode;
 import io.natrium.jetstream.config.MetadataKeys;
+import io.natrium.jetstream.config.Standby;
 import io.natrium.jetstream.config.Storage;
 import io.natrium.jetstream.config.StreamConfig;
 import io.natrium.jetstream.config.StreamConfigJson;
@@ -12,6 +13,7 @@ import io.natrium.jetstream.index.Waiter;
 import io.natrium.jetstream.ingest.HeapBudget;
 import io.natrium.jetstream.ingest.PendingChanges.Kind;
 import io.natrium.jetstream.ingest.StorageUsage;
+import io.natrium.jetstream.messages.ErasureMark;
 import io.natrium.jetstream.messages.Preparation;
 import io.natrium.jetstream.messages.StoredMessages;
 import io.natrium.jetstream.messages.StreamInfo;
@@ -19,6 +21,8 @@ import io.natrium.jetstream.messages.StreamMessages;
 import io.natrium.jetstream.shard.Shard;
 import io.natrium.jetstream.stream.AccountStreams;
 import io.natrium.jetstream.stream.CopyingStream;
+import io.natrium.jetstream.stream.ErasurePlan;
+import io.natrium.jetstream.stream.ErasureStatus;
 import io.natrium.jetstream.stream.LimitPlan;
 import io.natrium.jetstream.stream.PurgePlan;
 import io.natrium.jetstream.stream.RangePlan;
@@ -415,6 +419,60 @@ final class LocalStreams implements AccountStreams {
   private static CompletionStage<Long> writePurge(StreamPlace place, Purge purge) {
     return place.write(
         Kind.REMOVAL, (stream, ticket, now) -> stream.changes().purge(purge, ticket, now));
+  }
+
+  @Override
+  public CompletionStage<ErasurePlan> planErasure(String name, List<String> filters) {
+    return with(
+        name,
+        place -> {
+          ErasurePlan.Search search = new ErasurePlan.Search(place.stream(), filters);
+          return loading.run(
+              place,
+              Waiter::failing,
+              search::advance,
+              found -> CompletableFuture.completedStage(search.plan()));
+        });
+  }
+
+  @Override
+  public CompletionStage<Long> erase(String name, ErasurePlan plan, String id) {
+    return with(name, place -> erase(place, plan.filters(), id));
+  }
+
+  private static CompletionStage<Long> erase(StreamPlace place, List<String> filters, String id) {
+    Stream stream = place.stream();
+    CompletionStage<Long> removed = CompletableFuture.completedStage(0L);
+    for (String filter : filters) {
+      Supplier<CompletionStage<Long>> purge =
+          () -> stream.versions().purge(filter, () -> purge(place, new Purge(filter, 0, 0)));
+      removed = removed.thenCompose(sum -> place.ask(purge).thenApply(count -> sum + count));
+    }
+    return removed.thenCompose(
+        count -> place.ask(() -> mark(place, new ErasureMark(0, id))).thenApply(marked -> count));
+  }
+
+  private static CompletionStage<Long> mark(StreamPlace place, ErasureMark wanted) {
+    return place.write(
+        Kind.UPDATE, (stream, ticket, now) -> stream.markErasure(wanted, ticket, now));
+  }
+
+  @Override
+  public CompletionStage<Void> eraseCopy(String name, String origin, ErasureMark mark) {
+    return with(
+        name,
+        place -> {
+          Standby.requireCopyOf(origin, place.stream().config());
+          return place.stream().erasures().last().equals(mark)
+              ? CompletableFuture.completedStage(null)
+              : mark(place, mark).thenAccept(marked -> {});
+        });
+  }
+
+  @Override
+  public CompletionStage<ErasureStatus> erasureStatus(String name) {
+    return onShard(
+        name, (shard, stream) -> CompletableFuture.completedStage(stream.erasures().status()));
   }
 
   @Override

@@ -66,7 +66,9 @@ public final class ArchivedMessages {
   /** Takes an upload: its messages move there, unless they have been removed since. */
   public void commit(ChunkState state, byte[] footer) throws IOException {
     if (!catalog.byId().containsKey(state.object().id())) { // else the record is a second copy
-      move(catalog.add(state, footer), footer, false);
+      boolean isSuspect =
+          catalog.ledger().find(state.object().name()).filter(LedgerEntry::hasErased).isPresent();
+      move(catalog.add(state, footer), footer, false, isSuspect);
     }
   }
 
@@ -84,7 +86,7 @@ public final class ArchivedMessages {
     if (next == 0 || next > sealed.last()) {
       restore(chunk, footer);
     } else {
-      move(chunk, footer, true);
+      move(chunk, footer, true, false);
     }
     long last = Math.max(messages.lastSequence(), sealed.last());
     messages.restored(0, last, lastDate, 0);
@@ -167,7 +169,9 @@ public final class ArchivedMessages {
     restorer.accept(record, chunk.position(at.ordinal(), at.length()));
   }
 
-  private void move(ArchivedChunk chunk, byte[] footer, boolean adds) throws IOException {
+  /** With {@code isSuspect}, an erasure came during the upload, and any missing message counts. */
+  private void move(ArchivedChunk chunk, byte[] footer, boolean adds, boolean isSuspect)
+      throws IOException {
     ChunkIndex index = chunk.object().reader(footer).index(message -> false);
     for (ChunkIndex.Cursor at = index.cursor(); at.next(); ) {
       if (!chunk.isLive(at.ordinal())) {
@@ -184,7 +188,7 @@ public final class ArchivedMessages {
         insert(chunk, at);
         catalog.count(chunk, messages.size(record.message()));
       } else {
-        if (messages.erased().contains(at.sequence())) {
+        if (isSuspect || messages.erased().contains(at.sequence())) {
           chunk.erased();
         }
         chunk.release(at.ordinal());

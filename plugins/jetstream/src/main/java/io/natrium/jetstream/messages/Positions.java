@@ -25,7 +25,7 @@ record Positions(RecordLog log, long stream, Catalog catalog) {
    */
   void release(long position, long erased) {
     if (erased != 0) {
-      catalog.ledger().erased(erased);
+      catalog.ledger().erased(erased, erased);
     }
     if (Catalog.holds(position)) {
       if (erased != 0) {

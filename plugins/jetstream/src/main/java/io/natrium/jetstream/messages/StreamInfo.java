@@ -15,6 +15,7 @@ import java.util.Optional;
  * @param state its messages
  * @param copied the stream that it mirrors, or its sources
  * @param versions empty unless it is a bucket with object versions
+ * @param erasure its last erasure by subject
  * @param isLatest whether no other replica could have a later state at that moment
  */
 public record StreamInfo(
@@ -24,6 +25,7 @@ public record StreamInfo(
     State state,
     List<SourceInfo> copied,
     Optional<VersionCounts> versions,
+    ErasureMark erasure,
     boolean isLatest) {
 
   /**

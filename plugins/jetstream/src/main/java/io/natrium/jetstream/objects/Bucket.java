@@ -137,6 +137,11 @@ final class Bucket {
     return List.copyOf(bySequence.values());
   }
 
+  /** The filter for the versions of an object, or of all with {@code *}. */
+  String versionsFilter(String object) {
+    return versionPrefix + object + ".>";
+  }
+
   private SubjectPattern pattern(String tokens) {
     return new SubjectPattern((versionPrefix + tokens).getBytes(UTF_8));
   }

@@ -35,6 +35,9 @@ public record Peer(
     Room storage,
     Meta meta,
     boolean isLeaving) {
+  /** The feature of a server whose replicas carry out erasures by subject. */
+  public static final String ERASE = "natrium.erase";
+
   /** A server of 0.7.0 uses each of these only once the other servers announce it. */
   public static final List<String> FEATURES =
       List.of(
@@ -43,6 +46,7 @@ public record Peer(
           "natrium.archive_ledger",
           "natrium.balance",
           "natrium.clock_steps",
+          ERASE,
           "natrium.incomplete",
           "natrium.open_offers",
           "natrium.order_by",

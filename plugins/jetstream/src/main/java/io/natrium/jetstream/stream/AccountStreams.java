@@ -3,12 +3,14 @@ package io.natrium.jetstream.stream;
 import io.natrium.jetstream.config.ConfiguredStreams;
 import io.natrium.jetstream.config.Storage;
 import io.natrium.jetstream.config.StreamConfig;
+import io.natrium.jetstream.messages.ErasureMark;
 import io.natrium.jetstream.messages.Preparation;
 import io.natrium.jetstream.messages.StoredMessages;
 import io.natrium.jetstream.messages.StreamInfo;
 import io.natrium.jetstream.stream.StreamLifecycle.Access;
 import io.natrium.shared.log.Record;
 import io.natrium.spi.session.Message;
+import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
@@ -110,6 +112,23 @@ public interface AccountStreams extends ConfiguredStreams {
 
   /** Removes messages and returns how many. */
   CompletionStage<Long> purge(String name, Purge purge);
+
+  /** Finds what an erasure of some subjects would remove, and changes nothing. */
+  CompletionStage<ErasurePlan> planErasure(String name, List<String> filters);
+
+  /**
+   * Removes the messages of a plan, and has all replicas {@linkplain Erasures erase} what the
+   * stream has removed so far.
+   *
+   * @return the number of messages, once the erasure would outlast a restart
+   */
+  CompletionStage<Long> erase(String name, ErasurePlan plan, String id);
+
+  /** Has a copy on standby erase what it has removed so far, as its origin does. */
+  CompletionStage<Void> eraseCopy(String name, String origin, ErasureMark mark);
+
+  /** How far the replica on this server is, also if it is offline. */
+  CompletionStage<ErasureStatus> erasureStatus(String name);
 
   /** Removes the messages of a {@link RangePlan} and returns how many. */
   CompletionStage<Long> prune(String name, String origin, long[] ranges);

@@ -18,8 +18,10 @@ import io.natrium.jetstream.messages.RemovalCause;
 import io.natrium.jetstream.messages.StreamMessages;
 import io.natrium.jetstream.messages.Timestamp;
 import io.natrium.shared.log.Record;
+import io.natrium.shared.log.RecordLog;
 import io.natrium.shared.log.RecordType;
 import io.natrium.spi.session.Message;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.NullMarked;
@@ -42,6 +44,7 @@ public final class AppliedState {
   private final Schedules schedules;
   private final Removals removals;
   private final SourcePositions sources = new SourcePositions();
+  private final Erasures erasures;
   private final PublishHeaders headers = new PublishHeaders();
   private StreamConfig config;
   private StoredConfig<StreamConfig> storedConfig;
@@ -63,6 +66,7 @@ public final class AppliedState {
   AppliedState(
       long number,
       StreamState state,
+      RecordLog log,
       StreamMessages messages,
       StoredIds storedIds,
       Expiry expiry,
@@ -83,6 +87,7 @@ public final class AppliedState {
     lastId = state.lastId();
     messages.erased(state.erased());
     sources.read(state.sources());
+    erasures = new Erasures(number, log, messages.catalog(), sources);
     derive(state);
     schedules.read(state, hasCopied());
   }
@@ -113,6 +118,10 @@ public final class AppliedState {
 
   SourcePositions sources() {
     return sources;
+  }
+
+  Erasures erasures() {
+    return erasures;
   }
 
   /** The {@code Nats-Msg-Id} of the last message. */
@@ -284,7 +293,11 @@ public final class AppliedState {
       ids.forgetBefore(Math.min(time, now) - Timestamp.span(config.duplicateWindow()));
     }
     boolean isTighter = state.config().maxMsgsPerSubject() != config.maxMsgsPerSubject();
+    long erasure = erasures.last().number();
     sources.read(state.sources());
+    if (erasures.last().number() != erasure) {
+      eraseRemoved();
+    }
     if (messages.lastSequence() > 0 && endsHistory(config, state.config())) {
       SourcePosition end = new SourcePosition(messages.lastSequence(), "");
       sources.read(SourcePositions.of(SourcePositions.HISTORY, end));
@@ -295,6 +308,14 @@ public final class AppliedState {
     }
     if (config.discard() == Discard.OLD && !isStandby) {
       messages.keepWithin(config.maxMsgs(), config.maxBytes());
+    }
+  }
+
+  /** Takes a new mark of an erasure. The ID of the last message goes with that message. */
+  private void eraseRemoved() {
+    messages.catalog().eraseRemoved();
+    if (lastId.length > 0 && !messages.blocking().contains(messages.lastSequence())) {
+      lastId = new byte[0];
     }
   }
 
@@ -365,6 +386,7 @@ public final class AppliedState {
     lastId = state.lastId();
     sources.read(state.sources());
     schedules.read(state, hasCopied());
+    erasures.proceed();
   }
 
   /** A message has moved within the log. */
@@ -378,11 +400,18 @@ public final class AppliedState {
 
   /** Makes a record with all there is to say of the stream beside its messages. */
   public Record state(Record into) {
-    return state(into, storedIds.checkpoint(), messages.catalog().checkpoint());
+    byte[] shared = sources.write();
+    byte[] own = erasures.checkpoint();
+    byte[] positions = ByteBuffer.allocate(shared.length + own.length).put(shared).put(own).array();
+    return state(into, storedIds.checkpoint(), messages.catalog().checkpoint(), positions);
   }
 
-  /** Makes that record with the given ids and archived chunks. */
+  /** Makes that record for another replica, with the given ids and archived chunks. */
   public Record state(Record into, byte[] writtenIds, byte[] archived) {
+    return state(into, writtenIds, archived, sources.write());
+  }
+
+  private Record state(Record into, byte[] writtenIds, byte[] archived, byte[] positions) {
     configJson = configJson == null ? StreamState.json(storedConfig) : configJson;
     return new StreamState(
             account,
@@ -395,7 +424,7 @@ public final class AppliedState {
             lastId,
             writtenIds,
             schedules.state(),
-            sources.write(),
+            positions,
             messages.erased(),
             archived,
             messages.timeline().stepsBack())

@@ -6,6 +6,7 @@ import io.natrium.shared.log.Packed;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * How far a stream has copied each of its sources. Every copy says in its header where it is from,
@@ -22,6 +23,14 @@ final class SourcePositions {
 
   /** Likewise, the entry for {@link HostedStream#historyEnd}. */
   static final String HISTORY = "natrium history";
+
+  /** Likewise, the entry for the last mark of {@link Erasures}. */
+  static final String ERASURE = "natrium erasure";
+
+  /** The entry for the last mark that a replica is done with. Only its checkpoints have it. */
+  static final String ERASED_HERE = "natrium erased";
+
+  private static final Set<String> NO_SOURCES = Set.of(CREATED, HISTORY, ERASURE);
 
   /** Blanks in the header before the identity of the origin. */
   private static final int FIELDS = 5;
@@ -74,8 +83,14 @@ final class SourcePositions {
 
   /** Whether the stream has copied another one, at any time. */
   boolean hasOrigins() {
-    return byName.keySet().stream()
-        .anyMatch(name -> !name.equals(CREATED) && !name.equals(HISTORY));
+    return !NO_SOURCES.containsAll(byName.keySet());
+  }
+
+  /** Takes an entry out. */
+  SourcePosition remove(String name) {
+    SourcePosition known = get(name);
+    byName.remove(name);
+    return known;
   }
 
   /** Where a source is. */

@@ -20,6 +20,7 @@ import io.natrium.jetstream.ingest.ScheduleEnds;
 import io.natrium.jetstream.ingest.SchemaCheck;
 import io.natrium.jetstream.ingest.ShardBuffers;
 import io.natrium.jetstream.ingest.StorageUsage;
+import io.natrium.jetstream.messages.ErasureMark;
 import io.natrium.jetstream.messages.SourceInfo;
 import io.natrium.jetstream.messages.StreamInfo;
 import io.natrium.jetstream.messages.StreamListener;
@@ -32,6 +33,7 @@ import io.natrium.shared.log.RecordType;
 import io.natrium.spi.session.Message;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
@@ -120,7 +122,8 @@ public final class Stream implements PublishTarget {
     expiry = new Expiry(number, config, log, messages, ingest, ids);
     schedules = new Schedules(config, messages, publishing.check().scheduleEnds(), ingest, expiry);
     applied =
-        new AppliedState(number, state, messages, storedIds, expiry, schedules, removals, buffers);
+        new AppliedState(
+            number, state, log, messages, storedIds, expiry, schedules, removals, buffers);
     copying = new Copying(this, log, publishing, ingest, applied.sources());
     versions = new ObjectVersions(config, log, messages, publishing, changes::purge, expiry::wake);
     timers = new StreamTimers(this, ingest, schedules, changes.pending());
@@ -373,6 +376,7 @@ public final class Stream implements PublishTarget {
     }
     changes.reset(config);
     publishing.reset(applied.lastId());
+    erasures().recovered();
     count();
   }
 
@@ -420,6 +424,9 @@ public final class Stream implements PublishTarget {
       messages.deferred().finish();
     } else if (stored.type() != RecordType.MESSAGE) { // the table counts messages once per commit
       count();
+      if (stored.type() != RecordType.REMOVED && stored.type() != RecordType.STREAM_DELETED) {
+        erasures().proceed();
+      }
     }
     return result;
   }
@@ -441,6 +448,15 @@ public final class Stream implements PublishTarget {
   /** What adds the records of requests that change it. */
   public StreamChanges changes() {
     return changes;
+  }
+
+  public Erasures erasures() {
+    return applied.erasures();
+  }
+
+  /** Adds a record that ends an erasure's purges, whose result has the ticket. */
+  public void markErasure(ErasureMark wanted, long ticket, long now) {
+    changes.update(config, Map.of(SourcePositions.ERASURE, erasures().decide(wanted)), ticket, now);
   }
 
   private void configure(StreamState state, long time) {
@@ -469,6 +485,7 @@ public final class Stream implements PublishTarget {
     if (removals.rejected()) {
       onSettled.accept(this);
     }
+    erasures().rejected();
     expiry.rejected();
     schedules.rejected();
     versions.reset();
@@ -498,6 +515,7 @@ public final class Stream implements PublishTarget {
   public StreamInfo info(boolean isNew, int consumers, List<SourceInfo> copied) {
     Instant since = Instant.ofEpochSecond(0, shownCreated());
     StreamInfo.State state = messages.info(consumers);
-    return new StreamInfo(config, since, isNew, state, copied, versions.counts(), isLatest());
+    return new StreamInfo(
+        config, since, isNew, state, copied, versions.counts(), erasures().last(), isLatest());
   }
 }

@@ -179,6 +179,7 @@ class CommandLineTest {
             "migrate",
             "balance",
             "accept-loss",
+            "erase",
             "bundle",
             "cache",
             "version")) {

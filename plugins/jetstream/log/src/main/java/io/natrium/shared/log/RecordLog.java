@@ -276,6 +276,19 @@ public interface RecordLog extends AutoCloseable {
   /** Overwrites soon what is left in the files of a message that was released earlier. */
   default void eraseCopies(long stream, long sequence) {}
 
+  /**
+   * Rids the files of all that a stream has released until now, and of its records that are no
+   * messages. Then it runs a task. A start does not go on with it, so the caller asks again.
+   */
+  default void eraseRemnants(long stream, Runnable whenDone) {
+    whenDone.run();
+  }
+
+  /** Whether it keeps damaged or quarantined files, which {@link #eraseRemnants} leaves alone. */
+  default boolean keepsDamagedFiles() {
+    return false;
+  }
+
   /** Copies a message like {@link #read}, but the last record that was read stays valid. */
   default Record copy(long position) throws IOException {
     Record record = new Record();

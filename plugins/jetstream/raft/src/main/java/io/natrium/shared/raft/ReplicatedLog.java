@@ -335,6 +335,16 @@ public final class ReplicatedLog implements RecordLog {
   }
 
   @Override
+  public void eraseRemnants(long stream, Runnable whenDone) {
+    journal.eraseRemnants(stream, whenDone);
+  }
+
+  @Override
+  public boolean keepsDamagedFiles() {
+    return journal.keepsDamagedFiles();
+  }
+
+  @Override
   public Record copy(long position) throws IOException {
     return journal.copy(position);
   }

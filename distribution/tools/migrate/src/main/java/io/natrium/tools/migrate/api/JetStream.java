@@ -90,6 +90,15 @@ public final class JetStream {
     return serverInfo().has("natrium");
   }
 
+  /** Throws unless the connected server knows the requests of erasures. Others do not answer. */
+  public void requireErasure() {
+    if (!isNatrium() || serverInfo().text("natrium").matches("0\\.[0-7]\\..*")) {
+      throw new RejectedException(
+          RejectedException.PURGE_FAILED,
+          "the " + client.side() + " cannot erase; that needs Natrium 0.8.0 or later");
+    }
+  }
+
   public Client client() {
     return client;
   }

@@ -100,7 +100,12 @@ public record StreamInfo(JsonObject json, long askedAt) {
 
   /** Equal for two descriptions of a stream between which no message has come or gone. */
   public List<Object> contents() {
-    return List.of(first(), last(), lastTime(), messages(), bytes());
+    return List.of(first(), last(), lastTime(), messages(), bytes(), erasure());
+  }
+
+  /** The number and ID of its last erasure by subject; no fields if there was none. */
+  public JsonObject erasure() {
+    return json.object("erasure");
   }
 
   /** Whether no message was ever stored in it. */

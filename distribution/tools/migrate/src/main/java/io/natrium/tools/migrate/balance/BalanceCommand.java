@@ -1,6 +1,5 @@
 package io.natrium.tools.migrate.balance;
 
-import io.natrium.spi.config.GoDuration;
 import io.natrium.spi.json.JsonException;
 import io.natrium.spi.plugin.OfflineCommand;
 import io.natrium.tools.migrate.client.Client;
@@ -54,7 +53,7 @@ public final class BalanceCommand implements OfflineCommand {
     try {
       flags = ClusterFlags.read(arguments, Set.of("--apply"), Set.of("--timeout"));
       settings = ClusterFlags.settings(flags, environment);
-      timeout = timeout(flags.getOrDefault("--timeout", "5m"));
+      timeout = ClusterFlags.timeout(flags, "5m");
     } catch (MigrationException e) {
       new Report(err).say("natrium balance: " + e.reason());
       err.print(USAGE);
@@ -71,17 +70,6 @@ public final class BalanceCommand implements OfflineCommand {
     } catch (MigrationException | JsonException e) {
       new Report(err).say("natrium balance: " + e.getMessage());
       return FAILED;
-    }
-  }
-
-  private static Duration timeout(String text) {
-    String reason = "--timeout must be a time such as 5m";
-    try {
-      Duration time = GoDuration.parse(text);
-      ClusterFlags.require(time.compareTo(Duration.ZERO) > 0, reason);
-      return time;
-    } catch (IllegalArgumentException e) {
-      throw new MigrationException(reason, e);
     }
   }
 }

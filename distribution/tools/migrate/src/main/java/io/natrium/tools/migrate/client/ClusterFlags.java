@@ -1,5 +1,7 @@
 package io.natrium.tools.migrate.client;
 
+import io.natrium.spi.config.GoDuration;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
@@ -34,6 +36,12 @@ public final class ClusterFlags {
    */
   public static Map<String, String> read(
       List<String> arguments, Set<String> switches, Set<String> valued) {
+    return readWithOperands(arguments, switches, valued).withoutOperands();
+  }
+
+  /** Likewise, for a command that takes other arguments too. */
+  public static Flags.Line readWithOperands(
+      List<String> arguments, Set<String> switches, Set<String> valued) {
     Set<String> allValued = new HashSet<>(valued);
     Arrays.stream(Setting.values()).forEach(each -> allValued.add(each.flag("")));
     Set<String> allSwitches = new HashSet<>(switches);
@@ -41,13 +49,25 @@ public final class ClusterFlags {
     // As a short option, -s would also claim a password such as -secret.
     List<String> words =
         arguments.stream().map(word -> word.replaceFirst("^-s(?=$|=)", "--server")).toList();
-    return Flags.parse(words, allSwitches, allValued, "there is no flag ");
+    return Flags.parseLine(words, allSwitches, allValued, "there is no flag ");
   }
 
   public static Settings settings(Map<String, String> flags, Map<String, String> environment) {
     Settings settings = new Settings("", flags, environment);
     require(settings.has(Setting.URL), "--server or --context is missing");
     return settings;
+  }
+
+  /** The value of {@code --timeout}. */
+  public static Duration timeout(Map<String, String> flags, String absent) {
+    String reason = "--timeout must be a time such as 5m";
+    try {
+      Duration time = GoDuration.parse(flags.getOrDefault("--timeout", absent));
+      require(time.compareTo(Duration.ZERO) > 0, reason);
+      return time;
+    } catch (IllegalArgumentException e) {
+      throw new MigrationException(reason, e);
+    }
   }
 
   /** Rejects a wrong use of the command. */

@@ -21,6 +21,14 @@ public final class Flags {
 
   private static final String NOT_A_FLAG = "an argument is not a flag";
 
+  /** The flags of a command line, and its other arguments. */
+  public record Line(Map<String, String> flags, List<String> operands) {
+    Map<String, String> withoutOperands() {
+      require(operands.isEmpty(), NOT_A_FLAG);
+      return flags;
+    }
+  }
+
   private Flags() {}
 
   /**
@@ -29,6 +37,14 @@ public final class Flags {
    * @param unknown the start of the error for any other flag
    */
   public static Map<String, String> parse(
+      List<String> arguments,
+      Collection<String> switches,
+      Collection<String> valued,
+      String unknown) {
+    return parseLine(arguments, switches, valued, unknown).withoutOperands();
+  }
+
+  static Line parseLine(
       List<String> arguments,
       Collection<String> switches,
       Collection<String> valued,
@@ -53,12 +69,11 @@ public final class Flags {
       throw new MigrationException(
           switches.contains(flag) ? flag + " takes no value" : unknown + flag);
     }
-    require(line.getArgList().isEmpty(), NOT_A_FLAG);
     Map<String, String> flags = new HashMap<>();
     for (Option given : line.getOptions()) {
       String flag = "--" + given.getLongOpt();
       require(flags.put(flag, given.getValue("true")) == null, flag + " is given twice");
     }
-    return flags;
+    return new Line(flags, line.getArgList());
   }
 }

@@ -8,6 +8,7 @@ public final class RejectedException extends MigrationException {
   public static final int DENIED = -1;
 
   public static final int SUBJECT_OVERLAP = 10065;
+  public static final int PURGE_FAILED = 10110;
   public static final int MAX_BYTES_REQUIRED = 10113;
 
   /** Limits of the account, of its number of streams, of memory and of storage. */

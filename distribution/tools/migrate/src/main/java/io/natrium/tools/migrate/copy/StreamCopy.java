@@ -17,6 +17,7 @@ import io.natrium.tools.migrate.state.StreamRecord;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -62,6 +63,11 @@ public final class StreamCopy {
 
   /** Null unless they were found, and wait for their replacements. */
   private @Nullable Removals removals;
+
+  /** The origin's last erasure before those removals were found. */
+  private JsonObject erasure = Json.EMPTY;
+
+  private JsonObject refusedErasure = Json.EMPTY;
 
   /** Begins with a stream that has a record. */
   public StreamCopy(Migration migration, StreamInfo origin, Room room) {
@@ -367,7 +373,9 @@ public final class StreamCopy {
     // A queue always has a surplus, and a copy without a time cannot grow old.
     if (removalLag.wantsSearch(cost, isLevel || origin.isQueue(), System.nanoTime())
         || !mayWait
+        || lacks(copy, origin.erasure())
         || migration.ledger().completeAt(record()).isEmpty()) {
+      erasure = lacks(copy, origin.erasure()) ? origin.erasure() : Json.EMPTY;
       removals = Removals.find(migration, copy, origin);
       removalLag.onSearch(cost, origin.last(), System.nanoTime());
       searched = isLevel ? origin.contents() : List.of();
@@ -376,11 +384,44 @@ public final class StreamCopy {
     }
   }
 
-  /** Removes what was noted. It needs only the target. */
+  private boolean lacks(StreamInfo copy, JsonObject wanted) {
+    return wanted.has("id") && !wanted.equals(copy.erasure()) && !wanted.equals(refusedErasure);
+  }
+
+  /** A target that cannot erase is still worth keeping current. */
+  private void erase() {
+    described = null;
+    try {
+      target.requireErasure();
+      target.request(
+          "STANDBY.ERASE." + name,
+          Map.of(
+              "origin",
+              record().created(),
+              "number",
+              erasure.number("number"),
+              "id",
+              erasure.text("id")));
+    } catch (RejectedException e) {
+      e.expect(RejectedException.PURGE_FAILED);
+      refusedErasure = erasure;
+      migration
+          .report()
+          .warn(
+              name,
+              "erased messages stay in the files of the copy until this command is started again: "
+                  + e.reason());
+    }
+  }
+
+  /** Removes what was noted, and erases it if the origin has. It needs only the target. */
   void applyRemovals() {
     if (removals != null) {
       described = removals.isEmpty() ? described : null;
       removalLag.onRemoved(removals.apply());
+      if (erasure.has("id")) {
+        erase();
+      }
       settled = searched;
     }
     removals = null;

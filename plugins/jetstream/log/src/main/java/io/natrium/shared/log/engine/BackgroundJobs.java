@@ -129,6 +129,11 @@ final class BackgroundJobs {
     return wipes.contains(file);
   }
 
+  /** The segments that wait to be deleted. */
+  Collection<Segment> unusedSegments() {
+    return unused;
+  }
+
   /** Bytes of the segments that wait to be deleted. */
   long unusedBytes() {
     return unused.stream().mapToLong(Segment::size).sum();

@@ -1,7 +1,6 @@
 package io.natrium.shared.log.engine;
 
 import io.natrium.shared.log.Record;
-import io.natrium.shared.log.files.Chunk;
 import io.natrium.shared.log.files.ChunkFile;
 import io.natrium.shared.log.files.Chunks;
 import io.natrium.shared.log.files.Erasure;
@@ -74,14 +73,8 @@ final class FormerCopies {
 
   /** A file forgets its chunks without live messages, so any of those may have had it. */
   private static boolean mayHave(ChunkFile file, long stream, long sequence) {
-    long known = 0;
-    for (Chunk chunk : file.chunks) {
-      if (chunk.covers(stream, sequence)) {
-        return true;
-      }
-      known += chunk.descriptor.length();
-    }
-    return known < file.size;
+    return file.hasForgottenChunks()
+        || file.chunks.stream().anyMatch(chunk -> chunk.covers(stream, sequence));
   }
 
   private boolean mayHave(Segment segment, long stream, long sequence) {

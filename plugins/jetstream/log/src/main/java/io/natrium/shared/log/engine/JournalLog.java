@@ -13,6 +13,7 @@ import io.natrium.shared.log.files.Chunk;
 import io.natrium.shared.log.files.Chunks;
 import io.natrium.shared.log.files.DiskBudget;
 import io.natrium.shared.log.files.Erasure;
+import io.natrium.shared.log.files.Segment;
 import io.natrium.shared.log.files.Segments;
 import io.natrium.shared.log.files.StoreDirectory;
 import io.natrium.shared.log.files.StoreFiles;
@@ -191,6 +192,7 @@ public final class JournalLog implements RecordLog {
   private Backpressure backpressure;
   private GroupCommit commits;
   private LogScheduler scheduler;
+  private Remnants remnants;
   private LossReport losses;
 
   /**
@@ -368,6 +370,7 @@ public final class JournalLog implements RecordLog {
             scrubber,
             timers);
     commits.listen(scheduler);
+    remnants = new Remnants(segments, chunks, sealer, jobs, checkpoints, scheduler, timers);
   }
 
   /**
@@ -499,6 +502,18 @@ public final class JournalLog implements RecordLog {
   public void eraseCopies(long stream, long sequence) {
     formerCopies.erase(stream, sequence);
     scheduler.reviewSoon();
+  }
+
+  @Override
+  public void eraseRemnants(long stream, Runnable whenDone) {
+    remnants.erase(stream, whenDone);
+  }
+
+  @Override
+  public boolean keepsDamagedFiles() {
+    return segments.order().stream().anyMatch(Segment::isDamaged)
+        || chunks.files().values().stream().anyMatch(file -> file.isDamaged)
+        || files.quarantine().mayHaveFiles();
   }
 
   @Override

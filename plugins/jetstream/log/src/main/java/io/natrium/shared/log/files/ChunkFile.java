@@ -1,10 +1,12 @@
 package io.natrium.shared.log.files;
 
+import io.natrium.shared.log.ShadowStream;
 import io.natrium.shared.log.StoreError;
 import io.natrium.shared.log.task.Lifecycle;
 import io.natrium.spi.time.Backoff;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -121,6 +123,42 @@ public final class ChunkFile {
   /** Whether messages are moving into or out of it, so that it and its slots have to stay. */
   public boolean isMoving() {
     return state == State.MOVING_IN || state == State.MOVING_OUT;
+  }
+
+  /** Whether the next checkpoint would drop it. */
+  public boolean isDroppable() {
+    return state == State.SEALED && liveChunks == 0 && erasing == Erasing.NO;
+  }
+
+  public boolean isDeleted() {
+    return state == State.DELETED;
+  }
+
+  /** Whether it has bytes of a chunk that it has forgotten, since that had no live message. */
+  public boolean hasForgottenChunks() {
+    long known = isAdopted() && !chunks.isEmpty() ? chunks.getFirst().offset : 0;
+    for (Chunk chunk : chunks) {
+      known += chunk.descriptor.length();
+    }
+    return known < size;
+  }
+
+  /** Whether it may have anything but live messages of some streams, or of their shadows. */
+  public boolean mayHaveRemnantsOf(Set<Long> streams) {
+    Adoption adopted = adoption;
+    boolean hasTheirs = false;
+    for (Chunk chunk : chunks) {
+      if (streams.contains(ShadowStream.owner(chunk.stream()))) {
+        if (chunk.live() < chunk.descriptor.count()) {
+          return true;
+        }
+        hasTheirs = true;
+      }
+    }
+    // All chunks of an adopted file are of one stream.
+    return adopted == null
+        ? hasForgottenChunks()
+        : !adopted.foreign().isEmpty() || ((hasTheirs || chunks.isEmpty()) && hasForgottenChunks());
   }
 
   /** Notes that a message was released; true if it is the first since {@link #garbage}. */

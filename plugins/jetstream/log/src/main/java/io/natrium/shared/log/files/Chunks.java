@@ -53,6 +53,8 @@ public final class Chunks {
 
   private final Set<ChunkFile> moving = new LinkedHashSet<>();
 
+  private final Set<ChunkFile> dropped = new LinkedHashSet<>();
+
   private final Set<ChunkFile> adopted = new LinkedHashSet<>();
 
   /** Adopted files with foreign records, each with its segment unless a start has deleted that. */
@@ -82,6 +84,11 @@ public final class Chunks {
 
   public Set<ChunkFile> flagged() {
     return flagged;
+  }
+
+  /** The files that a checkpoint has dropped, and that are not deleted yet. */
+  public Set<ChunkFile> dropped() {
+    return dropped;
   }
 
   /** The files that were segments, oldest first. */
@@ -295,7 +302,7 @@ public final class Chunks {
       if (!file.isMoving() && file.liveChunks < file.chunks.size()) {
         freeDeadChunks(file);
       }
-      if (file.liveChunks == 0 && !file.isMoving() && file.erasing() == Erasing.NO) {
+      if (file.isDroppable()) {
         unused.add(file);
       } else {
         write(file, state.position(0));
@@ -366,6 +373,7 @@ public final class Chunks {
     file.become(State.DROPPED);
     freeDeadChunks(file);
     files.remove(file.number);
+    dropped.add(file);
     withGarbage.remove(file);
     adopted.remove(file);
     uncleared.remove(file);
@@ -376,6 +384,7 @@ public final class Chunks {
 
   public void deleted(ChunkFile file) {
     file.become(State.DELETED);
+    dropped.remove(file);
     bytes -= file.size;
     if (deadBytes < 0 || deadBytes > bytes) {
       throw StoreError.violation(deadBytes + " of " + bytes + " bytes are dead");

@@ -48,6 +48,15 @@ public final class Quarantine {
     return directory.path().resolve(NAME);
   }
 
+  /** False only if it is known to be empty. */
+  public boolean mayHaveFiles() {
+    try {
+      return !Files.notExists(path()) && !list(path(), "*").isEmpty();
+    } catch (IOException unreadable) {
+      return true;
+    }
+  }
+
   /** Keeps the file with a number in a folder of the store, and returns the quarantine's path. */
   Path keep(String folder, int number, long size) throws IOException {
     return keep(folder, number, size, true);

@@ -60,6 +60,7 @@ public final class Segment {
   private long live;
   private OffsetSet dead = new OffsetSet();
   private boolean isDamaged;
+  private boolean hasRemnants;
 
   public Segment(int slot, boolean isCompacted, int number, long before) {
     this.slot = slot;
@@ -146,6 +147,15 @@ public final class Segment {
 
   public void markDamaged() {
     isDamaged = true;
+  }
+
+  /** Whether an erasure waits for its deletion, so that it is sealed at once, and as a copy. */
+  public boolean hasRemnants() {
+    return hasRemnants;
+  }
+
+  public void markRemnants() {
+    hasRemnants = true;
   }
 
   /** Its journal and number, for people. */

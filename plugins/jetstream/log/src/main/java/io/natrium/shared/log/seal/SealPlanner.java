@@ -134,7 +134,11 @@ public final class SealPlanner {
           || segment.backoff.isAtMax() && !segment.backoff.isDue(clock.getAsLong())) {
         continue;
       }
-      boolean isDue = isAllDue || segment.isCompacted || newer >= keptSegments * segmentSize;
+      boolean isDue =
+          isAllDue
+              || segment.isCompacted
+              || segment.hasRemnants()
+              || newer >= keptSegments * segmentSize;
       boolean isAlone = segment.backoff.hasFailed() || mayAdopt(segment);
       if (!isDue
           || !segment.backoff.isDue(clock.getAsLong())
@@ -151,7 +155,7 @@ public final class SealPlanner {
 
   /** A copy is a little smaller, which counts once the store is nearly full. */
   boolean mayAdopt(Segment segment) {
-    return level == Level.ROOMY && candidates.has(segment);
+    return level == Level.ROOMY && !segment.hasRemnants() && candidates.has(segment);
   }
 
   private static boolean isSealable(Segment segment) {

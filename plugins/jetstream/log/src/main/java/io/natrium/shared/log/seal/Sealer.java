@@ -136,6 +136,11 @@ public final class Sealer {
     return state != State.IDLE;
   }
 
+  /** The number of the sealing that is under way, 0 if there is none. */
+  public long running() {
+    return isBusy() ? begun : 0;
+  }
+
   /** The number of the sealing whose messages are moving, 0 if there is none. */
   public long moving() {
     return state == State.MOVING ? begun : 0;

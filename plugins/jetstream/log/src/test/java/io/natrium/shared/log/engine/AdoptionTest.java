@@ -24,11 +24,14 @@ import io.natrium.spi.memory.MemoryBudget;
 import io.natrium.spi.store.Journal;
 import io.natrium.spi.store.JournalProvider;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
@@ -137,6 +140,44 @@ class AdoptionTest {
     assertEquals(0, store.run("check"), store.printed::toString);
     assertTrue(
         store.printed.toString(UTF_8).startsWith("6000 messages in 2"), store.printed::toString);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 900, 1800, 2300, 20_000})
+  void erasesRemnantsAndLeavesTheOtherFilesThoughItCrashesAfter(int millis) throws Exception {
+    ModelStreams streams = fill(60);
+    Set<Path> before = Set.copyOf(adopted());
+    List<String> gone = new ArrayList<>(payloads(NEIGHBOUR, 30));
+    LongStream.rangeClosed(1, 30).forEach(sequence -> streams.remove(NEIGHBOUR, sequence));
+    for (long sequence : new long[] {1001, 5939}) {
+      gone.add(payload(BUSY, sequence));
+      streams.remove(BUSY, sequence);
+    }
+    workers.commit();
+    assertTrue(gone.stream().allMatch(this::isStored));
+    String state = streams.state();
+    List.of(BUSY, NEIGHBOUR).forEach(stream -> streams.log.eraseRemnants(stream, () -> {}));
+    workers.pass(millis);
+    streams.log.abort();
+
+    List<Boolean> leftWhenDone = new ArrayList<>();
+    ModelStreams again = store.open();
+    again.log.eraseRemnants(BUSY, () -> {});
+    again.log.eraseRemnants(
+        NEIGHBOUR, () -> leftWhenDone.add(gone.stream().anyMatch(this::isStored)));
+    workers.pass(2 * SETTLED_MILLIS);
+    assertEquals(List.of(false), leftWhenDone);
+    assertTrue(adopted().stream().filter(before::contains).count() >= before.size() - 2);
+    again.verify();
+    store.assertOpensAs(state);
+  }
+
+  private boolean isStored(String text) {
+    try {
+      return StoreContent.has(store.directory, text);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   private static JournalProvider counting(AtomicLong appended) {

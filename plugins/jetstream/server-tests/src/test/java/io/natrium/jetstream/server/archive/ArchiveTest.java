@@ -294,6 +294,26 @@ class ArchiveTest {
   }
 
   @Test
+  void erasesWhatWasRemovedBeforeOrIsBeingUploaded() throws Exception {
+    cold.deleteAfter = Duration.ofHours(1);
+    fill(1000);
+    stream.delete(500, false);
+    cold.fates = (verb, name) -> name.contains("chunk") ? Fate.HANGS : Fate.SUCCEEDS;
+    stream.publishToErase("s.<who>", "<secret>");
+    await("an upload", () -> !cold.hanging.isEmpty());
+    stream.eraseBySubject("s.<who>");
+    await("the local files", () -> stream.erasureStates().equals(List.of("awaits_archive")));
+    assertTrue(cold.contains("<500>") && !isOnDisk("<secret>") && !isOnDisk("<500>"));
+    cold.resume();
+    await("the archive", () -> stream.erasureStates().equals(List.of("done")));
+    for (String text : List.of("<500>", "<secret>", "<who>")) {
+      assertFalse(cold.contains(text) || isOnDisk(text), text);
+    }
+    server.restart();
+    stream.assertWhole();
+  }
+
+  @Test
   void fetchesAFooterThatIsDamagedOnTheDisk() throws Exception {
     fill(1000);
     stream.delete(1000, true); // a checkpoint follows

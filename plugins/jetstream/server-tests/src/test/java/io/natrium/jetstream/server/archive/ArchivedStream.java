@@ -175,6 +175,30 @@ final class ArchivedStream implements AutoCloseable {
     model.remove(sequence);
   }
 
+  /** Stores a message that the model does not get, at least once. */
+  void publishToErase(String subject, String payload) throws Exception {
+    await(
+        "an acknowledgement",
+        () -> {
+          Message reply = client().request(subject, payload.getBytes(UTF_8), Duration.ofSeconds(5));
+          return reply != null && !JsonObject.read(new String(reply.getData(), UTF_8)).has("error");
+        });
+  }
+
+  /** Erases subjects that the model does not have. */
+  void eraseBySubject(String filter) throws Exception {
+    String request = "{'filters':['" + filter + "'],'id':'" + "0".repeat(32) + "'}";
+    String ticket = api("STREAM.ERASE.PREPARE.S", request).text("ticket");
+    assertTrue(api("STREAM.PURGE.S", "{'seq':1,'erasure':'" + ticket + "'}").flag("success"));
+  }
+
+  /** How far each replica is with the last erasure, in the order of the servers. */
+  List<String> erasureStates() throws Exception {
+    return api("STREAM.ERASE.STATUS.S", "").objects("replicas").stream()
+        .map(replica -> replica.text("state"))
+        .toList();
+  }
+
   void purgeBefore(long sequence) throws Exception {
     assertTrue(api("STREAM.PURGE.S", "{'seq':" + sequence + "}").flag("success"));
     model.headMap(sequence).clear();

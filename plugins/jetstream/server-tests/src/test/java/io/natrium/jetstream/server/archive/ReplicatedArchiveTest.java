@@ -12,6 +12,7 @@ import io.natrium.spi.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Random;
@@ -121,6 +122,27 @@ class ReplicatedArchiveTest {
     stream.assertWhole();
     stream.api("STREAM.DELETE.S", "");
     await("the deletion", () -> cold.ofStreams().isEmpty());
+  }
+
+  @Test
+  void isDoneWithAnErasureOnlyOnceTheAbsentReplicaIs() throws Exception {
+    stream.create(EVERYTHING, R3);
+    stream.publish(100, 200);
+    stream.publishToErase("s.who", "secret");
+    stream.awaitArchived(cold);
+    awaitReplicas(3);
+    List<String> objects = cold.names("chunk");
+    int absent = (leader() + 1) % 3;
+    cluster.server(absent).stop();
+    stream.eraseBySubject("s.who");
+    List<String> states = new ArrayList<>(List.of("done", "done", "done"));
+    states.set(absent, "offline");
+    await("the two others", () -> stream.erasureStates().equals(states));
+    assertFalse(cold.names("chunk").contains(objects.getLast()));
+    cluster.server(absent).start();
+    await("all three", () -> stream.erasureStates().equals(List.of("done", "done", "done")));
+    lead(absent);
+    stream.assertWhole();
   }
 
   @Test
