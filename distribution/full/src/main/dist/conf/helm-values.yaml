@@ -27,7 +27,7 @@ container:
     # Replace this with the image in your registry.
     fullImageName: localhost/natrium
   env:
-    # Any of auth-oidc, http, opentelemetry, quotas, schemas and store-s3, separated by commas.
+    # Any of audit, auth-oidc, http, opentelemetry, quotas, schemas and store-s3, separated by commas.
     NATRIUM_PLUGINS: ""
   # The heap and the buffers follow from the memory limit.
   resources:

@@ -39,7 +39,7 @@ record StandbyAge(Duration age, long incomplete, long aside, String problem) {
         streams
             .get(
                 STREAM,
-                new AccountStreams.Get(0, SUBJECT, "", 0),
+                new AccountStreams.Get(0, SUBJECT, "", 0, Long.MAX_VALUE, true),
                 stored ->
                     new String(
                         stored.message().buffer(),

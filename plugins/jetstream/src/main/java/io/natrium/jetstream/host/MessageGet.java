@@ -40,7 +40,7 @@ final class MessageGet implements Query<Record> {
 
   @Override
   public Lookup advance(Waiter waiter) {
-    ErrorCode.CLUSTER_NOT_AVAILABLE.when(!stream.isLatest());
+    ErrorCode.CLUSTER_NOT_AVAILABLE.when(!get.allowsStale() && !stream.isLatest());
     Lookup found;
     try {
       found = find(waiter);
@@ -49,7 +49,8 @@ final class MessageGet implements Query<Record> {
       throw unreadable;
     }
     // A replica that meets damage stops leading, and the next leader has the message.
-    ErrorCode.CLUSTER_NOT_AVAILABLE.when(found != Lookup.FOUND && !stream.isLatest());
+    ErrorCode.CLUSTER_NOT_AVAILABLE.when(
+        found != Lookup.FOUND && !get.allowsStale() && !stream.isLatest());
     if (found == Lookup.FOUND) {
       messages.readers().meter().spend(WorkMeter.sending(1, record.message().payloadLength()));
     }

@@ -40,8 +40,20 @@ public interface AccountStreams extends ConfiguredStreams {
    * @param nextOf subject whose next message it is, empty for none
    * @param since ns since 1970 at which to begin, 0 for none
    * @param maxStallMillis how long a stalled read of an archive may take before the get fails
+   * @param allowsStale whether a follower answers too
    */
-  record Get(long sequence, String lastOf, String nextOf, long since, long maxStallMillis) {
+  record Get(
+      long sequence,
+      String lastOf,
+      String nextOf,
+      long since,
+      long maxStallMillis,
+      boolean allowsStale) {
+
+    /** A get that only the leader answers. */
+    public Get(long sequence, String lastOf, String nextOf, long since, long maxStallMillis) {
+      this(sequence, lastOf, nextOf, since, maxStallMillis, false);
+    }
 
     /** A get that waits for an archive until the read fails. */
     public Get(long sequence, String lastOf, String nextOf, long since) {

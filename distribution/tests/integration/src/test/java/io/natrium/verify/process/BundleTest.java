@@ -130,7 +130,8 @@ class BundleTest {
 
     assertFails("a.jar exists", "bundle", "--output=a.jar");
     assertFails("cannot be read as a jar", "bundle", "--output=b", "--plugins=a.jar");
-    assertFails("one of the plugins auth-basic, ", "bundle", "--output=b", "--plugins=jetsream");
+    assertFails(
+        "one of the plugins audit, auth-basic, ", "bundle", "--output=b", "--plugins=jetsream");
 
     assertEquals(List.of("a.jar"), names(folder));
     assertEquals("precious", Files.readString(folder.resolve("a.jar")));

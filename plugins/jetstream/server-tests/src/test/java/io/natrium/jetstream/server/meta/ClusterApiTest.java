@@ -244,7 +244,12 @@ class ClusterApiTest {
           });
     }
     JsonObject info =
-        api.request(0, "$G", "$JS.API.STREAM.INFO.BRIMMING", "NATS/1.0\r\nNatrium-Symptoms: true\r\n\r\n", "");
+        api.request(
+            0,
+            "$G",
+            "$JS.API.STREAM.INFO.BRIMMING",
+            "NATS/1.0\r\nNatrium-Symptoms: true\r\n\r\n",
+            "");
     assertEquals("max_msgs", info.objects("symptoms").getFirst().text("name"));
     assertFalse(api.info(0, "BRIMMING").has("symptoms"));
   }
