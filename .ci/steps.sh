@@ -59,7 +59,7 @@ run_step() { # step
     tools) provide_all ;;
     lint) distribution/build/lint/lint.sh ;;
     verify) mvn -B -ntp verify ;;
-    rest) mvn -B -ntp verify -Prest ;;
+    rest) MAVEN_OPTS="-XX:TieredStopAtLevel=4 ${MAVEN_OPTS:-}" mvn -B -ntp verify -Prest ;; # the static checks run long enough for the optimizing compiler
     testers) go -C "$tests" test -vet=off ./... ;;
     cases) run_cases standard always ;;
     churn | differential) "$tests/$1/run.sh" "$server" ci ;;

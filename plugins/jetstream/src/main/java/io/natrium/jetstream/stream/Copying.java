@@ -169,7 +169,15 @@ public final class Copying implements CopyingStream {
 
   @Override
   public Copied source(Message message, long now) {
-    return isClosed() ? turnAway() : append(ingest.transform(message), now);
+    if (isClosed()) {
+      return turnAway();
+    }
+    Copied copied = append(ingest.transform(message), now);
+    if (copied == Copied.REFUSED && answer.error().isInvalidPayload()) {
+      ingest.drops().dropped(1, answer.error().reason()); // it would hold up the source for ever
+      return Copied.STORED;
+    }
+    return copied;
   }
 
   @Override
@@ -186,10 +194,6 @@ public final class Copying implements CopyingStream {
       return result(Outcome.WAIT);
     }
     Outcome outcome = check.checkSourced(copy, headers, now, answer);
-    if (outcome == Outcome.ANSWER && answer.error().isInvalidPayload()) {
-      ingest.drops().dropped(1, answer.error().reason()); // it would hold up the source for ever
-      return result(Outcome.STORE);
-    }
     if (outcome == Outcome.STORE && !removeEndedSchedule(now)) {
       return result(Outcome.WAIT);
     }
