@@ -3,11 +3,13 @@
 import { PASSWORD, stopAll, until } from './servers.mjs';
 import { after, test } from 'node:test';
 import assert from 'node:assert/strict';
-import { chromium, firefox } from 'playwright-core';
+import { chromium } from 'playwright-core';
+import { firefox } from 'playwright-for-firefox-esr';
 import { readFileSync } from 'node:fs';
 
 const FLAGS = ['--disable-gpu', '--disable-quic', '--disable-background-networking', '--disable-component-update', '--disable-sync'];
 
+// Later releases of Playwright send a command that Firefox ESR does not have.
 const launch = () => (process.env.FIREFOX
   ? firefox.launch({ channel: 'moz-firefox', executablePath: process.env.FIREFOX })
   : chromium.launch({ executablePath: process.env.CHROMIUM, args: FLAGS }));

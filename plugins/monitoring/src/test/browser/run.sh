@@ -2,11 +2,11 @@
 # Runs the dashboard in headless Chromium against real servers.
 #   run.sh /path/to/bin/nats-server [FILE...]
 # FILE is one or more *.test.mjs or tasks.mjs (default: all of these), or attention.mjs, scale.mjs or screenshots.mjs.
-# Needs Node.js 26, npm, the nats CLI, and Chromium on the PATH or in $CHROMIUM. Pictures go to
-# plugins/monitoring/target/browser/pictures; PICTURES=1 adds some of passing tests.
+# Needs Node.js 26, npm, the nats CLI, and Chromium on the PATH or in $CHROMIUM. With FIREFOX set to its program,
+# Firefox runs instead. Pictures go to plugins/monitoring/target/browser/pictures; PICTURES=1 adds some of passing tests.
 set -euo pipefail
 CHROMIUM=${CHROMIUM:-$(command -v chromium || command -v chromium-browser || command -v google-chrome || true)}
-if [ ! -x "${1:-}" ] || [ -z "$CHROMIUM" ]; then
+if [ ! -x "${1:-}" ] || [ -z "$CHROMIUM${FIREFOX:-}" ]; then
   sed -n 2,5p "$0" >&2
   exit 2
 fi

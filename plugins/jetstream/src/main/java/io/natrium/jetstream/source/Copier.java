@@ -42,6 +42,10 @@ final class Copier {
   private final CopyingStream copying;
   private final Origin origin;
   private final FlowAnswers answers;
+
+  /** Whether the origin may remove what was copied, so that no message may be skipped. */
+  private boolean isConsuming;
+
   private final Delivery delivery = new Delivery();
   private final Copy copy;
 
@@ -227,6 +231,10 @@ final class Copier {
         : Outcome.FINE;
   }
 
+  void consuming(boolean isAcknowledged) {
+    isConsuming = isAcknowledged;
+  }
+
   private boolean wasCopied(Message message, long sequence) {
     for (int i = 0; i < copiedBefore.size(); i++) {
       if (copiedBefore.get(i).has(message, sequence, delivery.time(), identity)) {
@@ -252,7 +260,11 @@ final class Copier {
         origin.isMirror()
             ? copying.mirror(copy.mirrored(message, subject), sequence, delivery.time(), now)
             : copying.source(copy.sourced(message, subject, sequence), now);
-
+    if (result == Copied.REFUSED && !isConsuming && copying.refusal().isInvalidPayload()) {
+      copying.countDropped(
+          copying.refusal()); // it would hold up the source, and the origin keeps it
+      result = Copied.STORED;
+    }
     refusal = result == Copied.REFUSED ? copying.refusal() : null;
     if (result == Copied.STORED) {
       lastStored = sequence;

@@ -366,6 +366,7 @@ final class OriginConsumer {
     long before = consumer.object("delivered").map(last -> last.number("stream_seq")).orElse(0L);
     String identity = HeaderBlock.value(HeaderBlock.of(answer), "Nats-Stream-Identity");
     copier.begin(name.getBytes(UTF_8), before, identity == null ? "" : identity);
+    copier.consuming(!config.text("ack_policy").equals("none"));
     copier.behind(consumer.number("num_pending"));
     error = null;
     heard = now;

@@ -169,15 +169,12 @@ public final class Copying implements CopyingStream {
 
   @Override
   public Copied source(Message message, long now) {
-    if (isClosed()) {
-      return turnAway();
-    }
-    Copied copied = append(ingest.transform(message), now);
-    if (copied == Copied.REFUSED && answer.error().isInvalidPayload()) {
-      ingest.drops().dropped(1, answer.error().reason()); // it would hold up the source for ever
-      return Copied.STORED;
-    }
-    return copied;
+    return isClosed() ? turnAway() : append(ingest.transform(message), now);
+  }
+
+  @Override
+  public void countDropped(ApiError refusal) {
+    ingest.drops().dropped(1, refusal.reason());
   }
 
   @Override

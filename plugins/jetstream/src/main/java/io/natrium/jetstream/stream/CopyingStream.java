@@ -81,6 +81,9 @@ public interface CopyingStream {
   /** Likewise for a message that the stream has had before, whose subject is not transformed. */
   Copied append(Message message, long now);
 
+  /** Counts and logs a refused copy that is not offered again. */
+  void countDropped(ApiError refusal);
+
   /** Whether a publish or a copy that has to wait does so for a read. */
   boolean isLoading();
 

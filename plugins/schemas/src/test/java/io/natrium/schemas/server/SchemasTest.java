@@ -180,6 +180,20 @@ class SchemasTest {
   }
 
   @Test
+  void aSourceLeavesWhatDoesNotFitInItsWorkQueue() {
+    a.put("jobs", ORDER);
+    a.send("$JS.API.STREAM.CREATE.QUEUE", "{'name':'QUEUE','retention':'workqueue'}");
+    a.send("QUEUE", MISFITS);
+    a.create("DRAIN", "jobs", ",'sources':[{'name':'QUEUE'}]");
+    Await.until(
+        "the source names the rule",
+        () -> a.info("DRAIN").objects("sources").toString().contains("does not fit"));
+    assertEquals(List.of(1L, 0L), List.of(a.messages("QUEUE"), a.messages("DRAIN")));
+    a.put("jobs", "{}");
+    Await.until("it is moved", () -> a.messages("DRAIN") == 1 && a.messages("QUEUE") == 0);
+  }
+
+  @Test
   void aSourceWaitsForItsSchemaAndCountsWhatItSkipsWhileAMirrorTakesAll() {
     a.send("$JS.API.STREAM.CREATE.ORIGIN", "{'name':'ORIGIN'}");
     for (String body : List.of(FITS, MISFITS, "no JSON", FITS)) {
