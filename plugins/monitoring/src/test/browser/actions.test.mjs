@@ -239,7 +239,7 @@ scenario('the main jobs work with the keyboard alone', async () => {
   const { keyboard } = page;
   const reach = async target => {
     await target.waitFor();
-    await until(async () => await target.evaluate(element => element === element.ownerDocument.activeElement) || keyboard.press('Tab'), 30);
+    await until(async () => await target.evaluate(element => element === element.ownerDocument.activeElement && element.ownerDocument.hasFocus()) || keyboard.press('Tab'), 30);
   };
   const press = async target => {
     await reach(target);
@@ -250,6 +250,8 @@ scenario('the main jobs work with the keyboard alone', async () => {
     await keyboard.type(value);
   };
   await press(button(page, 'Connect'));
+  await top(page).waitFor();
+  assert.ok(!(await server.read('connz?state=closed')).connections.some(one => one.reason === 'Authentication Failure'));
   await type(page.getByLabel('User', { exact: true }), 'other');
   await type(page.getByLabel('Password', { exact: true }), PASSWORD + '\n');
   await top(page).waitFor({ state: 'detached' });

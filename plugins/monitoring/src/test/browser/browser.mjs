@@ -23,7 +23,7 @@ export async function open(server, path = '', options = {}) {
   const errors = [];
   pages.push({ page, errors });
   page.setDefaultTimeout(Number(process.env.PATIENCE ?? 30) * 1000);
-  page.on('pageerror', error => errors.push(error.stack));
+  page.on('pageerror', error => /^Firefox can’t establish a connection/.test(error.stack) || errors.push(error.stack));
   // The browser logs status 503, which is what /healthz answers during an election.
   page.on('console', message => message.type() === 'error' && !message.location().url.includes('/healthz') && errors.push(`${message.text()} ${message.location().url}`));
   page.on('request', request => request.url().startsWith(server.url) || /^(data|blob):/.test(request.url()) || errors.push(`loads ${request.url()}`));
@@ -83,8 +83,19 @@ export const picture = (page, name) => process.env.PICTURES && page.screenshot({
 
 export const openAs = async (server, user, path) => logIn(await open(server, path), user);
 
+/** Playwright sees no downloads of Firefox, so this reads what the page hands to the browser. */
+async function offered(page, control) {
+  await page.evaluate(() => {
+    const { createObjectURL } = URL;
+    globalThis.offered = new Promise(resolve => (URL.createObjectURL = blob => (resolve(blob), createObjectURL(blob))));
+  });
+  await control.click();
+  return Buffer.from(await page.evaluate(async () => (await (await globalThis.offered).bytes()).toBase64()), 'base64');
+}
+
 /** The content of the file that a click downloads. */
 export async function downloaded(page, control) {
+  if (process.env.FIREFOX) return offered(page, control);
   const [download] = await Promise.all([page.waitForEvent('download'), control.click()]);
   return readFileSync(await download.path());
 }

@@ -12,12 +12,16 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SequencedMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** Counts by stream the messages that were invalid or unchecked: {@code /schemaz}. Thread: any. */
 final class Violations implements MonitorEndpoint {
 
   /** The streams with the latest violations are kept. */
   private static final int MAX_STREAMS = 1000;
+
+  private static final Pattern RULE = Pattern.compile("\\((\\w+)\\)$");
 
   private record Key(String account, String stream) {}
 
@@ -42,11 +46,17 @@ final class Violations implements MonitorEndpoint {
             (former == null ? 0 : former.invalid()) + invalid,
             (former == null ? 0 : former.unchecked()) + 1 - invalid,
             schema,
-            result.reason(),
+            invalid == 1 ? rule(result.reason()) : result.reason(),
             Instant.now()));
     if (counts.size() > MAX_STREAMS) {
       counts.pollLastEntry();
     }
+  }
+
+  /** The rest of a reason may quote the payload, which the monitoring port must not show. */
+  private static String rule(String reason) {
+    Matcher rule = RULE.matcher(reason);
+    return rule.find() ? "breaks the rule " + rule.group(1) : "is no valid document";
   }
 
   private synchronized Map<Key, Count> snapshot() {

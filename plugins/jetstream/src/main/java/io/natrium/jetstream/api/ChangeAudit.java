@@ -42,6 +42,7 @@ record ChangeAudit(Optional<Audit> observers) {
       Set.of(
           "STREAM.MSG.GET",
           "STREAM.SNAPSHOT",
+          ErasureEndpoints.PREPARE,
           "BALANCE.PLAN",
           "STANDBY.CHECK",
           "STANDBY.CHECKSUMS");
@@ -49,17 +50,27 @@ record ChangeAudit(Optional<Audit> observers) {
   /** One format for each endpoint, because the log limits the rate of each format by itself. */
   private static final Map<String, String> LINES =
       Map.of(
-          "STREAM.DELETE", "Stream {} {}deleted by {}",
-          "STREAM.PURGE", "Stream {} {}purged by {}",
-          "STREAM.MSG.DELETE", "A message of stream {} {}deleted by {}",
-          "STREAM.RESTORE", "A restore of stream {} {}begun by {}",
-          "CONSUMER.DELETE", "Consumer {} {}deleted by {}",
-          "CONSUMER.RESET", "Consumer {} {}reset by {}",
-          "ACCOUNT.PURGE", "Account {} {}purged by {}",
-          "ORPHAN.DELETE", "An orphan of account {} {}deleted by {}",
-          "STANDBY.PRUNE", "The copy {} {}pruned by {}");
+          "STREAM.DELETE",
+          "Stream {} {}deleted by {}",
+          "STREAM.PURGE",
+          "Stream {} {}purged by {}",
+          "STREAM.MSG.DELETE",
+          "A message of stream {} {}deleted by {}",
+          "STREAM.RESTORE",
+          "A restore of stream {} {}begun by {}",
+          "CONSUMER.DELETE",
+          "Consumer {} {}deleted by {}",
+          "CONSUMER.RESET",
+          "Consumer {} {}reset by {}",
+          "ACCOUNT.PURGE",
+          "Account {} {}purged by {}",
+          "ORPHAN.DELETE",
+          "An orphan of account {} {}deleted by {}",
+          "STANDBY.PRUNE",
+          "The copy {} {}pruned by {}",
+          "STANDBY.ERASE",
+          "An erasure in the copy {} {}requested by {}");
 
-  private static final String ERASURE_LINE = "An erasure in stream {} {}requested by {}";
   private static final int MAX_NAME = 255;
 
   void answered(String account, ApiRequest request, Endpoints.Match found, Reply reply) {
@@ -70,7 +81,7 @@ record ChangeAudit(Optional<Audit> observers) {
       return;
     }
     boolean isObserved = observers.get().isObserved();
-    String line = endpoint.path().contains("ERASE") ? ERASURE_LINE : LINES.get(endpoint.path());
+    String line = LINES.get(endpoint.path());
     boolean isLogged = line != null && (!reply.extras().isRoutine() || LOG.isDebugEnabled());
     if (!isLogged && !isObserved) {
       return;
@@ -151,6 +162,7 @@ record ChangeAudit(Optional<Audit> observers) {
       details.put("error", errorName(response.object("error").number("err_code")));
     } else if (path.equals("STREAM.PURGE")) {
       details.put("purged", Long.toString(response.number("purged")));
+      details.put("erasure", response.text("erasure_id"));
     } else if (path.equals("STREAM.MSG.DELETE")
         && read(request.body()).members().get("seq") instanceof Number sequence) {
       details.put("sequence", sequence.toString());
@@ -200,7 +212,8 @@ record ChangeAudit(Optional<Audit> observers) {
 
   private static String extent(Map<String, String> details) {
     if (details.containsKey("purged")) {
-      return ": " + details.get("purged") + " messages";
+      String erasure = details.containsKey("erasure") ? ", erasure " + details.get("erasure") : "";
+      return ": " + details.get("purged") + " messages" + erasure;
     }
     return details.containsKey("sequence") ? ": sequence " + details.get("sequence") : "";
   }

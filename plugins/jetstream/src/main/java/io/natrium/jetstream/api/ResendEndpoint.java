@@ -13,6 +13,7 @@ import io.natrium.jetstream.stream.AccountStreams;
 import io.natrium.jetstream.stream.CopyingStream.Copied;
 import io.natrium.spi.json.JsonOut;
 import io.natrium.spi.session.Message;
+import io.natrium.spi.subject.Subjects;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -23,6 +24,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -120,13 +122,14 @@ final class ResendEndpoint {
                         if (isReopened) {
                           return completedStage(false);
                         }
-                        checkCopy(call, stream, isShared ? List.of() : names);
+                        checkCopy(
+                            call, stream, isShared ? List.of() : readers(stream, letter, names));
                         return store(call, letter.copy(), MAX_ATTEMPTS).thenApply(stored -> true);
                       });
             });
   }
 
-  /** False if the original is gone. In a work queue it is, or is about to be. */
+  /** False if the original is gone, or about to be, as in a work queue. */
   private static CompletionStage<Boolean> reopen(
       ApiCall call, StreamConfig stream, DeadLetter.Original original) {
     if (stream.retention() == Retention.WORKQUEUE) {
@@ -140,7 +143,8 @@ final class ResendEndpoint {
                     ? call.served()
                         .consumers()
                         .reopen(call.stream(), call.consumer(), original.sequence())
-                        .thenCompose(stored -> has(call, original))
+                        .thenCompose(
+                            isTaken -> isTaken ? has(call, original) : completedStage(false))
                     : completedStage(false));
   }
 
@@ -158,13 +162,30 @@ final class ResendEndpoint {
                     : failedStage(failure));
   }
 
+  /** Who would get a copy. */
+  private static List<String> readers(
+      StreamConfig stream, DeadLetter letter, List<String> consumers) {
+    boolean isRepublished =
+        stream
+            .republish()
+            .filter(
+                rule ->
+                    rule.src().isEmpty()
+                        || Subjects.overlap(rule.src(), letter.message().subject()))
+            .isPresent();
+    return isRepublished
+        ? Stream.concat(Stream.of("the subscribers of its republishing"), consumers.stream())
+            .toList()
+        : consumers;
+  }
+
   private static void checkCopy(ApiCall call, StreamConfig stream, List<String> readers) {
     ErrorCode.DEAD_LETTER_KEPT.when(
         stream.mirror().isPresent() || stream.sealed(),
-        "its original is gone, and a mirror or sealed stream takes no copy");
+        "its original is gone or expiring, and a mirror or sealed stream takes no copy");
     ErrorCode.DEAD_LETTER_KEPT.when(
         stream.maxMsgsPerSubject() > 0,
-        "its original is gone, and a copy could replace a newer message of its subject");
+        "its original is gone or expiring, and a copy could replace a newer message of its subject");
     List<String> others = readers.stream().filter(name -> !name.equals(call.consumer())).toList();
     ErrorCode.DEAD_LETTER_SHARED.when(
         !others.isEmpty(),

@@ -240,7 +240,9 @@ public enum ErrorCode {
   SOURCE_CONSUMER_STALLED(500, 10228, "stream source consumer stalled on flow control"),
   DEAD_LETTER_KEPT(409, 19020, "dead letter is kept: {}"),
   DEAD_LETTER_SHARED(
-      409, 19021, "dead letter is kept: its original is gone, and a new copy would also reach {}"),
+      409,
+      19021,
+      "dead letter is kept: its original is gone or expiring, and a new copy would also reach {}"),
   READ_NOT_PERMITTED(403, 19001, "no permission to read {}");
 
   private final int code;

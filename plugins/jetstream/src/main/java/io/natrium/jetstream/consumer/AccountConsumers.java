@@ -159,8 +159,11 @@ public interface AccountConsumers {
    */
   CompletionStage<Reset> reset(String stream, String name, long sequence);
 
-  /** Has a consumer deliver a settled message of its stream once more, as a first delivery. */
-  CompletionStage<Void> reopen(String stream, String name, long sequence);
+  /**
+   * Has a consumer deliver a settled message of its stream once more, as a first delivery. False if
+   * no worker waits and the stream's limits are about to remove it.
+   */
+  CompletionStage<Boolean> reopen(String stream, String name, long sequence);
 
   /** The names of the consumers whose filters match a message, also those of mirrors. */
   CompletionStage<List<String>> matching(String stream, Message message);

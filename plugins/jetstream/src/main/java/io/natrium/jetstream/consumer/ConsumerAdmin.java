@@ -11,6 +11,7 @@ import io.natrium.jetstream.config.MqttQueues;
 import io.natrium.jetstream.config.OrderBy;
 import io.natrium.jetstream.config.Retention;
 import io.natrium.jetstream.consumer.AccountConsumers.Action;
+import io.natrium.jetstream.consumer.delay.Headroom;
 import io.natrium.jetstream.consumer.delivery.Consumer;
 import io.natrium.jetstream.consumer.delivery.ConsumerContext;
 import io.natrium.jetstream.consumer.delivery.MqttFeed;
@@ -278,7 +279,7 @@ final class ConsumerAdmin {
   }
 
   /** Has a consumer deliver a settled message once more. One that it still needs stays as it is. */
-  void reopen(String name, long sequence, long now) {
+  boolean reopen(String name, long sequence, long now) {
     ScheduledConsumer known = consumers.existing(name);
     ConsumerState state = known.state();
     PendingMessages pending = state.pending();
@@ -287,6 +288,11 @@ final class ConsumerAdmin {
             || (sequence >= state.next() && sequence <= state.resume()),
         "the consumer is not done with the message yet");
     if (sequence < state.next() && pending.find(sequence) < 0) {
+      long age = now - messages.earliestTime(sequence);
+      if (!known.consumer().hasReceiver()
+          && Headroom.of(host.config(), messages, sequence, age, 0).isNearLimit()) {
+        return false;
+      }
       // The acknowledgement of a later message would settle this one before its delivery.
       ErrorCode.DEAD_LETTER_KEPT.when(
           known.config().ackPolicy() != AckPolicy.EXPLICIT && pending.inFlight() > 0,
@@ -300,6 +306,7 @@ final class ConsumerAdmin {
       known.order().restart();
     }
     storeAndWake(known, now);
+    return true;
   }
 
   private void restart(ScheduledConsumer known, long first) {

@@ -457,13 +457,8 @@ public final class ConsumerRequests implements AccountConsumers {
   }
 
   @Override
-  public CompletionStage<Void> reopen(String stream, String name, long sequence) {
-    return change(
-        stream,
-        (on, now) -> {
-          new ConsumerAdmin(on).reopen(name, sequence, now);
-          return null;
-        });
+  public CompletionStage<Boolean> reopen(String stream, String name, long sequence) {
+    return change(stream, (on, now) -> new ConsumerAdmin(on).reopen(name, sequence, now));
   }
 
   @Override

@@ -29,6 +29,7 @@ async function isAcknowledged(client, subject) {
 
 /** Publishes, and says what the server has confirmed. */
 async function publish(client, subject, payload, headers) {
+  if (/(^|\.)[*>](\.|$)/.test(subject)) throw new Error('A message needs a subject without wildcards.');
   if (await isAcknowledged(client, subject)) {
     const { stream, seq, duplicate } = await client.store(subject, payload, headers);
     return duplicate ? `Not stored: it is a duplicate of message ${whole(seq)} of ${stream}.` : `Stored in ${stream} as message ${whole(seq)}.`;

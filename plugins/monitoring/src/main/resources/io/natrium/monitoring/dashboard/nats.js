@@ -112,8 +112,9 @@ export class Client {
   }
 
   async #introduce() {
-    const { user, pass, token, jwt, seed, ticket } = this.credentials;
+    const { user, pass, token, jwt, seed, ticket, ifOpen } = this.credentials;
     delete this.credentials;
+    if (ifOpen && this.info.auth_required) throw new Error('The server asks for credentials.'); // an attempt would be logged as a failed login
     const signed = seed ? await sign(seed, this.info.nonce) : {};
     const connect = {
       lang: 'dashboard', version: this.info.version, name: 'dashboard', protocol: 1, verbose: false, pedantic: false,

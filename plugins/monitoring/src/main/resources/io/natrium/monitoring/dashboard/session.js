@@ -94,7 +94,7 @@ class Session extends Store {
   /** Signs in without credentials where the server allows that, and asks for them elsewhere. */
   async begin() {
     if (this.clients.length) this.ask(true);
-    else await this.signIn({}).catch(() => this.ask(true));
+    else await this.signIn({ ifOpen: true }).catch(() => this.ask(true));
   }
 
   ask(asking) {

@@ -188,6 +188,7 @@ class SchemasTest {
     Await.until(
         "the source names the rule",
         () -> a.info("DRAIN").objects("sources").toString().contains("does not fit"));
+    assertTrue(violations("DRAIN").text("reason").matches("breaks the rule \\w+"));
     assertEquals(List.of(1L, 0L), List.of(a.messages("QUEUE"), a.messages("DRAIN")));
     a.put("jobs", "{}");
     Await.until("it is moved", () -> a.messages("DRAIN") == 1 && a.messages("QUEUE") == 0);
@@ -209,6 +210,7 @@ class SchemasTest {
     Await.until("the fitting ones are copied", () -> a.messages("SOURCED") == 2);
     assertTrue(unchecked > 0);
     assertEquals(2, violations("SOURCED").number("invalid"));
+    assertEquals("is no valid document", violations("SOURCED").text("reason"));
 
     a.send(
         "$JS.API.STREAM.CREATE.MIRROR",

@@ -103,6 +103,12 @@ class EraseTest extends TwoSides {
     assertEquals(List.of(before.get(1), 3L), origin.contents("ORDERS"));
     assertEquals("kept", origin.last("COPY", ">"));
     erase(origin, "--status", "").expect(0, "Done on all replicas", "ORDERS  erasure ");
+
+    erase(origin, "--force --object typo/a orders.other.>", "")
+        .expect(1, "there is no bucket typo");
+    assertEquals("kept", origin.last("ORDERS", ">"));
+    erase(origin, "--force dead typo.>", "")
+        .expect(0, "No stream takes publishes on typo.>", "other stream", "--all-streams");
   }
 
   @Test

@@ -33,7 +33,6 @@ public final class DelayGauge {
   /** A loss is reported for so long. */
   private static final long LOSING_FOR = 60 * SECOND;
 
-  private static final double NEAR_LIMIT = 0.75;
   private static final int MAX_GIVEN_UP_CHECKED = 16;
 
   /** A stream with more consumers, such as that of a fleet, spends no memory on their charts. */
@@ -242,7 +241,7 @@ public final class DelayGauge {
       return Risk.LOSING;
     }
     // Each replay of a full stream begins at its limit, and a tiny stream is always there.
-    return headroom.used() >= NEAR_LIMIT && !isNew && unseen().age(now) > SECOND
+    return headroom.isNearLimit() && !isNew && unseen().age(now) > SECOND
         ? Risk.AT_RISK
         : Risk.SAFE;
   }

@@ -13,12 +13,19 @@ import java.util.OptionalLong;
  * @param used its share of the nearest limit, from 0 to 1
  * @param left ns until the removal, if that can be told
  */
-record Headroom(double used, OptionalLong left) {
+public record Headroom(double used, OptionalLong left) {
+
+  private static final double NEAR_LIMIT = 0.75;
 
   static final Headroom UNLIMITED = new Headroom(0, OptionalLong.empty());
 
+  /** Whether the message is about to be removed. */
+  public boolean isNearLimit() {
+    return used >= NEAR_LIMIT;
+  }
+
   /** For a message with an age in ns, in a stream that stores so many messages a second. */
-  static Headroom of(
+  public static Headroom of(
       StreamConfig stream, StoredMessages messages, long sequence, long age, double inflow) {
     long maxAge = Timestamp.span(stream.maxAge());
     double used = maxAge > 0 ? (double) age / maxAge : 0;

@@ -17,6 +17,7 @@ import java.security.SecureRandom;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
@@ -25,6 +26,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
@@ -35,6 +38,8 @@ final class Erasure {
 
   /** Each MQTT publish with QoS 2 has been there for a moment, under another subject. */
   private static final String MQTT_QOS2 = "$MQTT_qos2in";
+
+  private static final Pattern OF_BUCKET = Pattern.compile("\\$(O|KV)\\.([\\w-]+)\\.");
 
   private final ErasureApi api;
   private final List<String> filters;
@@ -78,6 +83,7 @@ final class Erasure {
     Workers.each(streams.found().values(), this::survey);
     Map<String, JsonObject> configs = new TreeMap<>();
     streams.found().forEach((name, info) -> configs.put(name, info.config()));
+    requireBuckets(configs, streams.silent());
     Set<String> holding = new HashSet<>(configs.keySet());
     holding.removeIf(
         name -> !takesAllStreams && !name.equals(MQTT_QOS2) && counts.getOrDefault(name, 0L) == 0);
@@ -103,10 +109,51 @@ final class Erasure {
     skipped.forEach(receipt::skipped);
     Receipt.section(report, "To erase, with all that these streams have removed before:", erased);
     Receipt.section(report, "To skip:", skipped);
+    noteLeftAlone(
+        streams.found().values().stream()
+            .filter(each -> !erased.containsKey(each.name()) && !skipped.containsKey(each.name()))
+            .toList());
+    List<String> taken =
+        configs.values().stream().flatMap(config -> config.texts("subjects").stream()).toList();
     if (erased.isEmpty() && skipped.isEmpty()) {
       report.say("No stream takes or has these subjects.");
+    } else {
+      filters.stream()
+          .filter(filter -> taken.stream().noneMatch(subject -> Subjects.overlap(subject, filter)))
+          .forEach(
+              filter ->
+                  report.say("No stream takes publishes on " + filter + "; check its spelling."));
     }
     return !targets.isEmpty();
+  }
+
+  /** Refuses a filter for a bucket that no stream is or copies, since that is a typo. */
+  private void requireBuckets(Map<String, JsonObject> configs, Collection<String> silent) {
+    Set<String> known = new HashSet<>(silent);
+    known.addAll(configs.keySet());
+    configs
+        .values()
+        .forEach(
+            config ->
+                StreamInfo.upstreams(config).forEach(origin -> known.add(origin.text("name"))));
+    for (String filter : filters) {
+      Matcher bucket = OF_BUCKET.matcher(filter);
+      if (bucket.lookingAt()
+          && !known.contains((bucket.group(1).equals("O") ? "OBJ_" : "KV_") + bucket.group(2))) {
+        throw new MigrationException("nothing was erased: there is no bucket " + bucket.group(2));
+      }
+    }
+  }
+
+  /** A stream may have removed such messages when it had other subjects, or got dead letters. */
+  private void noteLeftAlone(List<StreamInfo> others) {
+    long removing = others.stream().filter(each -> each.last() > each.messages()).count();
+    if (removing > 0) {
+      receipt.unreached(
+          "the removed messages of "
+              + Report.count(removing, "other stream")
+              + ", in case of former subjects or dead letters; --all-streams erases them");
+    }
   }
 
   private void survey(StreamInfo stream) {

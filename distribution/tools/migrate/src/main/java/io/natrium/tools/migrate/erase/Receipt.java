@@ -20,6 +20,7 @@ final class Receipt {
           "copies in other accounts and domains, and at clients",
           "deleted streams, orphans, former replicas, and copies that a standby has set aside",
           "names and settings of streams and consumers, and other messages that quote the data",
+          "logs and audit records that name the subject of a refused publish or subscription",
           "a standby until its next pass; check it with 'natrium erase --status'");
 
   private final Map<String, String> erased = new TreeMap<>();

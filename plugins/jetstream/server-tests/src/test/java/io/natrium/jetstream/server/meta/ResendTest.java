@@ -188,6 +188,21 @@ class ResendTest {
   }
 
   @Test
+  void shouldCopyAnOriginalThatIsAboutToBeRemovedUnlessThatIsRepublished() {
+    create("L", "'subjects':['l.*'],'max_msgs':3,'republish':{'src':'l.b','dest':'again'}", "");
+    for (String subject : List.of("l.a", "l.b", "l.c")) {
+      api.publish(0, subject);
+    }
+    terminate("L", pull("L", "C"), 1);
+    terminate("L", pull("L", "C"), 2);
+    awaitSettled("L", 0);
+    assertTrue(ok(resend("L", "'seq':1")).flag("copied"));
+    assertEquals(19021, code(resend("L", "'seq':2")));
+    assertEquals(
+        List.of("l.c", "l.a"), List.of(pull("L", "C").subject(), pull("L", "C").subject()));
+  }
+
+  @Test
   void shouldKeepALetterThatWouldReachOthersOrNobody() {
     create("I", "'retention':'interest','subjects':['i.*']", "");
     ok(consumer("I", "OTHER", "'metadata':{'natrium.dead_letter':'I_DEAD'}"));
