@@ -72,7 +72,7 @@ scenario('files of the nats CLI are imported, and change nothing the second time
 scenario('a bad file is named with its fault', async () => {
   const page = await importing('app');
   for (const [content, fault] of [
-    ['', /bad.json: .*end of JSON/], ['{"name": A}', /bad.json: .*not valid JSON/], ['[]', 'No stream or consumer'], ['[null]', 'not the definition'], ['{}', 'A stream has no name'],
+    ['', /bad.json: .*end of (JSON|data)/], ['{"name": A}', /bad.json: .*(not valid JSON|unexpected character)/], ['[]', 'No stream or consumer'], ['[null]', 'not the definition'], ['{}', 'A stream has no name'],
     ['{"name":"a.b"}', 'not a valid name'], ['[{"name":"A"},{"name":"A"}]', 'A is defined twice'], ['{"name":"A","max_age":"soon"}', 'A: max_age: "soon"'],
     [Buffer.from('{"name":"é"}', 'latin1'), 'not text in UTF-8'], ['['.repeat(99) + ']'.repeat(99), 'nested too deeply'],
   ]) {

@@ -107,8 +107,9 @@ class EraseTest extends TwoSides {
     erase(origin, "--force --object typo/a orders.other.>", "")
         .expect(1, "there is no bucket typo");
     assertEquals("kept", origin.last("ORDERS", ">"));
-    erase(origin, "--force dead typo.>", "")
-        .expect(0, "No stream takes publishes on typo.>", "other stream", "--all-streams");
+    erase(origin, "--force orders.none typo.>", "")
+        .expect(0, "No stream takes publishes on typo.>");
+    erase(origin, "--force typo.>", "").expect(0, "the removed messages of 2 other streams");
   }
 
   @Test
