@@ -8,6 +8,9 @@ import assert from 'node:assert/strict';
 import { headers } from '@nats-io/transport-node';
 import { randomBytes } from 'node:crypto';
 
+/** Node.DOCUMENT_POSITION_FOLLOWING */
+const FOLLOWING = 4;
+
 const server = await startServer();
 const app = await server.connect();
 
@@ -239,7 +242,10 @@ scenario('the main jobs work with the keyboard alone', async () => {
   const { keyboard } = page;
   const reach = async target => {
     await target.waitFor();
-    await until(async () => await target.evaluate(element => element === element.ownerDocument.activeElement && element.ownerDocument.hasFocus()) || keyboard.press('Tab'), 30);
+    await until(async () => {
+      const position = await target.evaluate(element => element.ownerDocument.activeElement.compareDocumentPosition(element));
+      return position === 0 || keyboard.press(position & FOLLOWING ? 'Tab' : 'Shift+Tab');
+    }, 30);
   };
   const press = async target => {
     await reach(target);

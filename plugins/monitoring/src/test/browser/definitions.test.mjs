@@ -69,6 +69,15 @@ scenario('files of the nats CLI are imported, and change nothing the second time
   assert.equal((await other.jsm.consumers.info('IN', 'puller')).config.ack_wait, 60 * SECOND);
 });
 
+scenario('a paused consumer is imported with its pause', async () => {
+  const page = await importing('app');
+  const paused = { durable_name: 'idle', ack_policy: 'explicit', pause_until: new Date(Date.now() + 3_600_000) };
+  await review(page, { 'paused.json': JSON.stringify({ streams: [{ config: { name: 'RESTING' }, consumers: [paused] }] }) });
+  await see(page, 'It is created paused, until');
+  await applied(page, '2 created');
+  assert.equal((await app.jsm.consumers.info('RESTING', 'idle')).paused, true);
+});
+
 scenario('a bad file is named with its fault', async () => {
   const page = await importing('app');
   for (const [content, fault] of [

@@ -85,7 +85,9 @@ scenario('4: rewind a consumer, as far as its deliver policy allows', async () =
 scenario('5: create a bucket and edit its keys, with history', async () => {
   const page = await openAs(n1, 'app', 'buckets');
   await button(page, 'Create').click();
-  await enter(page, { Name: 'settings', History: '5', TTL: '1d12h' });
+  await enter(page, { Name: 'settings', TTL: '1d12h' });
+  await page.getByLabel('History').press('ControlOrMeta+a');
+  await page.keyboard.type('5');
   await picture(page, 'create-bucket');
   await submit(page, /Create a bucket/, 'Create');
   const kv = await new Kvm(app.js).open('settings');
