@@ -32,6 +32,7 @@ public final class WebsocketPlugin implements ServerPlugin {
 
   private static final Logger LOG = LoggerFactory.getLogger(WebsocketPlugin.class);
   private static final Duration STOP_LIMIT = Duration.ofSeconds(3);
+  private static final Duration OPEN_LIMIT = Duration.ofSeconds(2);
 
   private final Object lock = new Object();
   private ConfigHandle<WebsocketOptions> options;
@@ -102,9 +103,7 @@ public final class WebsocketPlugin implements ServerPlugin {
         return ReloadPlan.apply(() -> {}); // it starts, if at all, with what is in force then
       }
       if (listener == null) {
-        return to.listens()
-            ? ReloadPlan.apply(() -> later.execute(() -> openLate(to)))
-            : ReloadPlan.unchanged();
+        return to.listens() ? ReloadPlan.apply(() -> awaitOpening(to)) : ReloadPlan.unchanged();
       }
       ReloadPlan plan = WebsocketSection.whileListening(from, to, listener.port());
       return plan instanceof ReloadPlan.Reject || to.tls().isEmpty() ? plan : planCertificates(to);
@@ -119,6 +118,13 @@ public final class WebsocketPlugin implements ServerPlugin {
     } catch (IOException wrong) {
       return ReloadPlan.reject("websocket: " + wrong.getMessage());
     }
+  }
+
+  /** The kernel looks for listeners without a login right after the reload. */
+  private void awaitOpening(WebsocketOptions wanted) {
+    CompletableFuture.runAsync(() -> openLate(wanted), later)
+        .completeOnTimeout(null, OPEN_LIMIT.toMillis(), TimeUnit.MILLISECONDS)
+        .join();
   }
 
   private void openLate(WebsocketOptions wanted) {

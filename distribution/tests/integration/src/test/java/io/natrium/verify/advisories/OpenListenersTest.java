@@ -109,10 +109,12 @@ class OpenListenersTest {
         assertFalse(log.contain(OPEN));
         Files.writeString(file, websocket.formatted(login));
         server.server().reload();
+        assertEquals(login.isEmpty(), log.contain(OPEN), log.lines()::toString);
         server.server().reload();
         assertEquals(
             login.isEmpty() ? 1 : 0,
-            log.lines().stream().filter(line -> line.contains(OPEN)).count());
+            log.lines().stream().filter(line -> line.contains(OPEN)).count(),
+            log.lines()::toString);
       }
     }
   }
