@@ -15,11 +15,14 @@ const CR = 13;
 const encoder = new TextEncoder();
 const decoder = new TextDecoder();
 
-function join(chunks) {
+export function join(chunks) {
   const all = new Uint8Array(chunks.reduce((length, chunk) => length + chunk.length, 0));
   chunks.reduce((at, chunk) => (all.set(chunk, at), at + chunk.length), 0);
   return all;
 }
+
+/** A copy of a small part, so that a message that is kept does not hold a large buffer. */
+const detached = part => (2 * part.length < part.buffer.byteLength ? part.slice() : part);
 
 /** Names come from links too, and a line break in one would be a command of its own. */
 function requireSubject(subject) {
@@ -143,7 +146,7 @@ export class Client {
       const next = end + 2 + (message ? length + 2 : 0);
       this.#lacking = next - all.length;
       if (this.#lacking > 0) break;
-      if (message) this.#message(line.split(/\s+/), all.slice(end + 2, end + 2 + length));
+      if (message) this.#message(line.split(/\s+/), detached(all.subarray(end + 2, end + 2 + length)));
       else this.#control(line);
       at = next;
     }

@@ -2,6 +2,7 @@
 
 import { fromBase64, getMessage, header, scan } from './stored.js';
 import { bytes, serverTime } from './format.js';
+import { join } from './nats.js';
 import { textOf } from './binary.js';
 
 const CHUNK = 128 * 1024;
@@ -9,7 +10,7 @@ const IN_FLIGHT = 8;
 /** The browser holds the whole object, to compute its digest. */
 const MAX_SIZE = 512 << 20;
 const MAX_NAMES = 200_000;
-const BATCH_BYTES = 4 << 20;
+const BATCH_BYTES = 8 << 20;
 const WRONG_LAST_SEQUENCE = 10071;
 const UPLOAD = 'natrium-upload';
 
@@ -110,9 +111,11 @@ export async function readObject(bucket, token, transfer, followsLinks = true) {
   }
   requireSize(info.size);
   const chunks = info.size ? await readChunks(bucket, info, { ...transfer, progress: done => transfer.progress(done, info.size) }) : [];
-  const content = new Blob(chunks);
   const bare = digest => forUrls(String(digest).slice('SHA-256='.length)).replace(/=+$/, '');
-  if (content.size !== (info.size ?? 0) || (crypto.subtle && info.digest && bare(await digestOf(await content.arrayBuffer())) !== bare(info.digest))) {
+  // The browser computes the digest on another thread, while this one hands the chunks over.
+  const digest = crypto.subtle && info.digest && digestOf(join(chunks));
+  const content = new Blob(chunks);
+  if (content.size !== (info.size ?? 0) || (digest && bare(await digest) !== bare(info.digest))) {
     throw new Error(`${nameOf(token)} does not match its size or digest. It is damaged, or was replaced meanwhile.`);
   }
   return content;
