@@ -29,11 +29,14 @@ final class TraceSpans {
   /** The kinds of other servers by their number in a trace. */
   private static final Map<Long, String> LINKS = Map.of(1L, "route", 2L, "gateway", 4L, "leafnode");
 
-  /** Both forms of the subject; the longer one has domain and account in front. */
+  /**
+   * Both forms of the subject; the longer one has domain and account in front. The consumer's mark
+   * puts any number of zeros before each number.
+   */
   private static final Pattern ACKNOWLEDGEMENT =
       Pattern.compile(
           "\\$JS\\.ACK\\.(?:[^.]+\\.[^.]+\\.)?(?<stream>[^.]+)\\.(?<consumer>[^.]+)"
-              + "\\.(?<delivery>\\d{1,18})\\.(?<sequence>\\d{1,18})(?:\\.[^.]+){3,}");
+              + "\\.0*(?<delivery>\\d{1,18})\\.0*(?<sequence>\\d{1,18})(?:\\.[^.]+){3,}");
 
   private final JsonObject request;
   private final List<JsonObject> events;
