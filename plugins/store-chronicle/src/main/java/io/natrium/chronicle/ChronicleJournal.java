@@ -11,7 +11,8 @@ import java.util.concurrent.Executor;
 /**
  * A journal in files of Chronicle Queue. The library writes each batch as one document. Batches are
  * fsynced, read and overwritten through the file, so that a failure is an error. Batches that come
- * while the library is not loaded go to a {@link PlainSegment}.
+ * while the library is not loaded go to a {@link PlainSegment}, and traffic of large messages to
+ * {@link BulkSegments}.
  */
 final class ChronicleJournal implements Journal {
 
@@ -22,6 +23,7 @@ final class ChronicleJournal implements Journal {
   private final SegmentFiles files;
   private final LibraryState library;
   private final Queues queues;
+  private final BulkSegments bulk;
 
   // owner
   private int number;
@@ -32,7 +34,9 @@ final class ChronicleJournal implements Journal {
   /** The offset in the current segment from which the next queue is built. */
   private long buildAheadAt = BUSY_BYTES;
 
-  ChronicleJournal(Path directory, LibraryState library, Executor worker) throws IOException {
+  ChronicleJournal(
+      Path directory, long segmentSize, LibraryState library, Executor worker, Executor writers)
+      throws IOException {
     this.library = library;
     this.directory = directory;
     queues = new Queues(directory.resolve("queue"), worker);
@@ -44,6 +48,7 @@ final class ChronicleJournal implements Journal {
       throw e;
     }
     number = files.last();
+    bulk = new BulkSegments(directory, segmentSize, files, writers);
   }
 
   @Override
@@ -52,12 +57,21 @@ final class ChronicleJournal implements Journal {
   }
 
   @Override
+  public void allowWriteBehind(boolean isAllowed) {
+    bulk.allowWriteBehind(isAllowed);
+  }
+
+  @Override
   public long append(ByteBuffer batch) throws IOException {
+    if (bulk.takes(batch.remaining())) {
+      return appendBulk(batch);
+    }
+    bulk.end();
     if (current == null && !library.isUsed()) {
       return appendPlain(batch);
     }
     if (plain != null || current != null && !current.takes(batch.remaining())) {
-      roll();
+      endSegment();
     }
     if (current == null) {
       try {
@@ -98,6 +112,15 @@ final class ChronicleJournal implements Journal {
     }
   }
 
+  private long appendBulk(ByteBuffer batch) throws IOException {
+    if (!bulk.isOpen()) {
+      endSegment();
+      bulk.begin(number + 1);
+      number++;
+    }
+    return bulk.append(batch);
+  }
+
   private long appendPlain(ByteBuffer batch) throws IOException {
     if (plain == null) {
       Path file = directory.resolve(SegmentFiles.name(number + 1, "seg"));
@@ -119,6 +142,12 @@ final class ChronicleJournal implements Journal {
 
   @Override
   public void roll() throws IOException {
+    bulk.resume();
+    endSegment();
+  }
+
+  private void endSegment() throws IOException {
+    bulk.end();
     if (plain != null) {
       plain = null;
       files.end();
@@ -138,17 +167,19 @@ final class ChronicleJournal implements Journal {
 
   @Override
   public void force() throws IOException {
+    bulk.flush();
     files.force();
   }
 
   @Override
   public int read(long position, ByteBuffer into) throws IOException {
+    bulk.flush(position + into.remaining());
     return files.read(Journal.segment(position), Journal.offset(position), into);
   }
 
   @Override
   public void overwrite(long position, ByteBuffer with) throws IOException {
-    files.overwrite(Journal.segment(position), Journal.offset(position), with);
+    bulk.overwrite(position, with);
   }
 
   @Override
@@ -158,7 +189,8 @@ final class ChronicleJournal implements Journal {
 
   @Override
   public void close() throws IOException {
-    try (files) {
+    try (files;
+        bulk) {
       roll();
     } finally {
       queues.close();

@@ -13,6 +13,7 @@ public final class ChronicleJournals implements JournalProvider {
 
   private final Executor background;
   private final Executor loading;
+  private final Executor writers;
   private final AtomicBoolean isPrepared = new AtomicBoolean();
   private final LibraryState library;
 
@@ -23,12 +24,12 @@ public final class ChronicleJournals implements JournalProvider {
    *     machine
    */
   public ChronicleJournals(Executor background) {
-    this(background, background, false);
+    this(background, false);
   }
 
   /** Makes a provider with one executor for all work in the background. */
   public ChronicleJournals(Executor background, boolean beginsPlain) {
-    this(background, background, beginsPlain);
+    this(background, background, background, beginsPlain);
   }
 
   /**
@@ -36,11 +37,14 @@ public final class ChronicleJournals implements JournalProvider {
    *
    * @param background builds and closes the queues of segments
    * @param loading loads the library
+   * @param writers write bulk segments, with a thread for each journal
    * @param beginsPlain whether journals write plain segments until the library is loaded
    */
-  public ChronicleJournals(Executor background, Executor loading, boolean beginsPlain) {
+  public ChronicleJournals(
+      Executor background, Executor loading, Executor writers, boolean beginsPlain) {
     this.background = background;
     this.loading = loading;
+    this.writers = writers;
     library = new LibraryState(beginsPlain);
   }
 
@@ -56,7 +60,8 @@ public final class ChronicleJournals implements JournalProvider {
 
   @Override
   public Journal open(Path directory, long segmentSize) throws IOException {
-    ChronicleJournal journal = new ChronicleJournal(directory, library, background);
+    ChronicleJournal journal =
+        new ChronicleJournal(directory, segmentSize, library, background, writers);
     prepare();
     return journal;
   }

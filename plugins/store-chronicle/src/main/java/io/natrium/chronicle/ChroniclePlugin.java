@@ -27,6 +27,9 @@ public final class ChroniclePlugin implements ServerPlugin {
   /** The first clients after a start have the processors for so long, before the library loads. */
   private static final long HEAD_START_MILLIS = 300;
 
+  /** Threads for bulk segments. Beyond them, a journal's fsync writes its batches itself. */
+  private static final int MAX_WRITERS = 8;
+
   private ConfigHandle<List<QueueOptions>> queues;
 
   /** Null unless the plugin runs. */
@@ -63,8 +66,9 @@ public final class ChroniclePlugin implements ServerPlugin {
         task ->
             ready.thenRun(
                 () -> background.schedule(task, HEAD_START_MILLIS, TimeUnit.MILLISECONDS));
+    Executor writers = context.executors().elastic("bulk", MAX_WRITERS);
     JournalProvider journals =
-        KeptClasses.journals(background, isStarting ? later : background, isStarting);
+        KeptClasses.journals(background, isStarting ? later : background, writers, isStarting);
     context.publish(JournalProvider.class, journals);
     synchronized (this) {
       copiers = KeptClasses.copiers(journals, context);

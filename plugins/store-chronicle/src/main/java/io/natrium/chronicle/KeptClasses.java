@@ -32,22 +32,24 @@ final class KeptClasses {
    *
    * @param background runs a task at once on another thread
    * @param loading loads the library
-   * @param beginsPlain whether journals write plain segments until then
+   * @param writers write bulk segments
+   * @param beginsPlain whether journals write plain segments until the library is loaded
    */
-  static JournalProvider journals(Executor background, Executor loading, boolean beginsPlain)
+  static JournalProvider journals(
+      Executor background, Executor loading, Executor writers, boolean beginsPlain)
       throws IOException {
     ClassLoader own = KeptClasses.class.getClassLoader();
     if (own == JournalProvider.class.getClassLoader()) {
       // on the class path of an application
-      return new ChronicleJournals(background, loading, beginsPlain);
+      return new ChronicleJournals(background, loading, writers, beginsPlain);
     }
     URL jar = KeptClasses.class.getProtectionDomain().getCodeSource().getLocation();
     try {
       ClassLoader kept = kept(jar, own.getParent());
       return (JournalProvider)
           kept.loadClass(ChronicleJournals.class.getName())
-              .getConstructor(Executor.class, Executor.class, boolean.class)
-              .newInstance(background, loading, beginsPlain);
+              .getConstructor(Executor.class, Executor.class, Executor.class, boolean.class)
+              .newInstance(background, loading, writers, beginsPlain);
     } catch (ReflectiveOperationException e) {
       throw new IOException("Cannot load " + jar, e);
     }

@@ -14,8 +14,8 @@ import java.util.List;
  * and begins at an offset that 4 divides. A new segment has a higher number than all that are
  * there. No segment of an earlier process is appended to.
  *
- * <p>Thread: {@link #append}, {@link #roll} and {@link #close} belong to the owner; {@link #force}
- * runs on one thread at a time, beside the owner; everything else on any.
+ * <p>Thread: {@link #append}, {@link #allowWriteBehind}, {@link #roll} and {@link #close} belong to
+ * the owner; {@link #force} runs on one thread at a time, beside the owner; everything else on any.
  */
 @Stable
 public interface Journal extends AutoCloseable {
@@ -53,6 +53,15 @@ public interface Journal extends AutoCloseable {
    *     was, and the caller may try again later
    */
   long append(ByteBuffer batch) throws IOException;
+
+  /**
+   * Says whether the following batches may wait in this process until the next {@link #force}, so
+   * that a kill loses them. JetStream allows that under traffic of large messages, for batches of
+   * which nothing takes effect earlier. A new journal is not allowed to, and none has to.
+   *
+   * @since 1.5
+   */
+  default void allowWriteBehind(boolean isAllowed) {}
 
   /** Ends the current segment; the next batch begins another one. */
   void roll() throws IOException;

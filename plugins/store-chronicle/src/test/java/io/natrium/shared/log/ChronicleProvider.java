@@ -11,7 +11,8 @@ import java.util.concurrent.ForkJoinPool;
 public final class ChronicleProvider implements JournalProvider {
 
   private final JournalProvider journals =
-      new ChronicleJournals(ForkJoinPool.commonPool(), Runnable::run, false);
+      new ChronicleJournals(
+          ForkJoinPool.commonPool(), Runnable::run, ForkJoinPool.commonPool(), false);
 
   @Override
   public String kind() {

@@ -26,6 +26,11 @@ public class ForwardingJournal implements AdoptingJournal {
   }
 
   @Override
+  public void allowWriteBehind(boolean isAllowed) {
+    journal.allowWriteBehind(isAllowed);
+  }
+
+  @Override
   public void roll() throws IOException {
     journal.roll();
   }

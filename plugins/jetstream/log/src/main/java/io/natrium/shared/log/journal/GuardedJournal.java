@@ -44,13 +44,22 @@ final class GuardedJournal extends ForwardingJournal {
   private final Map<Integer, FileIdentity> segments = new ConcurrentHashMap<>();
 
   private final Map<String, FileIdentity> siblings = new ConcurrentHashMap<>();
+
+  /** The last batch that is certain to be in its file. */
   private final AtomicLong lastBatch = new AtomicLong(NONE);
+
+  /** The last batch that the journal may keep to itself until it is forced. */
+  private final AtomicLong lastUnwritten = new AtomicLong(NONE);
+
+  /** Counts the times that batches were overwritten; guarded by this. */
+  private long overwrites;
 
   /** The last batch at the former inspection. */
   private final AtomicLong inspectedBatch = new AtomicLong(NONE);
 
   // owner
   private int current = NONE;
+  private boolean isWriteBehindAllowed;
 
   private GuardedJournal(StoreGuard guard, Journal journal, String kind, Path directory) {
     super(journal);
@@ -109,8 +118,14 @@ final class GuardedJournal extends ForwardingJournal {
     if (Journal.segment(position) != current) {
       began(Journal.segment(position));
     }
-    lastBatch.setRelease(position);
+    (isWriteBehindAllowed ? lastUnwritten : lastBatch).setRelease(position);
     return position;
+  }
+
+  @Override
+  public void allowWriteBehind(boolean isAllowed) {
+    isWriteBehindAllowed = isAllowed;
+    super.allowWriteBehind(isAllowed);
   }
 
   /** A journal may also begin a segment unasked. The batch is written, so only a loss fails it. */
@@ -190,7 +205,20 @@ final class GuardedJournal extends ForwardingJournal {
 
   @Override
   public void force() throws IOException {
+    long covered;
+    long overwritesBefore;
+    synchronized (this) {
+      covered = lastUnwritten.getAndSet(NONE);
+      overwritesBefore = overwrites;
+    }
     super.force();
+    if (covered != NONE) {
+      synchronized (this) {
+        if (overwrites == overwritesBefore) {
+          lastBatch.accumulateAndGet(covered, Math::max);
+        }
+      }
+    }
     guard.refuseIfLost();
   }
 
@@ -198,6 +226,8 @@ final class GuardedJournal extends ForwardingJournal {
   public void overwrite(long position, ByteBuffer with) throws IOException {
     guard.checkDirectories();
     synchronized (this) { // these zeros are the store's own
+      overwrites++;
+      lastUnwritten.set(NONE);
       lastBatch.set(NONE);
       inspectedBatch.set(NONE);
     }

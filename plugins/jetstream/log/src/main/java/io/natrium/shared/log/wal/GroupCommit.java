@@ -89,6 +89,7 @@ public final class GroupCommit {
   private final ArrayDeque<Waiter> waiters = new ArrayDeque<>();
   private final ArrayDeque<Commit> inFlight = new ArrayDeque<>();
   private final ArrayDeque<Commit> spare = new ArrayDeque<>();
+  private final BulkTraffic bulk = new BulkTraffic();
   private final Runnable requestOpen = this::requestOpen;
 
   private Listener listener = new Listener() {};
@@ -241,7 +242,7 @@ public final class GroupCommit {
     Commit commit = open;
     SlowStep step = SlowStep.begin();
     try {
-      append(commit.records);
+      append(commit.records, needsFsync(commit));
     } catch (IOException e) {
       return e;
     } finally {
@@ -258,7 +259,7 @@ public final class GroupCommit {
     return null;
   }
 
-  private void append(BatchGroup records) throws IOException {
+  private void append(BatchGroup records, boolean awaitsFsync) throws IOException {
     if (records.hasArchives()) {
       files
           .directory()
@@ -271,6 +272,8 @@ public final class GroupCommit {
       writer.roll();
       checkpoints.rolled();
     }
+    boolean isBulk = awaitsFsync && bulk.add(records.bytes(), records.count());
+    files.journal().allowWriteBehind(isBulk);
     writer.append(records, 0);
   }
 
