@@ -103,6 +103,31 @@ class FaultTest {
   }
 
   @Test
+  void reportsNoLossForBatchesOfARefusedCommitAtTheEndOfASegment(@TempDir Path other)
+      throws Exception {
+    try (SealedStore store = new SealedStore(other)) {
+      store.journals = disk;
+      store.keptSegments = Integer.MAX_VALUE;
+      ModelStreams model = store.fill(1, 10);
+      model.create(ModelStreams.LARGE, 1000);
+      store.commit();
+      disk.room = 600 << 10; // for one of the commit's batches
+      for (int i = 0; i < 50; i++) {
+        model.publish(ModelStreams.LARGE);
+      }
+      store.commit();
+      assertEquals("No space left on device", model.rejected.getMessage());
+
+      disk.room = Long.MAX_VALUE;
+      for (int checkpoints = model.checkpoints; model.checkpoints == checkpoints; ) {
+        model.publish(1); // in the next segment
+        store.commit();
+      }
+      store.assertOpensAs(model.state());
+    }
+  }
+
+  @Test
   void canFreeSpaceOnAFullDisk() throws Exception {
     Path reserve = directory.resolve("RESERVE");
     disk.reserve = reserve;

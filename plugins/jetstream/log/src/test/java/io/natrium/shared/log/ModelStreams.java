@@ -32,6 +32,9 @@ public final class ModelStreams implements RecordLog.Applier {
     long next = 1;
   }
 
+  /** The stream whose messages have 30 kB on average. */
+  public static final long LARGE = 77;
+
   public final Map<Long, Stream> streams = new TreeMap<>();
   public final Set<Long> damaged = new TreeSet<>();
   final Map<Long, Codec> codecs = new TreeMap<>();
@@ -58,6 +61,9 @@ public final class ModelStreams implements RecordLog.Applier {
 
   public static int length(long stream, long sequence) {
     int random = new Random(stream * 17 + sequence).nextInt(1000);
+    if (stream == LARGE) {
+      return 60 * random;
+    }
     return random < 5 ? random * 10_000 : random / 4;
   }
 

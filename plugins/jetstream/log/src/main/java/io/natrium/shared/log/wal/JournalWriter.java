@@ -213,7 +213,9 @@ public final class JournalWriter {
   private void clear(List<Batch> batches, IOException cause) {
     try {
       for (Batch batch : batches) {
-        long position = Journal.position(batch.segment().number, batch.offset());
+        Segment segment = batch.segment();
+        segment.endAt(segment.size(), last); // or a scan would take the batch for lost
+        long position = Journal.position(segment.number, batch.offset());
         files.journal().overwrite(position, ByteBuffer.allocate(batch.end()));
       }
     } catch (IOException e) {
