@@ -1,6 +1,7 @@
 package main
 
 import (
+	"bytes"
 	"cmp"
 	"errors"
 	"fmt"
@@ -21,6 +22,9 @@ var crashWorkload = workload{
 
 const clockBackHours = 2
 
+// keptLarge is the number of messages that the stream LARGE keeps.
+const keptLarge = 300
+
 // A crashHistory is what was sent and what was promised. Messages are known by their numbers. Only the main goroutine uses it.
 type crashHistory struct {
 	*scenario
@@ -30,12 +34,13 @@ type crashHistory struct {
 	erasing, erased, consumed map[int]bool
 	batches                   [][]int
 	values                    map[string]int // the last acknowledged one of each key
+	large                     map[int]int    // the acknowledged numbers in LARGE, by sequence
 	increments, refusals      int
 }
 
 func playCrashes(c *scenario) {
 	h := &crashHistory{scenario: c, promised: map[string][]int{}, sequences: map[int]int{},
-		erasing: map[int]bool{}, erased: map[int]bool{}, consumed: map[int]bool{}, values: map[string]int{}}
+		erasing: map[int]bool{}, erased: map[int]bool{}, consumed: map[int]bool{}, values: map[string]int{}, large: map[int]int{}}
 	s, key, cipher, encryption := c.servers[0], 0, "aes", ""
 	c.settings = func(s *server) string { return s.plainConfig("scrub_interval: \"5s\"\n" + encryption) }
 	for turn, name := range c.turns() {
@@ -65,6 +70,7 @@ func playCrashes(c *scenario) {
 	h.verify(c.open(s, appAccount))
 	c.count("keys", key)
 	c.count("messages", h.last)
+	c.count("large", len(h.large))
 	c.count("erased", len(h.erased))
 	c.count("consumed", len(h.consumed))
 	c.count("refused", h.refusals)
@@ -113,6 +119,7 @@ func createFeatureStreams(app *client) {
 	app.addStream("KEYS", object{"subjects": []string{"key.*"}, "max_msgs_per_subject": 1, "compression": "s2"})
 	app.addStream("COUNT", object{"allow_msg_counter": true, "max_msgs": 5})
 	app.addStream("PLANS", object{"subjects": []string{"plan.*", "fired"}, "allow_msg_schedules": true, "allow_rollup_hdrs": true})
+	app.addStream("LARGE", object{"max_msgs": keptLarge})
 	app.addStream("BULK", object{"subjects": []string{"bulk", "again.>"}, "max_bytes": 3 << 20, "allow_msg_ttl": true, "persist_mode": "async"})
 }
 
@@ -176,6 +183,15 @@ func (h *crashHistory) verify(app *client) {
 		demand(values[key] >= number, "the value %d of %s is lost", number, key)
 	}
 	demand(app.state("COUNT").Last >= h.increments, "an increment is lost")
+	h.verifyLarge(app)
+}
+
+func (h *crashHistory) verifyLarge(app *client) {
+	found, last := map[int][]byte{}, app.state("LARGE").Last
+	each(app.readAll("LARGE"), func(e entry) { found[e.sequence] = e.data })
+	for sequence, number := range h.large {
+		demand(sequence <= last-keptLarge || bytes.Equal(found[sequence], largeBodyOf(number)), "the large message %d is lost or damaged", number)
+	}
 }
 
 // outlastFullDisk lets the disk become full while the server writes large batches.
@@ -185,6 +201,7 @@ func (l *featureLoad) outlastFullDisk(s *server) {
 	time.AfterFunc(l.upTo(time.Second), func() { filled <- l.attempt(s.fill) })
 	for len(filled) == 0 {
 		l.sendBulk()
+		l.sendLarge()
 		l.run(1)
 	}
 	s.fill() // takes what the server has freed meanwhile

@@ -58,6 +58,7 @@ func newFeatureLoad(h *crashHistory, app *client) *featureLoad {
 	add(40, l.enqueue, l.increment)
 	add(30, l.sendBulk)
 	add(20, l.sendAtomicBatch, l.sendFastBatch, l.pull)
+	add(pick(h.choices, 0, 60), l.sendLarge)
 	add(10, l.schedule)
 	add(3, l.erase)
 	add(2, l.switchCompression, l.comeAndGo)
@@ -206,6 +207,21 @@ func (l *featureLoad) erase() {
 
 func (l *featureLoad) sendBulk() {
 	l.request("bulk", randomBytes(l.choices, l.choices.IntN(200_000)), nats.Header{nats.MsgTTLHdr: {"1s"}}, promiseNothing)
+}
+
+func largeBodyOf(number int) []byte {
+	return bytes.Repeat(fmt.Appendf(nil, "%09d ", number), 1000+number*7919%15_000)
+}
+
+// sendLarge sends a burst of large messages, which the journal writes past the page cache.
+func (l *featureLoad) sendLarge() {
+	for range 1 + l.choices.IntN(20) {
+		number := l.nextNumber()
+		l.request("LARGE", largeBodyOf(number), nil, func(ack pubAck) {
+			demand(l.large[ack.Seq] == 0, "the sequence %d of LARGE is given out twice", ack.Seq)
+			l.large[ack.Seq] = number
+		})
+	}
 }
 
 func (l *featureLoad) switchCompression() {

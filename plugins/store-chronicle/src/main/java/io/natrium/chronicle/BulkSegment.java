@@ -33,6 +33,9 @@ final class BulkSegment {
   /** Larger writes are no faster, and an fsync would wait longer for later batches. */
   private static final int MAX_WRITE = 2 << 20;
 
+  /** Less is left to the thread of the next fsync, which saves two thread switches. */
+  private static final int MIN_WRITE_BEHIND = 384 << 10;
+
   /** Some file systems need a moment before they give out the blocks of the reserve. */
   private static final int RETRIES = 20;
 
@@ -101,9 +104,9 @@ final class BulkSegment {
     return offset;
   }
 
-  /** Has the worker write what was appended. */
+  /** Has the worker write what was appended, unless that is little. */
   void flushLater() {
-    if (!isScheduled.getAndSet(true)) {
+    if (end - written >= MIN_WRITE_BEHIND && !isScheduled.getAndSet(true)) {
       try {
         worker.execute(writeBehind);
       } catch (RejectedExecutionException stopping) {

@@ -53,6 +53,9 @@ final class BulkSegments implements AutoCloseable {
   private boolean isWriteBehindAllowed;
   private int writtenThrough = MAX_WRITTEN_THROUGH;
 
+  /** Bytes that were appended since the last look at the usable space. */
+  private long uncheckedBytes;
+
   /** Whether the batches go elsewhere until the store ends a segment. */
   private boolean isSuspended;
 
@@ -75,8 +78,17 @@ final class BulkSegments implements AutoCloseable {
     if (writtenThrough == MAX_WRITTEN_THROUGH || isSuspended || capacity < MIN_RING) {
       return false;
     }
-    isSuspended = disk.getUsableSpace() < AMPLE_SPACE || !hasRoomFor(length);
+    isSuspended = !hasAmpleSpace(length) || !hasRoomFor(length);
     return !isSuspended;
+  }
+
+  private boolean hasAmpleSpace(int length) {
+    uncheckedBytes += length;
+    if (isOpen && uncheckedBytes < MIN_RING) {
+      return true;
+    }
+    uncheckedBytes = 0;
+    return disk.getUsableSpace() >= AMPLE_SPACE;
   }
 
   private boolean hasRoomFor(int length) throws IOException {

@@ -88,6 +88,18 @@ class StoreGuardTest {
   }
 
   @Test
+  void looksForABatchThatMayBeWrittenBehindOnlyOnceItIsForced() throws IOException {
+    byte[] older = Files.readAllBytes(store.resolve(FIRST));
+    journal.allowWriteBehind(true);
+    journal.append(UTF_8.encode("a batch".repeat(8)));
+    Files.write(store.resolve(FIRST), older);
+    guard.inspect();
+    assertEquals(Optional.empty(), guard.loss());
+    journal.force();
+    assertLost(FIRST);
+  }
+
+  @Test
   void acceptsTheChangesOfTheStoreItself() throws IOException {
     long position = append();
     guard.inspect();
