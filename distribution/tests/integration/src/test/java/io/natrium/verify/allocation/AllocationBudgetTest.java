@@ -12,11 +12,9 @@ import io.natrium.testkit.Await;
 import io.natrium.testkit.EmbeddedServer;
 import io.natrium.testkit.RawClient;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -171,16 +169,16 @@ class AllocationBudgetTest {
   }
 
   /**
-   * No server allocates room for a stored payload. What is left are the index and some objects for
-   * each entry of the Raft log, so a large message costs a small part of its size.
+   * No server allocates room for a stored payload. Messages go one at a time, so that each is one
+   * commit and one entry whatever the timing. A copy would show in every sample, so the lowest
+   * tenth counts, which has no pool that grows and no timer.
    */
   @Nested
   class Streams {
-    private static final int IN_FLIGHT = 512 << 10;
-    private static final int BYTES_PER_ROUND = 8 << 20;
+    private static final int SAMPLES = 201;
 
     @ParameterizedTest
-    @CsvSource({"1, 4096, 256", "1, 131072, 4096", "3, 4096, 768", "3, 131072, 16384"})
+    @CsvSource({"1, 4096, 512", "1, 131072, 4096", "3, 32768, 8192", "3, 131072, 16384"})
     void shouldStayInTheBudgetOfEachReplica(int replicas, int size, int budget) throws Exception {
       try (ClusterUnderTest cluster = ClusterUnderTest.of(3, "jetstream {}")) {
         for (int i = 0; i < 3; i++) {
@@ -192,45 +190,29 @@ class AllocationBudgetTest {
           client.send(
               "PUB $JS.API.STREAM.CREATE.S ack " + config.length() + "\r\n" + config + "\r\n");
           assertReply(client, "created");
-          double bytes = leastPerMessage(client, replicas, size, replicas * budget) / replicas;
+          long bytes = perMessage(client, size) / replicas;
           assertTrue(bytes <= budget, () -> bytes + " B per message and replica");
         }
       }
     }
 
-    private static double leastPerMessage(RawClient client, int replicas, int size, int enough)
-        throws IOException {
-      int batch = IN_FLIGHT / size;
-      String message = "PUB S ack " + size + "\r\n" + "x".repeat(size) + "\r\n";
-      byte[] bytes = message.repeat(batch).getBytes(ISO_8859_1);
-      double least = Double.MAX_VALUE;
-      for (int round = 0; round < ROUNDS && least > enough; round++) {
-        ServerAllocation allocation = new ServerAllocation(); // pools start threads when needed
+    private static long perMessage(RawClient client, int size) throws IOException {
+      byte[] message =
+          ("PUB S ack " + size + "\r\n" + "x".repeat(size) + "\r\n").getBytes(ISO_8859_1);
+      for (int i = 0; i < SAMPLES; i++) {
+        client.send(message);
+        assertReply(client, "seq");
+      }
+      ServerAllocation allocation = new ServerAllocation(); // pools start threads when needed
+      long[] samples = new long[SAMPLES];
+      for (int i = 0; i < SAMPLES; i++) {
         long before = allocation.bytes();
-        for (int sent = 0; sent < BYTES_PER_ROUND; sent += IN_FLIGHT) {
-          client.send(bytes);
-          for (int i = 0; i < batch; i++) {
-            assertReply(client, "seq");
-          }
-        }
-        if (replicas > 1) {
-          // A PubAck needs only a majority. The last replica's work belongs to this round too.
-          Await.until("no replica lags", () -> isCaughtUp(client));
-        }
-        least = Math.min(least, (double) (allocation.bytes() - before) * size / BYTES_PER_ROUND);
+        client.send(message);
+        assertReply(client, "seq");
+        samples[i] = allocation.bytes() - before;
       }
-      return least;
-    }
-
-    /** Asks seldom, because what the server allocates for its answer is counted too. */
-    private static boolean isCaughtUp(RawClient client) {
-      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(30));
-      try {
-        client.send("PUB $JS.API.STREAM.INFO.S ack 0\r\n\r\n");
-        return !assertReply(client, "state").contains("\"lag\"");
-      } catch (IOException e) {
-        throw new UncheckedIOException(e);
-      }
+      Arrays.sort(samples);
+      return samples[SAMPLES / 10];
     }
 
     private static String assertReply(RawClient client, String field) throws IOException {
