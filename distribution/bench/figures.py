@@ -45,8 +45,10 @@ FIGURES = [
     Figure("Connecting and disconnecting", "churn rate", "k/s", 1e-3, "churn cpu"),
     Figure("JetStream publishes, 4,000 in flight", "js-pub-4000 rate", "k/s", 1e-3, "js-pub-4000 cpu"),
     Figure("JetStream publishes, 64 in flight", "js-pub-64 rate", "k/s", 1e-3, "js-pub-64 cpu"),
-    Figure("JetStream publishes of 4 KiB on a new server", "bytes 4096 mb_per_s", "MB/s", 1, "bytes 4096 cpu_s"),
-    Figure("JetStream publishes of 64 KiB on a new server", "bytes 65536 mb_per_s", "MB/s", 1, "bytes 65536 cpu_s"),
+    Figure("JetStream publishes of 4 KiB on a warm server", "warm bytes 4096 mb_per_s", "MB/s", 1, "warm bytes 4096 cpu_s"),
+    Figure("JetStream publishes of 4 KiB on a new server", "new bytes 4096 mb_per_s", "MB/s", 1, "new bytes 4096 cpu_s"),
+    Figure("JetStream publishes of 64 KiB on a warm server", "warm bytes 65536 mb_per_s", "MB/s", 1, "warm bytes 65536 cpu_s"),
+    Figure("JetStream publishes of 64 KiB on a new server", "new bytes 65536 mb_per_s", "MB/s", 1, "new bytes 65536 cpu_s"),
     Figure("One JetStream publish at a time", "serial publish call_us", "µs", 1, "serial publish cpu_us"),
     Figure("One at a time, when both call fsync", "synced publish call_us", "µs", 1, "synced publish cpu_us"),
     Figure("The same after only 5 s of warm-up", "young publish call_us", "µs", 1, "young publish cpu_us"),
@@ -56,9 +58,11 @@ FIGURES = [
     Figure("A work queue with 100 workers", "js-workers-100 rate", "k/s", 1e-3, "js-workers-100 cpu"),
     Figure("Publishes to three replicas, 4,000 in flight", "1x4000 messages/s", "k/s", 1e-3, "1x4000 us/message"),
     Figure("Publishes of 4 kB to three new servers, 2 ms apart", "near flood mb_per_s", "MB/s"),
+    Figure("Copying 400 MB to two new replicas on such servers", "near catchup s", "s"),
     Figure("From killing the leader to the next PubAck", "failover s", "s"),
     Figure("MQTT with QoS 1 and a persistent session", "qos1-stored deliveries_per_s", "k/s", 1e-3, "qos1-stored cpu_ns_per_delivery"),
-    Figure("Storing an object of 1 GB on a new server", "objects put_ms", "s", 1e-3, "objects put_cpu_ms"),
+    Figure("Storing an object of 1 GB on a warm server", "uploads second_ms", "s", 1e-3, "uploads second_cpu_ms"),
+    Figure("Storing an object of 1 GB on a new server", "uploads first_ms", "s", 1e-3, "uploads first_cpu_ms"),
     Figure("Filling a bucket with a million keys on a new server", "keys fill_ms", "s", 1e-3, "keys fill_cpu_ms"),
     Figure("Restarting with those keys", "keys restart_ms", "s", 1e-3, "keys restart_cpu_ms"),
     Figure("Resident memory with those keys", "keys fill_rss_mb", "MB"),
@@ -125,10 +129,10 @@ class Measurements:
             mode, server = line.split()[:2]
             self.add(mode, server, [(unit, value.replace(",", "")) for value, unit in re.findall(r"([\d,.]+) (\S+) \(", line)])
 
-    def large_messages(self) -> None:
-        for line in run(["store/bytes.py", "--rounds", str(self.rounds), *self.labelled]):
+    def large_messages(self, name: str, passes: int) -> None:
+        for line in run(["store/bytes.py", "--rounds", str(self.rounds), "--warm", str(passes), *self.labelled]):
             server, size = line.split()[:2]
-            self.add(f"bytes {size}", server, re.findall(r"(\w+)=([\d.]+)", line))
+            self.add(f"{name} bytes {size}", server, re.findall(r"(\w+)=([\d.]+)", line))
 
     def distance(self, link: str, arguments: str) -> None:
         for line in run(["go", "run", ".", *arguments.split(), *self.labelled * self.rounds], "distance"):
@@ -228,12 +232,14 @@ def main() -> None:
     measured.everyday("synced", "-sync always -warm 10s -time 1s -only ^publish$ serial")
     measured.everyday("young", "-sync always -warm 5s -time 1s -only ^publish$ serial")
     measured.everyday("young replicas", "-servers 3 -sync always -warm 15s -time 1s -only ^publish$ serial")
-    measured.large_messages()
+    measured.large_messages("new", 1)
+    measured.large_messages("warm", 4)
     measured.distance("near", "-rtt 2ms -size 4000 -time 45s flood")
+    measured.distance("near", "-rtt 2ms -size 100000 -mb 400 catchup")
     measured.everyday("steady", "-sync always -warm 25s -time 15s steady")
     measured.replication()
     measured.bench(f"mqtt --rounds {rounds} --warm 5 --time 1 --modes qos1-stored")
-    measured.scale("objects", 1)
+    measured.scale("uploads", 1)
     measured.scale("keys", 2)
     measured.slow_disk()
     measured.links()
