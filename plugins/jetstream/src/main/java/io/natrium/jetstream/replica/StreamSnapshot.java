@@ -196,7 +196,8 @@ final class StreamSnapshot {
 
     @Override
     public Outcome fill(Records piece, Runnable whenLoaded) {
-      Outcome outcome = awaitsRemovals(whenLoaded) ? Outcome.LOADING : wanted.read(whenLoaded);
+      Outcome outcome =
+          awaitsRemovals(whenLoaded) ? Outcome.LOADING : wanted.read(piece, whenLoaded);
       if (outcome == Outcome.FILLED && wanted.isComplete()) {
         outcome = wanted.prepareManifest();
       }

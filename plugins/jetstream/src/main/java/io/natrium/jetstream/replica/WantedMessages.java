@@ -24,7 +24,6 @@ final class WantedMessages implements PieceSource {
   private final Ranges wanted;
   private final Ranges.Cursor range;
   private final int maxBytes;
-  private final Records read = new Records();
   private final Record record = new Record();
   private final MessageIndex.Entry entry = new MessageIndex.Entry();
 
@@ -34,6 +33,10 @@ final class WantedMessages implements PieceSource {
   private final SequenceRuns sequences;
   private Runnable onLoaded = () -> {};
   private final Waiter waiter = Waiter.failing(() -> onLoaded.run());
+
+  /** The messages so far; null before the first {@link #read}. */
+  private Records read;
+
   private boolean hasAllChunks = true;
   private boolean hasRange;
   private long from;
@@ -50,8 +53,9 @@ final class WantedMessages implements PieceSource {
     this.sequences = new SequenceRuns(messages.pages());
   }
 
-  /** Reads on, from where the last call has stopped. */
-  Outcome read(Runnable whenLoaded) {
+  /** Reads on for a piece, from where the last call has stopped. */
+  Outcome read(Records piece, Runnable whenLoaded) {
+    read = read == null ? piece.another() : read;
     onLoaded = whenLoaded;
     hasAllChunks = false;
     for (ArchivedChunk chunk = nextChunk(); chunk != null; chunk = nextChunk()) {
@@ -136,12 +140,12 @@ final class WantedMessages implements PieceSource {
   }
 
   void addTo(Records piece) {
-    piece.addAll(read);
+    piece.moveAll(read);
   }
 
   @Override
   public Outcome fill(Records piece, Runnable whenLoaded) {
-    Outcome outcome = read(whenLoaded);
+    Outcome outcome = read(piece, whenLoaded);
     if (outcome == Outcome.FILLED) {
       addTo(piece);
     }

@@ -66,6 +66,12 @@ final class WriteWindow {
   /** Small commits cost throughput, so a stream that delays nobody gets so many windows. */
   private static final int WINDOWS_ALONE = 32;
 
+  /**
+   * The least window while a replicated stream writes. Each commit is then a round on several
+   * servers, whose CPU time delays the next commit, for which the window would shrink further.
+   */
+  private static final long MIN_REPLICATING = Long.getLong("x.window", 512) << 10;
+
   /** Two streams compete if they write within so many ns. */
   private static final long OVERLAP_NANOS = 100_000_000;
 
@@ -84,6 +90,7 @@ final class WriteWindow {
   private long lastWrite;
   private long competitionEnd;
   private long openEnd;
+  private long replicationEnd;
   private long accountCompetitionEnd;
 
   /** Counts the times that the bytes in flight have become fewer. */
@@ -122,9 +129,8 @@ final class WriteWindow {
     if (now < openEnd) {
       return maxBytes;
     }
-    return now < competitionEnd
-        ? throughput.window()
-        : Math.min(maxBytes, WINDOWS_ALONE * throughput.window());
+    long window = (now < competitionEnd ? 1 : WINDOWS_ALONE) * throughput.window();
+    return Math.min(maxBytes, now < replicationEnd ? Math.max(window, MIN_REPLICATING) : window);
   }
 
   /** Looks at the log, before and after the additions of a round. */
@@ -202,6 +208,9 @@ final class WriteWindow {
       lastWriter = writer;
     }
     lastWrite = now;
+    if (writer.proposed.getAsLong() != NO_QUORUM) {
+      replicationEnd = now + OVERLAP_NANOS;
+    }
     boolean hasRoom = hasRoom();
     if (!hasRoom && !mayOverdraw(writer) || isThrottled && !admitThrottled(writer, bytes)) {
       return false;

@@ -8,10 +8,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Fetches a snapshot from the leader for a member that is new, damaged or far behind. It stores one
- * piece at a time, and asks for the next one when the last one is on its disk. Pieces that the
- * leader has sent ahead wait on the heap. The member confirms no entry meanwhile, so no commit
- * counts on data that it lacks. Owner: the shard.
+ * Fetches a snapshot from the leader for a member that is new, damaged or far behind. Pieces that
+ * the leader has sent ahead wait on the heap. It stores several of them with one fsync, and then
+ * asks for the next one. The member confirms no entry meanwhile, so no commit counts on data that
+ * it lacks. Owner: the shard.
  */
 final class CatchUp {
 
@@ -34,7 +34,10 @@ final class CatchUp {
   private long lastStamp;
   private long askAt;
   private long patience;
-  private boolean isWriting;
+
+  /** The number of pieces that are on their way to the disk. */
+  private int writing;
+
   private boolean isAlarmed;
 
   CatchUp(Group group, String leader) {
@@ -71,18 +74,35 @@ final class CatchUp {
         isAlarmed = true;
         host.schedule(group, 1, () -> isAlarmed = false); // the group runs after each timer
       }
-    } else if (group.journal().hasRoomFor(List.of(arrived.element().content()))) {
-      Piece piece = arrived.remove();
-      host.hold(-piece.content().size());
-      boolean isLost = log.promise().equals(LogPosition.UNKNOWN);
-      group
-          .journal()
-          .writePiece(piece.content(), isLost ? piece.last() : log.promise().max(log.last()));
-      isWriting = true;
+    } else if (hasRoomForNext()) {
+      writeArrived();
     } else {
       dropArrived(); // the wait may be long, and the other groups need the backlog
       lastStamp = 0;
     }
+  }
+
+  private boolean hasRoomForNext() {
+    return group.journal().hasRoomFor(List.of(arrived.element().content()));
+  }
+
+  /** Only the last piece that is sent ahead can complete the snapshot. */
+  private void writeArrived() {
+    boolean isLost = log.promise().equals(LogPosition.UNKNOWN);
+    LogPosition promise = isLost ? arrived.element().last() : log.promise().max(log.last());
+    long bytes = 0;
+    do {
+      Entry piece = arrived.remove().content();
+      host.hold(-piece.size());
+      group.journal().writePiece(piece, promise);
+      promise = promise.max(piece.position);
+      bytes += piece.size();
+      writing++;
+      piece.body.release(host.arrays());
+    } while (!arrived.isEmpty()
+        && bytes + arrived.element().content().size() <= host.limits().piece()
+        && !group.journal().isBehind()
+        && hasRoomForNext());
   }
 
   private void dropArrived() {
@@ -101,14 +121,14 @@ final class CatchUp {
     if (!group.journal().isSettled()) {
       return;
     }
-    if (isWriting) {
-      isWriting = false;
+    if (writing > 0) {
+      id += writing;
+      writing = 0;
       host.endFetch(group);
       if (!log.isPartial()) {
         group.caughtUp(leader, term);
         return;
       }
-      id++;
       askAt = 0;
     }
     if (log.term() != term || !group.engine().leader().equals(leader)) {

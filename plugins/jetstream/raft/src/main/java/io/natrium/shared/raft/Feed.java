@@ -87,6 +87,10 @@ final class Feed {
     return stored;
   }
 
+  long window() {
+    return link.window();
+  }
+
   Throttle throttle() {
     return throttle;
   }

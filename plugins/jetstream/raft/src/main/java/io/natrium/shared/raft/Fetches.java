@@ -1,5 +1,6 @@
 package io.natrium.shared.raft;
 
+import io.natrium.shared.log.ArrayPool;
 import io.natrium.shared.raft.PeerMessage.Fetch;
 import java.util.HashMap;
 import java.util.Map;
@@ -11,12 +12,17 @@ import java.util.function.Consumer;
  */
 final class Fetches {
 
+  private final ArrayPool arrays;
   private final Map<String, Fetch> loading = new HashMap<>();
+
+  Fetches(ArrayPool arrays) {
+    this.arrays = arrays;
+  }
 
   /**
    * Answers a fetch, unless it repeats the one whose messages are being loaded.
    *
-   * @param send takes the body of the piece
+   * @param send borrows the body of the piece
    */
   void serve(String peer, Fetch fetch, PieceSource source, Consumer<Body> send) {
     Fetch former = loading.get(peer);
@@ -33,12 +39,14 @@ final class Fetches {
             fill(peer, fetch, source, send);
           }
         };
-    Records piece = new Records();
+    Records piece = new Records(arrays, 0);
     PieceSource.Outcome outcome = source.fill(piece, whenLoaded);
     if (outcome == PieceSource.Outcome.LOADING) {
       loading.put(peer, fetch);
     } else if (outcome == PieceSource.Outcome.FILLED) {
-      send.accept(piece.take());
+      Body body = piece.take();
+      send.accept(body);
+      body.release(arrays);
     }
   }
 

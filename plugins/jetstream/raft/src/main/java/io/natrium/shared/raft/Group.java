@@ -33,7 +33,7 @@ public final class Group {
   private final Slices slices;
   private final Succession succession = new Succession(this);
 
-  private final Fetches fetches = new Fetches();
+  private final Fetches fetches;
   private final Gate gate = new Gate(this);
   private ReplicatedState state;
 
@@ -72,6 +72,7 @@ public final class Group {
     election = new Election(this, census);
     handle = new GroupHandle(this);
     slices = new Slices(this);
+    fetches = new Fetches(host.arrays());
   }
 
   /** The group for other threads. Thread: any. */

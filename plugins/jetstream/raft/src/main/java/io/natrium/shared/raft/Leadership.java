@@ -338,9 +338,12 @@ final class Leadership {
   /** Commits, applies, appends and sends what it can. */
   void run() {
     long limit = commitLimit();
+    long window = host.limits().window();
     for (Feed feed : feeds.values()) {
       feed.count(limit, false);
+      window = Math.min(window, feed.window());
     }
+    proposals.fitTo(window);
     log.commit(group.engine().committed());
     if (phase == Phase.ELECTED && log.applied().reaches(first) && group.election().mayServe()) {
       phase = Phase.SERVING;

@@ -65,6 +65,11 @@ final class Link {
     return bytes > INITIAL_WINDOW && bytes > window.carriedIn(host.heartbeat());
   }
 
+  /** The bytes that may be in flight. */
+  long window() {
+    return window.size();
+  }
+
   /** The size for the parts of a long transfer. */
   int part(int max) {
     return (int) Math.min(max, Math.max(MIN_PART, window.size() / PARTS));

@@ -10,8 +10,13 @@ import java.util.concurrent.CompletableFuture;
  */
 final class Proposals {
 
-  /** Bytes at which an entry ends at the next boundary. */
-  private static final int FULL = 64 << 10;
+  /** The bounds of {@link #full}. */
+  private static final int MIN_FULL = 64 << 10;
+
+  private static final int MAX_FULL = Integer.getInteger("x.full", 256) << 10;
+
+  /** So many entries fit into the window of each link, so that other groups get their turns. */
+  private static final int ENTRIES_PER_WINDOW = 16;
 
   /** With so many entries in the log and not applied, only full ones follow. */
   private static final int MOST_SMALL = 128;
@@ -44,6 +49,9 @@ final class Proposals {
   /** The bytes that recent entries had, so that the next one seldom outgrows its first array. */
   private int expected;
 
+  /** Bytes at which an entry ends at the next boundary. */
+  private int full = MIN_FULL;
+
   private long bytes;
 
   Proposals(Group group) {
@@ -54,6 +62,14 @@ final class Proposals {
     return bytes;
   }
 
+  /**
+   * Sizes the next entries for the smallest window of the links. Each entry costs a round of the
+   * library, a frame, an answer and a record in each journal.
+   */
+  void fitTo(long window) {
+    full = Math.clamp(window / ENTRIES_PER_WINDOW, MIN_FULL, MAX_FULL);
+  }
+
   private void count(long more) {
     bytes += more;
     group.host().propose(more);
@@ -61,7 +77,7 @@ final class Proposals {
 
   void add(Record record) {
     if (open != null
-        && open.size() + Records.length(record) > group.host().limits().entry() + FULL) {
+        && open.size() + Records.length(record) > group.host().limits().entry() + MIN_FULL) {
       cut(); // such as among many schedules that are due at once; no atomic batch is that long
     }
     if (open == null) {
@@ -82,14 +98,14 @@ final class Proposals {
 
   /** The records until now need not be in one entry with the next ones. */
   void boundary() {
-    if (open != null && open.size() >= FULL) {
+    if (open != null && open.size() >= full) {
       cut();
     }
   }
 
   private void cut() {
     if (open != null) {
-      expected = Math.min(2 * FULL, Math.max(open.size(), expected - expected / 4));
+      expected = Math.min(2 * full, Math.max(open.size(), expected - expected / 4));
       ready.add(new Proposal(open.take(), null));
       open = null;
     }

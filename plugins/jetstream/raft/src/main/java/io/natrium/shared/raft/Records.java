@@ -75,13 +75,20 @@ public final class Records {
     copy(message, message.payloadOffset(), payload);
   }
 
-  /** Copies the records of another body. */
-  public void addAll(Records other) {
+  /** Begins other records, which borrow their arrays from the same pool. */
+  public Records another() {
+    return new Records(pool, 0);
+  }
+
+  /** Moves the records of another body here. */
+  public void moveAll(Records other) {
     if (bytes.length - size < other.size) {
       resize(size + other.size + SLACK);
     }
     System.arraycopy(other.bytes, 0, bytes, size, other.size);
     size += other.size;
+    other.size = 0;
+    other.resize(0);
   }
 
   private void resize(int least) {

@@ -14,6 +14,15 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 final class SnapshotFeed {
 
+  /**
+   * Pieces that are sent ahead cost no round trip, so they are small. Arrays of megabytes on each
+   * step of their way would keep the garbage collector busy.
+   */
+  private static final int MAX_AHEAD = 256 << 10;
+
+  /** At least so many of them make a piece of the full size. */
+  private static final int PARTS = 4;
+
   private record Sent(long id, long stamp, int bytes) {}
 
   private final Group group;
@@ -71,8 +80,9 @@ final class SnapshotFeed {
       return;
     }
     int max = group.host().limits().piece();
-    int bytes = room == 0 ? link.whole(max) : link.part(max);
     boolean isAhead = !unstored.isEmpty();
+    max = isAhead ? Math.clamp(max / PARTS, 1, MAX_AHEAD) : max;
+    int bytes = room == 0 ? link.whole(max) : link.part(max);
     if (isAhead && (unstoredBytes + bytes > room || group.slices().isSendingTo(peer))
         || !link.admits(group)) {
       return;

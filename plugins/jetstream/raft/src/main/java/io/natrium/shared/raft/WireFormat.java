@@ -147,7 +147,7 @@ final class WireFormat {
     return read(from, byte[]::new);
   }
 
-  /** Reads likewise, and asks for the arrays of entries. */
+  /** Reads likewise, and asks for the arrays of entries and pieces. */
   static PeerMessage read(Packed from, IntFunction<byte[]> arrays) {
     int kind = from.getCount(RELAYED);
     int term = from.getCount(Integer.MAX_VALUE - 1);
@@ -176,7 +176,7 @@ final class WireFormat {
               from.get(),
               from.get());
       case FETCH -> new Fetch(term, from.get(), from.get(), from.getBlock());
-      case PIECE -> new Piece(term, from.get(), LogPosition.read(from), Entry.read(from));
+      case PIECE -> new Piece(term, from.get(), LogPosition.read(from), Entry.read(from, arrays));
       case SLICE ->
           new Slice(
               term,
