@@ -113,11 +113,11 @@ public final class IndexPages {
   /** Adds the live messages of a chunk to the index and to the subjects. */
   public void restore(SealedChunk chunk, ChunkSubjects found) {
     PagedBlock paged = new PagedBlock(chunk, found.firstTime() >>> MessageIndex.TIME_SHIFT);
+    int[] numbers = subjects.numbers(found);
     for (int id = 0; id < found.size(); id++) {
       if (found.count(id) > 0) {
-        int subject = subjects.number(found.text(), found.offset(id), found.length(id));
-        subjects.stored(subject, found.count(id), found.first(id), found.last(id));
-        paged.add(subject, found.first(id), found.last(id));
+        subjects.stored(numbers[id], found.count(id), found.first(id), found.last(id));
+        paged.add(numbers[id], found.first(id), found.last(id));
       }
     }
     index.insert(paged);

@@ -2,6 +2,7 @@ package io.natrium.jetstream.index;
 
 import static io.natrium.jetstream.index.SubjectBlocks.slot;
 
+import io.natrium.shared.log.chunk.ChunkSubjects;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.concurrent.ThreadLocalRandom;
@@ -33,6 +34,9 @@ public final class SubjectIndex {
 
   /** A listing with more candidates than this matches them on another thread. */
   private static final int MAX_MATCHED_AT_ONCE = 8192;
+
+  /** Subjects of a chunk whose slots in the table are prefetched together. */
+  private static final int BATCH = 64;
 
   /** So that nobody can choose subjects whose hashes collide. */
   private final long seed = ThreadLocalRandom.current().nextLong();
@@ -100,10 +104,12 @@ public final class SubjectIndex {
 
   /** The number of a subject, which is given one if it has none. */
   public int number(byte[] bytes, int offset, int length) {
-    if (isRecent(bytes, offset, length)) {
-      return recent;
-    }
-    int hash = hash(bytes, offset, length);
+    return isRecent(bytes, offset, length)
+        ? recent
+        : number(hash(bytes, offset, length), bytes, offset, length);
+  }
+
+  private int number(int hash, byte[] bytes, int offset, int length) {
     int found = table.find(hash, bytes, offset, length);
     if (found >= 0) {
       recent = found;
@@ -114,6 +120,45 @@ public final class SubjectIndex {
     add(number, bytes, offset, length);
     recent = NONE;
     return number;
+  }
+
+  /**
+   * The numbers of a chunk's subjects by their ids, likewise; {@link #NONE} for those without
+   * messages.
+   */
+  public int[] numbers(ChunkSubjects found) {
+    int[] numbers = new int[found.size()];
+    for (int from = 0; from < numbers.length; from += BATCH) {
+      int to = Math.min(numbers.length, from + BATCH);
+      hashAll(found, from, to, numbers);
+      table.prefetch(numbers, from, to);
+      numberAll(found, from, to, numbers);
+    }
+    return numbers;
+  }
+
+  private void hashAll(ChunkSubjects found, int from, int to, int[] hashes) {
+    for (int id = from; id < to; id++) {
+      hashes[id] =
+          found.count(id) == 0 ? 0 : hash(found.text(), found.offset(id), found.length(id));
+    }
+  }
+
+  /** Replaces hashes by numbers. */
+  private void numberAll(ChunkSubjects found, int from, int to, int[] hashes) {
+    for (int id = from; id < to; id++) {
+      hashes[id] =
+          found.count(id) == 0
+              ? NONE
+              : number(hashes[id], found.text(), found.offset(id), found.length(id));
+    }
+  }
+
+  /** Makes room for so many subjects at once, if it has none yet. */
+  public void reserve(long subjects) {
+    if (size == 0) {
+      table.reserve(subjects);
+    }
   }
 
   private int hash(byte[] bytes, int offset, int length) {

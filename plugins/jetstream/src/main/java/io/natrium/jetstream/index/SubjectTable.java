@@ -77,6 +77,10 @@ final class SubjectTable {
   private int depth;
   private long bytes;
 
+  /** Keeps the compiler from dropping the reads of {@link #prefetch}. */
+  @SuppressWarnings("UnusedVariable")
+  private long prefetched;
+
   SubjectTable(Texts texts) {
     this.texts = texts;
     resize(directory[0]);
@@ -88,6 +92,34 @@ final class SubjectTable {
 
   private int place(int hash) {
     return (int) (Integer.toUnsignedLong(hash) >>> Integer.SIZE - depth);
+  }
+
+  /** Sizes an empty table for so many subjects, so that none of them has to be moved. */
+  void reserve(long subjects) {
+    long slots = subjects + subjects / 4;
+    if (slots <= MAX_SLOTS << SPARSE_DEPTH) {
+      return;
+    }
+    depth = Long.SIZE - Long.numberOfLeadingZeros((slots - 1) / MAX_SLOTS);
+    directory = new Partition[1 << depth];
+    bytes = 0;
+    for (int at = 0; at < directory.length; at++) {
+      directory[at] = new Partition(depth);
+      resize(directory[at], (int) (slots >>> depth));
+    }
+  }
+
+  /**
+   * Brings the first slots of some hashes into the CPU's cache. These reads do not depend on each
+   * other, so their cache misses overlap.
+   */
+  void prefetch(int[] hashes, int from, int to) {
+    long sum = 0;
+    for (int at = from; at < to; at++) {
+      Partition part = directory[place(hashes[at])];
+      sum += part.slots[part.home(hashes[at])];
+    }
+    prefetched += sum;
   }
 
   /** The number of a subject; if it has none, a negative value for {@link #add}. */
@@ -119,8 +151,12 @@ final class SubjectTable {
   }
 
   private void resize(Partition part) {
+    resize(part, part.wantedSlots());
+  }
+
+  private void resize(Partition part, int length) {
     long[] former = part.slots;
-    part.length = part.wantedSlots();
+    part.length = length;
     part.slots = new long[part.length];
     bytes += (long) Long.BYTES * (part.slots.length - former.length);
     for (long entry : former) {

@@ -17,6 +17,7 @@ import io.natrium.jetstream.work.WorkMeter;
 import io.natrium.shared.log.Record;
 import io.natrium.shared.log.RecordLog;
 import io.natrium.shared.log.SealedChunk;
+import io.natrium.shared.log.chunk.ChunkIndex;
 import io.natrium.shared.log.chunk.ChunkSubjects;
 import io.natrium.spi.session.Message;
 import io.natrium.spi.subject.Subjects;
@@ -267,14 +268,33 @@ public final class StreamMessages {
     Message message = record.message();
     int subject =
         subjects.number(message.buffer(), message.subjectOffset(), message.subjectLength());
-    long size = size(message);
-    subjects.stored(subject, record.sequence());
-    index.restore(record.sequence(), position, subject, (int) size, record.time());
+    restore(record.sequence(), position, subject, size(message), record.time());
+  }
+
+  private void restore(long sequence, long position, int subject, long size, long time) {
+    subjects.stored(subject, sequence);
+    index.restore(sequence, position, subject, (int) size, time);
     totals.count++;
     totals.bytes += size;
   }
 
-  /** Takes the messages of a chunk likewise, if {@link #pages} takes it. */
+  /** Takes the live messages of a chunk likewise, with their entries. */
+  public void restoreAll(SealedChunk chunk, ChunkIndex stored) {
+    boolean isWhole = chunk.live() == chunk.descriptor().count();
+    int[] numbers = subjects.numbers(isWhole ? stored.subjects() : stored.subjects(chunk::isLive));
+    for (ChunkIndex.Cursor at = stored.cursor(); at.next(); ) {
+      if (isWhole || chunk.isLive(at.ordinal())) {
+        restore(chunk, at, numbers[at.subject()]);
+      }
+    }
+  }
+
+  private void restore(SealedChunk chunk, ChunkIndex.Cursor at, int subject) {
+    long size = IndexPages.size(at.length(), 1, at.hasHeaders() ? 1 : 0);
+    restore(at.sequence(), chunk.position(at.ordinal(), at.length()), subject, size, at.time());
+  }
+
+  /** Takes them without their entries, if {@link #pages} takes the chunk. */
   public void restore(SealedChunk chunk, ChunkSubjects found) {
     pages.restore(chunk, found);
     totals.count += chunk.live();

@@ -20,6 +20,8 @@ import io.natrium.jetstream.messages.Timestamp;
 import io.natrium.shared.log.Record;
 import io.natrium.shared.log.RecordLog;
 import io.natrium.shared.log.RecordType;
+import io.natrium.shared.log.SealedChunk;
+import io.natrium.shared.log.chunk.ChunkIndex;
 import io.natrium.spi.session.Message;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -142,6 +144,27 @@ public final class AppliedState {
   /** Takes a message that was there at the last checkpoint. */
   public void restore(Record stored, long position) {
     messages.restore(stored, position);
+    restoreTimers(stored);
+  }
+
+  /** Takes the live messages of a chunk likewise. */
+  void restoreAll(SealedChunk chunk, ChunkIndex index) {
+    if (checkpoint != null && maxPerSubject > 0) {
+      messages.subjects().reserve(checkpoint.messages() / maxPerSubject);
+    }
+    messages.restoreAll(chunk, index);
+    if (index.subjects().hasKeptHeaders()) {
+      Record stored = new Record();
+      for (ChunkIndex.Cursor at = index.cursor(); at.next(); ) {
+        if (at.hasHeaders() && chunk.isLive(at.ordinal())) {
+          at.describe(stored.set(RecordType.MESSAGE, number, at.sequence(), at.time()).message());
+          restoreTimers(stored);
+        }
+      }
+    }
+  }
+
+  private void restoreTimers(Record stored) {
     Message message = stored.message();
     if (message.headerLength() > 0) {
       expiry.noteLife(stored, headers.read(message));

@@ -18,6 +18,7 @@ import io.natrium.shared.log.RecordLog;
 import io.natrium.shared.log.RecordType;
 import io.natrium.shared.log.SealedChunk;
 import io.natrium.shared.log.ShadowStream;
+import io.natrium.shared.log.chunk.ChunkIndex;
 import io.natrium.shared.log.chunk.ChunkSubjects;
 import io.natrium.shared.log.chunk.Codec;
 import io.natrium.spi.session.Message;
@@ -557,6 +558,15 @@ public final class StreamTable implements RecordLog.Applier {
   @Override
   public void restore(SealedChunk chunk, ChunkSubjects subjects) {
     get(chunk.descriptor().stream()).messages().restore(chunk, subjects);
+  }
+
+  @Override
+  public boolean restoreAll(SealedChunk chunk, ChunkIndex index) {
+    Stream stream = find(chunk.descriptor().stream());
+    if (stream != null) {
+      stream.applied().restoreAll(chunk, index);
+    }
+    return stream != null;
   }
 
   @Override

@@ -231,6 +231,13 @@ final class LogProbe {
           stored((Record) arguments[0], (long) arguments[1]);
         }
       }
+      case "restoreAll" -> {
+        Object isTaken = call.proceed();
+        if (Boolean.TRUE.equals(isTaken)) {
+          restored((SealedChunk) arguments[0], (ChunkIndex) arguments[1]);
+        }
+        return isTaken;
+      }
       case "moved" -> live.put((long) arguments[3], release((long) arguments[2]));
       case "sealed" -> {
         arguments[0] = watch((SealedChunk) arguments[0]);
@@ -272,15 +279,21 @@ final class LogProbe {
 
   /** Learns the positions of a chunk whose index the recovery leaves on disk. */
   private void restored(SealedChunk chunk) throws IOException {
-    for (ChunkIndex.Cursor at = chunk.pageIn().cursor(); at.next(); ) {
-      if (chunk.isLive(at.ordinal())) {
-        live.put(
-            chunk.position(at.ordinal(), at.length()),
-            new Stored(chunk.descriptor().stream(), at.sequence()));
-      }
-    }
+    restored(chunk, chunk.pageIn());
     assertTrue(chunk.pageOut());
     world.coverage.add(Event.INDEX_PAGED_OUT);
+  }
+
+  private void restored(SealedChunk chunk, ChunkIndex index) {
+    for (ChunkIndex.Cursor at = index.cursor(); at.next(); ) {
+      if (chunk.isLive(at.ordinal())) {
+        long position = chunk.position(at.ordinal(), at.length());
+        world.trace(position);
+        assertNull(
+            live.put(position, new Stored(chunk.descriptor().stream(), at.sequence())),
+            "two messages have one position");
+      }
+    }
   }
 
   private SealedChunk watch(SealedChunk chunk) {

@@ -204,16 +204,23 @@ public final class Training {
     }
   }
 
-  /** Many shards of a small store have small segments, so little has to be written. */
+  /**
+   * Seals segments, and restarts with their chunks. Many shards of a small store have small
+   * segments, so little has to be written.
+   */
   private void sealSegments() throws IOException {
-    Path store = folder.resolve("sealed");
-    try (NatsServer server =
-            start(
-                "jetstream { store_dir: '%s', file_shards: 8, max_file_store: 1GB }"
-                    .formatted(store));
+    String configuration =
+        "jetstream { store_dir: '%s', file_shards: 8, max_file_store: 1GB }"
+            .formatted(folder.resolve("sealed"));
+    try (NatsServer server = start(configuration);
         TrainingClient client = connect(server)) {
       client.exchangeMessages(0);
       new TrainingStreams(client).sealSegments();
+    }
+    try (NatsServer server = start(configuration);
+        TrainingClient client = connect(server)) {
+      client.exchangeMessages(0);
+      client.request("$JS.API.STREAM.DELETE.L", "");
     }
   }
 

@@ -128,7 +128,6 @@ final class TrainingStreams {
         client.publish(subject, payload);
       }
     }
-    client.request("$JS.API.STREAM.DELETE.L", "");
   }
 
   /**

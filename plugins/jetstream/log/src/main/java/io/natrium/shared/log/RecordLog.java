@@ -1,5 +1,6 @@
 package io.natrium.shared.log;
 
+import io.natrium.shared.log.chunk.ChunkIndex;
 import io.natrium.shared.log.chunk.ChunkSubjects;
 import io.natrium.shared.log.chunk.Codec;
 import io.natrium.shared.log.loss.LossReport;
@@ -100,7 +101,7 @@ public interface RecordLog extends AutoCloseable {
      */
     default void damaged(LongPredicate positions) {}
 
-    /** Says that the messages of a chunk have moved there, or are restored one by one. */
+    /** Says that the messages of a chunk have moved there, or are restored with their entries. */
     default void sealed(SealedChunk chunk) {}
 
     /** Whether the recovery may restore a chunk as a whole. Its index then stays on disk. */
@@ -115,6 +116,16 @@ public interface RecordLog extends AutoCloseable {
      */
     default void restore(SealedChunk chunk, ChunkSubjects subjects) {
       throw new IllegalStateException("No chunk was to be paged out");
+    }
+
+    /**
+     * Takes the live messages of an intact chunk, as {@link #restore(Record, long)} would take
+     * each.
+     *
+     * @return false if it has taken none, and wants them one by one
+     */
+    default boolean restoreAll(SealedChunk chunk, ChunkIndex index) {
+      return false;
     }
 
     /** How chunks are compressed from now on, for the streams that want it. */

@@ -7,6 +7,7 @@ import io.natrium.shared.log.RecordLog;
 import io.natrium.shared.log.RecordType;
 import io.natrium.shared.log.SealedChunk;
 import io.natrium.shared.log.SealedRun;
+import io.natrium.shared.log.chunk.ChunkIndex;
 import io.natrium.shared.log.chunk.ChunkSubjects;
 import io.natrium.shared.log.chunk.Codec;
 import io.natrium.shared.raft.GroupJournal.Kind;
@@ -528,9 +529,18 @@ public final class ReplicatedLog implements RecordLog {
 
     @Override
     public boolean pagesOut(SealedChunk chunk) {
+      return isApplied(chunk) && applier.pagesOut(chunk);
+    }
+
+    @Override
+    public boolean restoreAll(SealedChunk chunk, ChunkIndex index) {
+      return isApplied(chunk) && applier.restoreAll(chunk, index);
+    }
+
+    /** Whether no message of a chunk belongs to an entry that its group has yet to apply. */
+    private boolean isApplied(SealedChunk chunk) {
       Group group = find(chunk.descriptor().stream());
-      return (group == null || !group.log().stored().expectsUpTo(chunk.descriptor().last()))
-          && applier.pagesOut(chunk);
+      return group == null || !group.log().stored().expectsUpTo(chunk.descriptor().last());
     }
 
     @Override

@@ -225,7 +225,7 @@ public final class ChunkReader {
 
   private FramedBlock salvage(byte[] frame, int length, int first, int count) throws IOException {
     FramedBlock block = FramedBlock.salvage(frame, length, first, count, frames);
-    ChunkIndex index = block.isAllLost() && count > 1 ? storedIndex() : null;
+    ChunkIndex index = block.isAllLost() && count > 1 ? storedIndex(subjects()) : null;
     if (index != null) {
       for (ChunkIndex.Cursor at = index.cursor(); at.next() && at.ordinal() <= first; ) {
         if (at.ordinal() == first && block.mendHeader(at.sequence(), at.time(), frames)) {
@@ -236,8 +236,7 @@ public final class ChunkReader {
     return block;
   }
 
-  private @Nullable ChunkIndex storedIndex() throws IOException {
-    ChunkSubjects subjects = subjects();
+  private @Nullable ChunkIndex storedIndex(@Nullable ChunkSubjects subjects) throws IOException {
     Bytes messages = footer(chunk.tableLength() + chunk.subjectsLength(), chunk.messagesLength());
     return subjects == null || messages == null
         ? null
@@ -256,7 +255,13 @@ public final class ChunkReader {
    * @param keepsHeaders as for {@link ChunkWriter}, in case it has to be rebuilt
    */
   public ChunkIndex index(Predicate<Message> keepsHeaders) throws IOException {
-    ChunkIndex stored = storedIndex();
+    return index(subjects(), keepsHeaders);
+  }
+
+  /** Reads the index likewise, given the result of {@link #subjects}. */
+  public ChunkIndex index(@Nullable ChunkSubjects subjects, Predicate<Message> keepsHeaders)
+      throws IOException {
+    ChunkIndex stored = storedIndex(subjects);
     if (stored != null) {
       return stored;
     }

@@ -26,6 +26,7 @@ import io.natrium.shared.log.read.ChunkIndexes;
 import io.natrium.shared.log.read.Loads;
 import io.natrium.shared.log.read.RecordReads;
 import io.natrium.shared.log.read.SegmentReads;
+import io.natrium.shared.log.read.SubjectsReadAhead;
 import io.natrium.shared.log.seal.Candidates;
 import io.natrium.shared.log.seal.SealPlanner;
 import io.natrium.shared.log.seal.Sealer;
@@ -252,8 +253,10 @@ public final class JournalLog implements RecordLog {
     if (settings.encryption().isOn()) {
       losses.keepSecret();
     }
-    new Replay(files, chunks, indexes, this::release, applier, shredding, recovery)
-        .run(segments, !losses.damage().isEmpty());
+    try (var ahead = new SubjectsReadAhead(files, resources.readers(), resources.heap())) {
+      new Replay(files, chunks, indexes, this::release, applier, shredding, recovery, ahead)
+          .run(segments, !losses.damage().isEmpty());
+    }
     recovery.damage().ifPresent(losses::add);
     if (recovery.needsCheckpoint() || !losses.damage().isEmpty()) {
       checkpoints.request();

@@ -19,11 +19,13 @@ import io.natrium.shared.log.format.Envelope;
 import io.natrium.shared.log.format.Position;
 import io.natrium.shared.log.format.RecordDecoder;
 import io.natrium.shared.log.read.ChunkIndexes;
+import io.natrium.shared.log.read.SubjectsReadAhead;
 import io.natrium.shared.log.wal.Recovery;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.BitSet;
 import java.util.HashSet;
+import java.util.NavigableSet;
 import java.util.Set;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -42,6 +44,7 @@ final class Replay implements Recovery.Receiver {
   private final RecordLog.Applier applier;
   private final Shredding shredding;
   private final Recovery recovery;
+  private final SubjectsReadAhead ahead;
   private final RecordDecoder decoder;
   private final Frames frames = new Frames();
   private final Record record = new Record();
@@ -60,7 +63,9 @@ final class Replay implements Recovery.Receiver {
       LongConsumer release,
       RecordLog.Applier applier,
       Shredding shredding,
-      Recovery recovery) {
+      Recovery recovery,
+      SubjectsReadAhead ahead) {
+    this.ahead = ahead;
     this.recovery = recovery;
     this.files = files;
     this.chunks = chunks;
@@ -130,20 +135,29 @@ final class Replay implements Recovery.Receiver {
       usedKeys.add(chunk.key.id());
     }
     ChunkReader reader = files.reader(chunk, frames);
+    ChunkSubjects subjects = ahead.take(chunk, next(chunk));
+    subjects = subjects == null ? reader.subjects() : subjects;
     SealedChunk handle = indexes.handle(chunk);
     boolean pagesOut = applier.pagesOut(handle);
     boolean isWhole = chunk.live() == chunk.descriptor.count();
-    if (pagesOut && isWhole && restoreAtOnce(handle, reader.subjects())) {
+    if (pagesOut && isWhole && restoreAtOnce(handle, subjects)) {
       return;
     }
-    ChunkIndex index = reader.index(applier.keptHeaders());
+    ChunkIndex index = reader.index(subjects, applier.keptHeaders());
     if (reader.isFooterDamaged()) {
       chunks.footerDamaged(chunk.file);
     } else if (pagesOut && !isWhole && restoreAtOnce(handle, index.subjects(chunk::isLive))) {
       return;
     }
-    restoreEach(chunk, index);
+    if (reader.isFooterDamaged() || !applier.restoreAll(handle, index)) {
+      restoreEach(chunk, index);
+    }
     applier.sealed(handle);
+  }
+
+  private @Nullable Chunk next(Chunk chunk) {
+    NavigableSet<Chunk> ofStream = chunks.streams().get(chunk.stream());
+    return ofStream == null ? null : ofStream.higher(chunk);
   }
 
   /** Gives a chunk to its stream without a look at each message; false if that cannot be done. */
