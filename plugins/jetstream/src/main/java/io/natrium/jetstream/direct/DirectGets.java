@@ -149,7 +149,7 @@ public final class DirectGets implements Receiver, WaitingGets.Answerer {
   }
 
   private Lookup read(long sequence, Waiter waiter) {
-    return messages.read(sequence, record, waiter).orFail(sequence);
+    return messages.get(sequence, record, waiter).orFail(sequence);
   }
 
   /** Repeats a lookup for as long as it is pending, and then goes on with its result. */
@@ -269,7 +269,7 @@ public final class DirectGets implements Receiver, WaitingGets.Answerer {
   }
 
   private boolean sendPlain(long sequence, Message request) {
-    if (messages.read(sequence, record, cached) != ReadResult.FOUND) {
+    if (messages.get(sequence, record, cached) != ReadResult.FOUND) {
       return false;
     }
     reply(answer.message(request, name, record));
@@ -561,7 +561,7 @@ public final class DirectGets implements Receiver, WaitingGets.Answerer {
           passed++;
           continue;
         }
-        ReadResult read = messages.read(sequence, record, waiter);
+        ReadResult read = messages.get(sequence, record, waiter);
         if (read == ReadResult.PENDING) {
           return this;
         }

@@ -63,7 +63,7 @@ final class MessageGet implements Query<Record> {
     }
     Lookup found = search == null ? Lookup.of(get.sequence() != 0) : search.advance(waiter);
     long sequence = search == null ? get.sequence() : search.result();
-    return found == Lookup.FOUND ? messages.read(sequence, record, waiter).orFail(sequence) : found;
+    return found == Lookup.FOUND ? messages.get(sequence, record, waiter).orFail(sequence) : found;
   }
 
   /** Valid until the next read on this thread. */

@@ -2,9 +2,13 @@ package io.natrium.jetstream.index;
 
 import io.natrium.jetstream.heap.CappedHeap;
 import io.natrium.shared.log.SealedChunk;
+import io.natrium.shared.log.chunk.ChunkDescriptor;
 import java.util.ArrayDeque;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.SequencedMap;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Limits how many entries of sealed messages the streams of a shard keep in memory. The chunks that
@@ -17,6 +21,9 @@ public final class IndexCache {
 
   /** A start reads half as many entries, and the deletion of a stream releases each of them. */
   private static final int MAX_FRESH = 1 << 18;
+
+  /** Heap of an entry of the map of ordinals, with its key. */
+  private static final int ORDINALS_OVERHEAD = 200;
 
   private record Resident(IndexPages pages, SealedChunk chunk, int messages) {}
 
@@ -58,7 +65,13 @@ public final class IndexCache {
   /** Chunks that were needed again. */
   private final Queue used;
 
-  /** Makes a cache for max numbers of messages. */
+  /** For gets from paged chunks with gaps; the least recently used first. */
+  private final SequencedMap<ChunkDescriptor, Ordinals> ordinals =
+      new LinkedHashMap<>(16, 0.75f, true);
+
+  private long ordinalsBytes;
+
+  /** Makes a cache for max numbers of messages, and as many bytes of ordinals as used messages. */
   public IndexCache(long maxFresh, long maxUsed) {
     fresh = new Queue(maxFresh);
     used = new Queue(maxUsed);
@@ -68,7 +81,7 @@ public final class IndexCache {
   public static IndexCache forHeap(long heap, int caches) {
     return new IndexCache(
         Math.min(heap / 1024, MAX_FRESH) / caches,
-        CappedHeap.INDEX_CACHE.of(heap) / Long.BYTES / caches);
+        CappedHeap.INDEX_CACHE.of(heap) / (Long.BYTES + 1) / caches);
   }
 
   /** Whether a start should read no more entries. */
@@ -100,5 +113,19 @@ public final class IndexCache {
 
   void pagedIn(IndexPages pages, SealedChunk chunk) {
     used.add(pages, chunk);
+  }
+
+  @Nullable Ordinals ordinals(ChunkDescriptor chunk) {
+    return ordinals.get(chunk);
+  }
+
+  /** Keeps the ordinals of a chunk. It evicts others, and never these. */
+  void keep(ChunkDescriptor chunk, Ordinals added) {
+    if (ordinals.putIfAbsent(chunk, added) == null) {
+      ordinalsBytes += ORDINALS_OVERHEAD + added.bytes();
+    }
+    while (ordinalsBytes > used.max && ordinals.size() > 1) {
+      ordinalsBytes -= ORDINALS_OVERHEAD + ordinals.pollFirstEntry().getValue().bytes();
+    }
   }
 }

@@ -3,6 +3,8 @@ package io.natrium.jetstream.index;
 import io.natrium.jetstream.config.ApiException;
 import io.natrium.jetstream.config.ErrorCode;
 import io.natrium.shared.log.SealedChunk;
+import io.natrium.shared.log.chunk.ChunkDescriptor;
+import io.natrium.shared.log.chunk.ChunkIndex;
 import io.natrium.shared.log.chunk.ChunkSubjects;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -28,6 +30,7 @@ public final class IndexPages {
   private static final int UNPACKED_AT_ONCE = 4096;
 
   private static final long STEPS_PER_ENTRY = 64;
+  private static final long STEPS_PER_ORDINAL = 4;
 
   /** What a message in a file counts for the limits beside its subject, headers and payload. */
   private static final int FRAMING = 30;
@@ -40,6 +43,9 @@ public final class IndexPages {
     private final List<Waiter> readers = new ArrayList<>(1);
     private final Waiter self = Waiter.retrying(() -> proceed(this));
     private @Nullable Unpacking unpacking;
+
+    /** False while only gets wait, for which the chunk's {@link Ordinals} do. */
+    private boolean needsEntries;
 
     PageIn(PagedBlock block) {
       this.block = block;
@@ -239,6 +245,10 @@ public final class IndexPages {
    * @throws ApiException if a {@linkplain Waiter#failing request} has waited for that index in vain
    */
   public Lookup await(long sequence, Waiter waiter) {
+    return await(sequence, waiter, true);
+  }
+
+  private Lookup await(long sequence, Waiter waiter, boolean needsEntries) {
     PagedBlock paged = paged(sequence);
     if (paged == null || waiter.isWaiting()) {
       return defer(waiter);
@@ -247,8 +257,46 @@ public final class IndexPages {
       throw unreadable(sequence);
     }
     waiter.suspend();
-    begin(paged).readers.add(waiter);
+    begin(paged, needsEntries).readers.add(waiter);
     return Lookup.PENDING;
+  }
+
+  /**
+   * Looks up where a message is, for a get. A paged chunk answers without its entries, and is
+   * pending only if it has gaps and its ordinals are not cached. Begins no load.
+   *
+   * @param into gets only a position, which serves only to load and read the message
+   */
+  public Lookup locate(long sequence, MessageIndex.Entry into) {
+    PagedBlock paged = paged(sequence);
+    if (paged == null) {
+      index.readsAhead(false);
+      try {
+        return index.get(sequence, into);
+      } finally {
+        index.readsAhead(true);
+      }
+    }
+    ChunkDescriptor chunk = paged.chunk.descriptor();
+    int ordinal = (int) (sequence - chunk.first());
+    if (chunk.hasGaps()) {
+      Ordinals ordinals = cache.ordinals(chunk);
+      if (ordinals == null) {
+        return Lookup.PENDING;
+      }
+      ordinal = ordinals.of(sequence);
+    }
+    if (ordinal < 0 || !paged.chunk.isLive(ordinal)) {
+      return Lookup.ABSENT;
+    }
+    into.position = paged.chunk.position(ordinal, 0);
+    return Lookup.FOUND;
+  }
+
+  /** Looks it up likewise, and {@linkplain #await waits} if that is pending. */
+  public Lookup locate(long sequence, MessageIndex.Entry into, Waiter waiter) {
+    Lookup result = locate(sequence, into);
+    return result == Lookup.PENDING ? await(sequence, waiter, false) : result;
   }
 
   /** Returns the result of an index lookup, and {@linkplain #await waits} if it is pending. */
@@ -266,17 +314,17 @@ public final class IndexPages {
   public void prefetch(long sequence) {
     PagedBlock paged = paged(sequence);
     if (paged != null) {
-      begin(paged);
+      begin(paged, true);
     }
   }
 
   private void readAhead(PagedBlock paged) {
     if (cache.hasRoomAhead(paged.chunk)) {
-      begin(paged);
+      begin(paged, true);
     }
   }
 
-  private PageIn begin(PagedBlock paged) {
+  private PageIn begin(PagedBlock paged, boolean needsEntries) {
     PageIn pageIn = pageIns.get(paged);
     if (pageIn == null) {
       pageIn = new PageIn(paged);
@@ -285,6 +333,7 @@ public final class IndexPages {
         queue.defer(pageIn.self); // the blocks must not change during the caller's lookup
       }
     }
+    pageIn.needsEntries |= needsEntries;
     return pageIn;
   }
 
@@ -304,6 +353,10 @@ public final class IndexPages {
       if (pageIn.unpacking == null && !load(pageIn)) {
         return;
       }
+      if (!pageIn.needsEntries && keepOrdinals(pageIn)) {
+        pageIn.readers.forEach(ReadQueue::resume);
+        return;
+      }
       int maxEntries = queue.mayDeferUnpacking() ? UNPACKED_AT_ONCE : Integer.MAX_VALUE;
       queue.meter().spend(STEPS_PER_ENTRY * Math.min(maxEntries, pageIn.block.chunk.live()));
       if (unpack(pageIn, maxEntries)) {
@@ -319,6 +372,22 @@ public final class IndexPages {
       pageIn.block.chunk.pageOut();
       fail(pageIn);
     }
+  }
+
+  /** Ends a load that only gets wait for; false if the chunk cannot stay paged out. */
+  private boolean keepOrdinals(PageIn pageIn) throws IOException {
+    SealedChunk chunk = pageIn.block.chunk;
+    ChunkIndex stored = chunk.pageIn();
+    if (!chunk.pageOut()) {
+      pageIn.needsEntries = true;
+      pageIn.unpacking = new Unpacking(chunk, stored, subjects);
+      return false;
+    }
+    queue.meter().spend(STEPS_PER_ORDINAL * chunk.descriptor().count());
+    cache.keep(chunk.descriptor(), Ordinals.of(chunk.descriptor(), stored));
+    pageIns.remove(pageIn.block);
+    pageIn.readers.forEach(Waiter::loaded);
+    return true;
   }
 
   private void fail(PageIn pageIn) {

@@ -144,7 +144,7 @@ public final class ArchivedMessages {
    */
   public void lose(ChunkState chunk) {
     ChunkDescriptor lost = chunk.object().descriptor();
-    if (lost.last() - lost.first() + 1 == lost.count()) {
+    if (!lost.hasGaps()) {
       for (int ordinal = 0; ordinal < lost.count(); ordinal++) {
         if (!chunk.released().get(ordinal)) {
           messages.losses().add(lost.first() + ordinal, lost.first() + ordinal);

@@ -334,11 +334,19 @@ public final class MessageQueries implements StoredMessages {
 
   @Override
   public ReadResult read(long sequence, Record into, Waiter waiter) {
-    if (search.isRemoving()) {
-      defer(waiter);
-      return ReadResult.PENDING;
-    }
-    return reader.read(sequence, into, waiter);
+    return awaitsRemovals(waiter) ? ReadResult.PENDING : reader.read(sequence, into, waiter);
+  }
+
+  /**
+   * Reads a single message like {@link #read}, but pages no index entries in. So the entry of the
+   * message need not be resident afterwards.
+   */
+  public ReadResult get(long sequence, Record into, Waiter waiter) {
+    return awaitsRemovals(waiter) ? ReadResult.PENDING : reader.get(sequence, into, waiter);
+  }
+
+  private boolean awaitsRemovals(Waiter waiter) {
+    return search.isRemoving() && defer(waiter) == Lookup.PENDING;
   }
 
   @Override

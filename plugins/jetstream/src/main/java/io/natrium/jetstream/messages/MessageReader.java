@@ -87,9 +87,9 @@ public final class MessageReader {
     return load(position, waiter) ? readAt(sequence, position, into) : ReadResult.PENDING;
   }
 
-  /** Whether a message is there, and can be read without a disk or an archive. */
+  /** Whether a message is there, and a get can read it without a disk or an archive. */
   public boolean isCached(long sequence) {
-    return index.get(sequence, entry) == Lookup.FOUND && isCachedAt(entry.position);
+    return pages.locate(sequence, entry) == Lookup.FOUND && isCachedAt(entry.position);
   }
 
   private boolean isCachedAt(long position) {
@@ -112,25 +112,44 @@ public final class MessageReader {
     return isLoaded;
   }
 
-  /** Loads a message for a later read, which also learns if the load has failed. */
+  /** Loads a message for a later get, which also learns if the load has failed. */
   public Lookup prefetch(long sequence, Waiter waiter) {
-    Lookup result = pages.awaitIfPending(index.get(sequence, entry), entry, waiter);
+    return prefetch(sequence, waiter, false);
+  }
+
+  private Lookup prefetch(long sequence, Waiter waiter, boolean needsEntry) {
+    Lookup result =
+        needsEntry
+            ? pages.awaitIfPending(index.get(sequence, entry), entry, waiter)
+            : pages.locate(sequence, entry, waiter);
     return result == Lookup.FOUND && !load(entry.position, waiter) ? Lookup.PENDING : result;
   }
 
   /** See {@link StoredMessages#read}. */
   ReadResult read(long sequence, Record into, Waiter waiter) {
-    ReadResult result = readOwnCopy(sequence, into, waiter);
+    return unlessRepaired(readOwnCopy(sequence, into, waiter));
+  }
+
+  /** See {@link MessageQueries#get}. */
+  ReadResult get(long sequence, Record into, Waiter waiter) {
+    return unlessRepaired(readOwnCopy(sequence, into, waiter, false));
+  }
+
+  private ReadResult unlessRepaired(ReadResult result) {
     return result == ReadResult.CORRUPT && losses.awaitsRepair() ? ReadResult.FAILED : result;
   }
 
   /** Reads likewise, but reports a damaged copy as corrupt even if a replica may repair it. */
   public ReadResult readOwnCopy(long sequence, Record into, Waiter waiter) {
+    return readOwnCopy(sequence, into, waiter, true);
+  }
+
+  private ReadResult readOwnCopy(long sequence, Record into, Waiter waiter, boolean needsEntry) {
     if (pages.takeFailure(sequence, waiter)) {
       failed = sequence;
       return ReadResult.FAILED;
     }
-    return switch (prefetch(sequence, waiter)) {
+    return switch (prefetch(sequence, waiter, needsEntry)) {
       case FOUND -> readAt(sequence, entry.position, into);
       case ABSENT -> ReadResult.DELETED;
       case PENDING -> ReadResult.PENDING;

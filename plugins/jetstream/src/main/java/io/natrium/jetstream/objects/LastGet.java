@@ -34,7 +34,7 @@ public final class LastGet implements Query<Record> {
           case PENDING -> Lookup.PENDING;
           case ABSENT -> VersionGets.last(messages, subject, waiter, record);
           case FOUND ->
-              messages.queries().read(search.result(), record, waiter).orFail(search.result());
+              messages.queries().get(search.result(), record, waiter).orFail(search.result());
         };
     if (found != Lookup.PENDING) {
       search.close();

@@ -12,6 +12,7 @@ import io.natrium.shared.log.RecordType;
 import io.natrium.shared.log.SealedChunk;
 import io.natrium.shared.log.ShadowStream;
 import io.natrium.shared.log.chunk.ChunkIndex;
+import io.natrium.shared.log.format.Position;
 import io.natrium.spi.session.Message;
 import java.io.IOException;
 import java.lang.reflect.InvocationHandler;
@@ -51,6 +52,9 @@ final class LogProbe {
   final List<Long> erased = new ArrayList<>();
 
   int reads;
+
+  /** Reads of the index of a chunk, or of the footer of an archived one. */
+  int indexReads;
 
   /** Reads of messages that were not loaded, which would block a real shard. */
   int blockingReads;
@@ -144,6 +148,11 @@ final class LogProbe {
                   isInspecting || isRecovering
                       ? call.proceed()
                       : read(log, (long) arguments[0], call);
+              case "copy" -> {
+                Stored stored = live.get((long) arguments[0]);
+                indexReads += stored != null && ShadowStream.isOfFooters(stored.stream()) ? 1 : 0;
+                yield call.proceed();
+              }
               case "isLowOnSpace" -> isLowOnSpace || log.isLowOnSpace();
               case "recover" -> {
                 arguments[0] =
@@ -186,16 +195,29 @@ final class LogProbe {
     return stored;
   }
 
+  /** The message that is read at a position. That of a get may lack the length. */
+  private Stored toRead(long position) {
+    Stored stored = live.get(position);
+    if (Position.isInChunk(position)
+        && position == Position.inChunk(Position.chunk(position), Position.ordinal(position), 0)) {
+      for (int sizeClass = 1; stored == null && sizeClass <= 0xff; sizeClass++) {
+        stored = live.get(position | sizeClass);
+      }
+    }
+    assertNotNull(stored, "a released message is read");
+    return stored;
+  }
+
   private boolean isHeld(long position) {
-    assertTrue(live.containsKey(position), "a released message is read");
-    return holdsLoads && !loaded.contains(live.get(position));
+    Stored stored = toRead(position);
+    return holdsLoads && !loaded.contains(stored);
   }
 
   private @Nullable Object load(long position, Runnable whenLoaded, Call call) throws Throwable {
     if (!isHeld(position)) {
       return call.proceed();
     }
-    Stored stored = live.get(position);
+    Stored stored = toRead(position);
     heldLoads.add(
         () -> {
           loaded.add(stored);
@@ -309,6 +331,7 @@ final class LogProbe {
             world.coverage.add(Event.INDEX_PAGED_OUT);
           } else if (method.equals("pageIn") && !isInspecting) {
             world.coverage.add(Event.INDEX_PAGED_IN);
+            indexReads++;
           }
           return result;
         });

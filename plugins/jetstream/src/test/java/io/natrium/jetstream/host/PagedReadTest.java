@@ -107,9 +107,11 @@ class PagedReadTest {
     publish("S", "s.b", RUN + 1, DELETED + 1);
     await(server.streams.deleteMessage("S", DELETED, false));
     publish("S", "s.b", DELETED + 2, 2 * RUN);
-    publish("S", "s.a", 2 * RUN + 1, 3 * RUN);
-    publish("S", "s.c", 3 * RUN + 1, 4 * RUN);
+    publish("S", "s.a", 2 * RUN + 1, 2 * RUN + 100);
+    // Before it is sealed, or its block would be cached for the gets of its neighbours.
     time = await(server.streams.get("S", new Get(2 * RUN + 1, "", "", 0), Record::time));
+    publish("S", "s.a", 2 * RUN + 101, 3 * RUN);
+    publish("S", "s.c", 3 * RUN + 1, 4 * RUN);
     publish("T", "t", 1, 4 * RUN);
     world.pass(10 * SECOND);
     // A checkpoint can leave a chunk that is too small for paging, and so evicts nothing.
@@ -118,7 +120,7 @@ class PagedReadTest {
             .filter(server.stream("T").orElseThrow().messages().pages()::isPagedOut)
             .findFirst()
             .orElseThrow();
-    await(server.streams.get("T", new Get(evicting, "", "", 0), Record::time));
+    await(server.streams.get("T", new Get(evicting, "", "t", 0), Record::time));
     for (long sequence : new long[] {1, DELETED, 2 * RUN, 3 * RUN}) {
       assertTrue(messages().pages().isPagedOut(sequence), sequence + " is resident");
     }
@@ -352,7 +354,7 @@ class PagedReadTest {
     world.subscribe(clients, "deliveries", each -> replies.add(each.reply()));
     world.publish(clients, pull, Message.of(pull, "deliveries", null, new byte[0]));
     world.await("a delivery", () -> !replies.isEmpty());
-    await(server.streams.get("T", new Get(RUN, "", "", 0), Record::time));
+    await(server.streams.get("T", new Get(RUN, "", "t", 0), Record::time));
     server.store.isUnreadable = true;
 
     clients.request(replies.get(0), "", "+ACK", answer -> note("confirmed"));

@@ -29,7 +29,6 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 final class SimulatedStore {
 
-  private static final int SEGMENT = 48 << 10;
   private static final int CACHE = 160 << 10;
   private static final int HEAP = 16 << 20;
 
@@ -42,6 +41,10 @@ final class SimulatedStore {
 
   /** The configured archives, each with its prefix in the bucket. */
   final Map<String, String> archives = new TreeMap<>(Map.of(SimulatedBucket.ARCHIVE, ""));
+
+  // These take effect with the next start.
+  int segmentSize = 48 << 10;
+  Encryption encryption = Encryption.NONE;
 
   /** The max ns of an fsync, a sealing or a deletion. */
   long slowness = 4 * MILLISECOND;
@@ -113,7 +116,7 @@ final class SimulatedStore {
         new JournalLog(
             directory,
             disk,
-            new JournalLog.Settings(SEGMENT, 0, SCRUB_INTERVAL.toMillis(), Encryption.NONE),
+            new JournalLog.Settings(segmentSize, 0, SCRUB_INTERVAL.toMillis(), encryption),
             new JournalLog.Resources(
                 disk,
                 new DiskBudget(() -> -1),

@@ -34,6 +34,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** An index whose entries keep being paged out answers like a sorted map. Seeded. */
@@ -57,6 +58,9 @@ class IndexPagesTest {
   private long last;
   private int pageIns;
   private int failures;
+
+  /** Whether no chunk ever refuses to be paged out. */
+  private boolean isSteady;
 
   /** A chunk in an array. */
   private final class TestChunk implements SealedChunk {
@@ -117,7 +121,7 @@ class IndexPagesTest {
 
     @Override
     public boolean pageOut() {
-      return random.nextInt(10) > 0;
+      return isSteady || random.nextInt(10) > 0;
     }
 
     @Override
@@ -221,6 +225,7 @@ class IndexPagesTest {
     Collection<Stored> range = model.subMap(from, true, to, true).values();
     Optional<Stored> next = model.tailMap(from).values().stream().findFirst();
     MessageIndex.Choice choice = each -> each % 50 == subject % 50;
+    assertLocates(from);
     switch (random.nextInt(10)) {
       case 0 ->
           assertFound(
@@ -265,6 +270,17 @@ class IndexPagesTest {
         }
       }
     }
+  }
+
+  private void assertLocates(long sequence) {
+    Lookup result = pages.locate(sequence, entry, Waiter.detached());
+    while (result == Lookup.PENDING) {
+      finishLoads();
+      result = pages.locate(sequence, entry, Waiter.detached());
+    }
+    assertEquals(
+        model.containsKey(sequence) ? positions.get(sequence) : null,
+        result == Lookup.FOUND ? entry.position : null);
   }
 
   /** Repeats a lookup from where it has stopped; true if it finds something. */
@@ -368,6 +384,56 @@ class IndexPagesTest {
 
     assertEquals(List.of(), cache.chunksOf(pages));
     assertFalse(cache.hasEnoughForStart());
+  }
+
+  /** Restores a chunk in which a gap follows one in so many messages. */
+  private void restoreWithGaps(int rarity, int maxGap) throws IOException {
+    List<Stored> messages = new ArrayList<>();
+    while (messages.size() < 1000) {
+      messages.addAll(make(1, false));
+      last += random.nextInt(rarity) == 0 ? 1 + random.nextInt(maxGap) : 0;
+    }
+    restore(messages);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"300, 5", "2, 3", "1, 150", "1, 400"})
+  void locatesMessagesBetweenGapsAfterOneLoad(int rarity, int maxGap) throws IOException {
+    isSteady = true;
+    restoreWithGaps(rarity, maxGap);
+
+    LongStream.rangeClosed(0, last + 1).forEach(this::assertLocates);
+
+    assertEquals(1, pageIns);
+    assertTrue(pages.isPagedOut(1));
+  }
+
+  @Test
+  void keepsTheOrdinalsOfTheChunksThatWereUsedLast() throws IOException {
+    isSteady = true;
+    List<Long> firsts = new ArrayList<>();
+    while (firsts.size() < 5) {
+      firsts.add(last + 1);
+      restoreWithGaps(2, 3);
+    }
+
+    firsts.forEach(this::assertLocates);
+
+    assertEquals(
+        List.of(Lookup.PENDING, Lookup.PENDING, Lookup.FOUND, Lookup.FOUND, Lookup.FOUND),
+        firsts.stream().map(first -> pages.locate(first, entry)).toList());
+  }
+
+  @Test
+  void pagesInIfAnotherReaderJoinsTheLoadOfAGet() throws IOException {
+    restoreWithGaps(2, 3);
+    assertEquals(Lookup.PENDING, pages.locate(1, entry, Waiter.detached()));
+
+    load(1);
+
+    assertEquals(1, pageIns);
+    assertFalse(pages.isPagedOut(1));
+    assertLocates(1);
   }
 
   @Test

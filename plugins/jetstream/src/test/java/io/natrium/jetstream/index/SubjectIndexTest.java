@@ -63,6 +63,24 @@ class SubjectIndexTest {
     assertTrue(index.end() < 20_000, "numbers are used again");
   }
 
+  @ParameterizedTest
+  @ValueSource(ints = {60_000, 105_000})
+  void shouldReserveAboutAsMuchAsItWouldGrowToAndGrowBeyondIt(int count) {
+    SubjectIndex grown = new SubjectIndex();
+    index.reserve(count);
+    for (int i = 0; i < 2 * count; i++) {
+      byte[] text = ("k." + i).getBytes(UTF_8);
+      assertEquals(grown.number(text, 0, text.length), index.number(text, 0, text.length));
+      if (i == count) {
+        assertTrue(index.memory() < grown.memory() + 2L * count, index.memory() + " bytes");
+        index.reserve(count);
+      }
+    }
+    for (int i = 0; i < 2 * count; i++) {
+      assertEquals(i, find("k." + i));
+    }
+  }
+
   @Test
   void shouldKeepASubjectWhoseOnlyMessageIsInFlight() {
     int number = number("a");

@@ -17,7 +17,10 @@ public interface SealedChunk {
 
   boolean isLive(int ordinal);
 
-  /** The position of a message whose subject, headers and payload have a length. */
+  /**
+   * The position of a message whose subject, headers and payload have a length. With the length 0,
+   * which stands for an unknown one, the position serves only to load and read the message.
+   */
   long position(int ordinal, int length);
 
   /** Whether a position is that of one of its messages. */

@@ -85,7 +85,8 @@ public final class BlockTable {
     return block == 0 ? 0 : limits[block - 1];
   }
 
-  int count(int block) {
+  /** Number of messages of a block. */
+  public int count(int block) {
     return limits[block] - first(block);
   }
 

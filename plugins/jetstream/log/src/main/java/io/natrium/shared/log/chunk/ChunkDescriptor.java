@@ -76,6 +76,13 @@ public record ChunkDescriptor(
     return blocksLength + tableLength + subjectsLength + messagesLength;
   }
 
+  /**
+   * Whether a sequence in its range has no message. Otherwise an ordinal is the sequence's offset.
+   */
+  public boolean hasGaps() {
+    return last - first >= count;
+  }
+
   public boolean isEncrypted() {
     return keyId != NO_KEY;
   }

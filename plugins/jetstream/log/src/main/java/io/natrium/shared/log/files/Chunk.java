@@ -104,8 +104,7 @@ public final class Chunk {
 
   /** The sequence of a message if the chunk has no gaps, else 0. Needs no index. */
   public long sequenceWithoutGaps(int ordinal) {
-    boolean hasGaps = descriptor.last() - descriptor.first() >= descriptor.count();
-    return hasGaps ? 0 : descriptor.first() + ordinal;
+    return descriptor.hasGaps() ? 0 : descriptor.first() + ordinal;
   }
 
   /** Releases a message that is live. */

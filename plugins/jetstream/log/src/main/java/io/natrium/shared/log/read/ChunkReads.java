@@ -6,6 +6,7 @@ import io.natrium.shared.log.RecordLog;
 import io.natrium.shared.log.chunk.BlockTable;
 import io.natrium.shared.log.chunk.ChunkMessage;
 import io.natrium.shared.log.chunk.ChunkReader;
+import io.natrium.shared.log.chunk.Codec;
 import io.natrium.shared.log.chunk.Frames;
 import io.natrium.shared.log.chunk.MessageBlock;
 import io.natrium.shared.log.files.BlockCache;
@@ -129,8 +130,13 @@ final class ChunkReads {
     int ordinal = Position.ordinal(position);
     Block block = cached(chunk, ordinal);
     if (block == null) {
-      int bytes = Math.max(BLOCK_BYTES, Position.size(position));
-      return loads.await(chunk, part(chunk, ordinal), bytes, readOf(chunk, ordinal), whenLoaded);
+      long bytes = Math.max(BLOCK_BYTES, Position.size(position));
+      boolean hasLength = position != chunk.position(ordinal, 0);
+      if (!hasLength && chunk.cached instanceof Cached cached) {
+        bytes = Math.max(bytes, guessBytes(chunk, cached.table, cached.blockOf(ordinal)));
+      }
+      Loads.Read read = readOf(chunk, ordinal, hasLength ? Long.MAX_VALUE : bytes);
+      return loads.await(chunk, part(chunk, ordinal), bytes, read, whenLoaded);
     }
     if (!block.wasRead) {
       block.wasRead = true;
@@ -168,11 +174,24 @@ final class ChunkReads {
     return cached.blocks[block] != null || loads.isLoading(cached.chunk, block);
   }
 
-  private Loads.Read readOf(Chunk chunk, int ordinal) {
+  /** The size of a decoded block by the table. A large message has a block to itself. */
+  private static int guessBytes(Chunk chunk, BlockTable table, int block) {
+    boolean mayExpand = chunk.descriptor.codec() != Codec.NONE && table.count(block) == 1;
+    return Math.max(table.length(block), mayExpand ? MAX_KEPT_BYTES : 0);
+  }
+
+  /** Of a block above a size it reads only the table, so that the next load counts that size. */
+  private Loads.Read readOf(Chunk chunk, int ordinal, long maxBytes) {
     BlockTable known = chunk.cached instanceof Cached cached ? cached.table : null;
     return () -> {
       BlockTable table = known == null ? files.reader(chunk, new Frames()).table() : known;
       int block = table.blockOf(ordinal);
+      if (guessBytes(chunk, table, block) > maxBytes) {
+        return () -> {
+          cache.makeRoom(tableBytes(table));
+          addTable(takeTable(chunk, table));
+        };
+      }
       return readBlocks(chunk, table, block, block + 1);
     };
   }
@@ -196,20 +215,33 @@ final class ChunkReads {
   }
 
   private void add(Chunk chunk, BlockTable table, int number, MessageBlock messages) {
-    Cached cached = (Cached) chunk.cached;
-    if (cached != null) {
-      cache.remove(cached); // so that making room does not take it
-    }
-    if (cached == null || !cached.table.isLike(table)) { // damage may have changed it
-      cached = new Cached(chunk, table);
-    }
+    Cached cached = takeTable(chunk, table); // so that making room does not take it
     if (cached.blocks[number] == null) {
       Block block = new Block(cached, number, messages);
       cache.add(block, messages.bytes());
       cached.blocks[number] = block;
     }
-    cache.addBeside(cached, 32L * table.size());
-    chunk.cached = cached;
+    addTable(cached);
+  }
+
+  /**
+   * Takes the entry of a table out of the cache, or makes it. Damage may have changed the table.
+   */
+  private Cached takeTable(Chunk chunk, BlockTable table) {
+    Cached cached = (Cached) chunk.cached;
+    if (cached != null) {
+      cache.remove(cached);
+    }
+    return cached != null && cached.table.isLike(table) ? cached : new Cached(chunk, table);
+  }
+
+  private void addTable(Cached cached) {
+    cache.addBeside(cached, tableBytes(cached.table));
+    cached.chunk.cached = cached;
+  }
+
+  private static long tableBytes(BlockTable table) {
+    return 32L * table.size();
   }
 
   /**
@@ -222,7 +254,7 @@ final class ChunkReads {
     int ordinal = Position.ordinal(position);
     if (cached(chunk, ordinal) == null) {
       loads.throwIfFailed(chunk, part(chunk, ordinal));
-      readOf(chunk, ordinal).run().run();
+      readOf(chunk, ordinal, Long.MAX_VALUE).run().run();
     }
     Block block = cached(chunk, ordinal);
     cache.touch(block, block.of);

@@ -10,14 +10,17 @@ import io.natrium.shared.log.CorruptRecordException;
 import io.natrium.shared.log.FaultyJournals;
 import io.natrium.shared.log.ModelStreams;
 import io.natrium.shared.log.Record;
+import io.natrium.shared.log.RecordType;
 import io.natrium.shared.log.SealedStore;
 import io.natrium.shared.log.engine.JournalLog;
 import io.natrium.shared.log.files.DiskBudget;
 import io.natrium.shared.log.format.Position;
 import io.natrium.shared.log.journal.FileJournals;
+import io.natrium.spi.session.Message;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -103,6 +106,33 @@ class LoadTest {
     assertFalse(load(sequence));
     finishReads();
     assertReadsWithoutDisk(sequence);
+  }
+
+  @Test
+  void learnsTheSizeOfALargeMessageFromTheTableBeforeItLoadsIt() throws Exception {
+    long large = 4001;
+    Message message = Message.of("large", null, null, new byte[100_000]);
+    streams.log.add(new Record().set(RecordType.MESSAGE, 1, large, 1).with(message));
+    store.commit();
+    while (!Position.isInChunk(position(large))) {
+      streams.publish(1);
+      store.commit();
+    }
+
+    assertEquals(List.of(1, 2), List.of(loadsWithoutLength(5), loadsWithoutLength(large)));
+    assertEquals(100_000, record.message().payloadLength());
+  }
+
+  private int loadsWithoutLength(long sequence) throws IOException {
+    long known = position(sequence);
+    long position = Position.inChunk(Position.chunk(known), Position.ordinal(known), 0);
+    int loads = 0;
+    for (; !streams.log.load(position, () -> {}); loads++) {
+      finishReads();
+    }
+    streams.log.read(position, record);
+    assertEquals(sequence, record.sequence());
+    return loads;
   }
 
   @Test
