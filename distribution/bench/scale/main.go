@@ -25,7 +25,7 @@ var scenarios = map[string]func(*run){
 	"keys": keys, "history": history, "ids": ids, "messages": messages, "memory": memoryStream, "streams": streams,
 	"neighbours": neighbours, "interest": interest, "consumers": consumers, "pending": pending,
 	"interleaved": interleaved, "space": space, "trickle": trickle, "compression": compression, "objects": objects, "uploads": uploads,
-	"archive": archive, "tenants": tenants, "capacity": capacity, "cores": cores, "replica": replica,
+	"archive": archive, "tenants": tenants, "capacity": capacity, "cores": cores, "replica": replica, "gets": gets,
 }
 
 func main() {
