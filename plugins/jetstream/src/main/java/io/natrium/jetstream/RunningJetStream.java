@@ -66,9 +66,12 @@ final class RunningJetStream {
   /** A backup or a restore cannot be carried over, so a reload waits so long for them. */
   private static final Duration MAX_BACKUP = Duration.ofSeconds(30);
 
-  /** More than all steps of {@link #pause} together. */
+  /**
+   * More than all steps of {@link #pause} together. {@code multipliedBy} would initialize {@code
+   * BigDecimal}, which costs a start 25 ms.
+   */
   static final Duration MAX_DELAY =
-      ReloadTurn.MAX_WAIT.plus(MAX_STEP.multipliedBy(9)).plus(MAX_BACKUP);
+      ReloadTurn.MAX_WAIT.plusSeconds(9 * MAX_STEP.toSeconds()).plus(MAX_BACKUP);
 
   private final MemoryBudget memory;
   private final StreamHost streams;
