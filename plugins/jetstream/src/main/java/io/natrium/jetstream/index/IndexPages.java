@@ -384,7 +384,7 @@ public final class IndexPages {
       return false;
     }
     queue.meter().spend(STEPS_PER_ORDINAL * chunk.descriptor().count());
-    cache.keep(chunk.descriptor(), Ordinals.of(chunk.descriptor(), stored));
+    cache.keep(chunk.descriptor(), Ordinals.read(chunk.descriptor(), stored));
     pageIns.remove(pageIn.block);
     pageIn.readers.forEach(Waiter::loaded);
     return true;

@@ -18,7 +18,8 @@ sealed interface Ordinals {
   /** Bytes of heap. */
   long bytes();
 
-  static Ordinals of(ChunkDescriptor chunk, ChunkIndex index) {
+  /** Reads the sequences from the index of a chunk. */
+  static Ordinals read(ChunkDescriptor chunk, ChunkIndex index) {
     long[] firsts = new long[chunk.count()];
     int[] ordinals = new int[chunk.count() + 1];
     int runs = 0;

@@ -278,27 +278,27 @@ public final class StreamMessages {
     totals.bytes += size;
   }
 
-  /** Takes the live messages of a chunk likewise, with their entries. */
+  /** Takes the messages of a chunk likewise, if {@link #pages} takes it. */
+  public void restore(SealedChunk chunk, ChunkSubjects found) {
+    pages.restore(chunk, found);
+    totals.count += chunk.live();
+    totals.bytes += IndexPages.size(found.bytes(), chunk.live(), found.withHeaders());
+  }
+
+  /** Takes them with their index entries. */
   public void restoreAll(SealedChunk chunk, ChunkIndex stored) {
     boolean isWhole = chunk.live() == chunk.descriptor().count();
     int[] numbers = subjects.numbers(isWhole ? stored.subjects() : stored.subjects(chunk::isLive));
     for (ChunkIndex.Cursor at = stored.cursor(); at.next(); ) {
       if (isWhole || chunk.isLive(at.ordinal())) {
-        restore(chunk, at, numbers[at.subject()]);
+        restoreEntry(chunk, at, numbers[at.subject()]);
       }
     }
   }
 
-  private void restore(SealedChunk chunk, ChunkIndex.Cursor at, int subject) {
+  private void restoreEntry(SealedChunk chunk, ChunkIndex.Cursor at, int subject) {
     long size = IndexPages.size(at.length(), 1, at.hasHeaders() ? 1 : 0);
     restore(at.sequence(), chunk.position(at.ordinal(), at.length()), subject, size, at.time());
-  }
-
-  /** Takes them without their entries, if {@link #pages} takes the chunk. */
-  public void restore(SealedChunk chunk, ChunkSubjects found) {
-    pages.restore(chunk, found);
-    totals.count += chunk.live();
-    totals.bytes += IndexPages.size(found.bytes(), chunk.live(), found.withHeaders());
   }
 
   /**
