@@ -19,7 +19,6 @@ import io.natrium.jetstream.messages.StreamInfo;
 import io.natrium.jetstream.stream.AccountStreams;
 import io.natrium.jetstream.stream.StreamLifecycle.Access;
 import io.natrium.spi.json.JsonOut;
-import io.natrium.spi.subject.Subjects;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -223,26 +222,16 @@ final class StreamEndpoints {
         .thenApply(purged -> out -> out.name("success").value(true).name("purged").value(purged));
   }
 
-  /** The names that a request for a list of streams asks for. */
-  private static List<String> names(AccountStreams streams, String subject) {
-    List<String> names = streams.names();
-    return subject.isEmpty()
-        ? names
-        : names.stream()
-            .filter(
-                name ->
-                    streams.config(name).stream()
-                        .flatMap(config -> config.subjects().stream())
-                        .anyMatch(taken -> Subjects.overlap(subject, taken)))
-            .toList();
-  }
-
   static Page<String> page(ApiCall call, int limit) {
     return call.readOptional(
         fields -> {
           String subject = fields.text("subject");
           int offset = Page.offset(fields);
-          return Page.of(names(call.served().streams(), subject), offset, limit);
+          AccountStreams streams = call.served().streams();
+          return Page.of(
+              subject.isEmpty() ? streams.names() : streams.namesOverlapping(subject),
+              offset,
+              limit);
         });
   }
 

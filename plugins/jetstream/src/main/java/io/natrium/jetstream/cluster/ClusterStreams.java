@@ -74,10 +74,16 @@ record ClusterStreams(
 
   @Override
   public List<String> names() {
-    return node.state().streams(account).stream()
-        .filter(this::exists)
-        .map(stream -> stream.id().name())
-        .toList();
+    return names(node.state().streams(account));
+  }
+
+  @Override
+  public List<String> namesOverlapping(String subject) {
+    return names(node.state().streamsOverlapping(account, subject));
+  }
+
+  private List<String> names(List<Assignment> streams) {
+    return streams.stream().filter(this::exists).map(stream -> stream.id().name()).toList();
   }
 
   @Override

@@ -7,6 +7,7 @@ import io.natrium.jetstream.config.Standby;
 import io.natrium.jetstream.config.Storage;
 import io.natrium.jetstream.config.StreamConfig;
 import io.natrium.jetstream.config.StreamConfigJson;
+import io.natrium.jetstream.config.StreamsBySubject;
 import io.natrium.jetstream.host.StreamPlace.Change;
 import io.natrium.jetstream.index.Lookup;
 import io.natrium.jetstream.index.Waiter;
@@ -37,6 +38,7 @@ import io.natrium.shared.log.Record;
 import io.natrium.spi.json.JsonOut;
 import io.natrium.spi.session.Message;
 import io.natrium.spi.session.MessageSink;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -97,6 +99,7 @@ final class LocalStreams implements AccountStreams {
   private final BiFunction<Shard, Stream, CompletionStage<Long>> deletion;
 
   private final Map<String, StreamPlace> places;
+  private final StreamsBySubject bySubject;
 
   LocalStreams(
       String account,
@@ -112,6 +115,7 @@ final class LocalStreams implements AccountStreams {
     access = Access.SERVER;
     loading = new LoadingRequests();
     places = new ConcurrentSkipListMap<>();
+    bySubject = new StreamsBySubject();
   }
 
   private LocalStreams(LocalStreams same, Access access) {
@@ -123,6 +127,7 @@ final class LocalStreams implements AccountStreams {
     timer = same.timer;
     loading = same.loading;
     places = same.places;
+    bySubject = same.bySubject;
   }
 
   @Override
@@ -149,8 +154,16 @@ final class LocalStreams implements AccountStreams {
 
   /** A stream is there, or has another configuration. On the thread of its shard. */
   void put(Shard shard, Stream stream, MessageSink publishes, MessageSink gets) {
-    StreamPlace former =
-        places.put(stream.name(), new StreamPlace(shard, stream, stream.config(), publishes, gets));
+    StreamPlace former;
+    synchronized (bySubject) {
+      former =
+          places.put(
+              stream.name(), new StreamPlace(shard, stream, stream.config(), publishes, gets));
+      bySubject.replace(
+          stream.name(),
+          former == null ? List.of() : former.config().subjects(),
+          stream.config().subjects());
+    }
     bytes.heap().add(growth(former, stream.config()));
     if (former == null || !former.config().metadata().equals(stream.config().metadata())) {
       for (String warning : MetadataKeys.warnings(stream.config())) {
@@ -173,10 +186,16 @@ final class LocalStreams implements AccountStreams {
 
   /** A stream is gone. On the thread of its shard. */
   void remove(Stream stream) {
-    StreamPlace place = places.get(stream.name());
-    if (place != null && place.stream() == stream && places.remove(stream.name(), place)) {
-      bytes.heap().add(-weight(place.config()));
+    StreamPlace place;
+    synchronized (bySubject) { // another shard may be adding a stream of the same name
+      place = places.get(stream.name());
+      if (place == null || place.stream() != stream) {
+        return;
+      }
+      places.remove(stream.name());
+      bySubject.replace(stream.name(), place.config().subjects(), List.of());
     }
+    bytes.heap().add(-weight(place.config()));
   }
 
   /** A stream; other threads may read only what never changes, and its replica. */
@@ -191,6 +210,13 @@ final class LocalStreams implements AccountStreams {
   @Override
   public List<String> names() {
     return configs().stream().map(StreamConfig::name).toList();
+  }
+
+  @Override
+  public List<String> namesOverlapping(String subject) {
+    List<String> names = new ArrayList<>(bySubject.overlapping(subject));
+    names.removeIf(name -> place(name) == null);
+    return names;
   }
 
   @Override

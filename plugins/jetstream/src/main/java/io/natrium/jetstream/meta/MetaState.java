@@ -4,11 +4,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.natrium.jetstream.config.DurableConsumer;
 import io.natrium.jetstream.config.ErrorCode;
+import io.natrium.jetstream.config.StreamsBySubject;
 import io.natrium.shared.log.FailureText;
 import io.natrium.spi.json.JsonException;
 import io.natrium.spi.json.JsonObject;
 import io.natrium.spi.json.JsonOut;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -43,6 +45,7 @@ public final class MetaState {
   }
 
   private final Map<String, SortedMap<String, Assignment>> accounts = new TreeMap<>();
+  private final Map<String, StreamsBySubject> subjects = new HashMap<>();
   private final Map<String, KnownServer> servers = new TreeMap<>();
   private final Map<Tombstone, Burial> tombstones = new LinkedHashMap<>();
   private final DurableCatalog durables = new DurableCatalog();
@@ -146,7 +149,14 @@ public final class MetaState {
 
   private void put(Assignment assignment) {
     StreamId id = assignment.id();
-    accounts.computeIfAbsent(id.account(), name -> new TreeMap<>()).put(id.name(), assignment);
+    Assignment former =
+        accounts.computeIfAbsent(id.account(), name -> new TreeMap<>()).put(id.name(), assignment);
+    subjects
+        .computeIfAbsent(id.account(), name -> new StreamsBySubject())
+        .replace(
+            id.name(),
+            former == null ? List.of() : former.config().subjects(),
+            assignment.config().subjects());
     dismissals.assigned(assignment);
     isUsed = true;
     listener.accept(id);
@@ -157,7 +167,12 @@ public final class MetaState {
     durables.remove(former.id());
     dismissals.replaced(former, Optional.empty());
     accounts.get(former.id().account()).remove(former.id().name());
-    accounts.remove(former.id().account(), Map.of());
+    subjects
+        .get(former.id().account())
+        .replace(former.id().name(), former.config().subjects(), List.of());
+    if (accounts.remove(former.id().account(), Map.of())) {
+      subjects.remove(former.id().account());
+    }
     listener.accept(former.id());
   }
 
@@ -230,6 +245,7 @@ public final class MetaState {
 
   synchronized void clear() {
     accounts.clear();
+    subjects.clear();
     servers.clear();
     tombstones.clear();
     durables.reset(0);
@@ -291,6 +307,15 @@ public final class MetaState {
   /** The streams of an account, by name. */
   public synchronized List<Assignment> streams(String account) {
     return accounts.containsKey(account) ? List.copyOf(accounts.get(account).values()) : List.of();
+  }
+
+  /** The streams of an account with a subject that overlaps this one, by name. */
+  public synchronized List<Assignment> streamsOverlapping(String account, String subject) {
+    return subjects.containsKey(account)
+        ? subjects.get(account).overlapping(subject).stream()
+            .map(accounts.get(account)::get)
+            .toList()
+        : List.of();
   }
 
   /** The accounts that have streams. */
