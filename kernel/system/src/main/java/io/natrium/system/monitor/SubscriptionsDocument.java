@@ -13,11 +13,11 @@ import io.natrium.spi.monitor.BadMonitorRequest;
 import io.natrium.spi.monitor.MonitorRequest;
 import io.natrium.spi.subject.Subjects;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.PriorityQueue;
 import org.jspecify.annotations.Nullable;
 
 /** The list of subscriptions ({@code SUBSZ}). Thread: any but a loop. */
@@ -38,6 +38,27 @@ public record SubscriptionsDocument(AccountTable accounts, String serverId) {
     }
   }
 
+  /** Counts subscriptions, and keeps only as many of the first as a page needs. */
+  private static final class FirstOf {
+    final PriorityQueue<Found> kept = new PriorityQueue<>(Found.ORDER.reversed());
+    final long max;
+    long total;
+
+    FirstOf(long max) {
+      this.max = max;
+    }
+
+    void add(Found one) {
+      total++;
+      if (kept.size() < max) {
+        kept.add(one);
+      } else if (max > 0 && Found.ORDER.compare(one, kept.element()) < 0) {
+        kept.remove();
+        kept.add(one);
+      }
+    }
+  }
+
   public void write(MonitorRequest request, JsonOut out) {
     byte[] test = request.text("test").getBytes(UTF_8);
     if (test.length > 0 && !Subjects.isValidLiteral(test, 0, test.length)) {
@@ -52,7 +73,7 @@ public record SubscriptionsDocument(AccountTable accounts, String serverId) {
     out.name("server_id").value(serverId);
     out.name("now").value(ServerHeader.time(Instant.now()));
     statistics(out, chosen);
-    List<Found> found = new ArrayList<>();
+    FirstOf found = new FirstOf((long) request.offset() + limit);
     if (request.flag("subscriptions")) {
       for (AccountView account : chosen) {
         account.forEachSubscription(
@@ -65,12 +86,12 @@ public record SubscriptionsDocument(AccountTable accounts, String serverId) {
             });
       }
     }
-    out.name("total").value(found.size());
+    out.name("total").value(found.total);
     out.name("offset").value(request.offset());
     out.name("limit").value(limit);
-    if (!found.isEmpty()) {
+    if (found.total > 0) {
       out.name("subscriptions_list").beginArray();
-      found.stream()
+      found.kept.stream()
           .sorted(Found.ORDER)
           .skip(request.offset())
           .limit(limit)
