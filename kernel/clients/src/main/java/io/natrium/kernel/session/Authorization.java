@@ -6,6 +6,7 @@ import io.natrium.kernel.account.Account;
 import io.natrium.kernel.permission.PublishGuard;
 import io.natrium.kernel.permission.ReservedSubjects;
 import io.natrium.kernel.permission.Rights;
+import io.natrium.kernel.service.IntroducedSink;
 import io.natrium.spi.account.AccountLimits;
 import io.natrium.spi.account.ReadLimit;
 import io.natrium.spi.audit.Actor;
@@ -18,6 +19,7 @@ import io.natrium.spi.transport.TlsInfo;
 import io.natrium.spi.wire.Quoted;
 import java.time.format.DateTimeFormatter;
 import java.util.Arrays;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Function;
@@ -29,6 +31,7 @@ public final class Authorization {
 
   private static final int TLS_BYTES = 2 << 10;
   private static final int CERTIFICATE_BYTES = 1 << 10;
+  private static final int MAX_INTRODUCTION_BYTES = 768;
   private static final Grant NOBODY = new Grant(Grant.GLOBAL_ACCOUNT, "");
   static final String MASKED = "[REDACTED]";
 
@@ -42,15 +45,20 @@ public final class Authorization {
   private volatile boolean isUserMasked;
   private volatile Named named; // null until a message needs it
   private volatile Actor actor; // null until an action needs it
+  private volatile Introduction introduction; // null until a request needs it
   private PublishGuard guard;
   private AccountLimits accountLimits = AccountLimits.NONE;
 
   private record Named(Grant grant, byte[] lines) {}
 
+  /** Headers that describe the client, with the values in them that change without a new grant. */
+  private record Introduction(byte[] headers, Account account, long roundTrip, String cluster) {}
+
   void grant(Grant newGrant, AccountLimits limits, Function<Rights, PublishGuard> guards) {
     grantedUser = masked(newGrant.user());
     grant = newGrant;
     actor = null;
+    introduction = null;
     accountLimits = limits;
     rights = newGrant.permissions().map(Rights::of).orElse(Rights.ALL);
     guard = guards.apply(rights);
@@ -98,6 +106,7 @@ public final class Authorization {
 
   public void client(ClientDescription description) {
     client = description;
+    introduction = null;
   }
 
   /** What the client authenticated with, null if it did not have to. Thread: any. */
@@ -160,6 +169,25 @@ public final class Authorization {
       actor = known;
     }
     return known;
+  }
+
+  /** The headers that describe the client to the server's services. Long ones are not kept. */
+  byte[] introduction(Session session) {
+    Introduction known = introduction;
+    String cluster = session.environment().accounts().cluster();
+    if (known == null
+        || known.account() != session.account()
+        || known.roundTrip() != session.roundTrip()
+        || !Objects.equals(known.cluster(), cluster)) {
+      known =
+          new Introduction(
+              IntroducedSink.headers("", session, false),
+              session.account(),
+              session.roundTrip(),
+              cluster);
+      introduction = known.headers().length <= MAX_INTRODUCTION_BYTES ? known : null;
+    }
+    return known.headers();
   }
 
   private String userWithoutSecret() {

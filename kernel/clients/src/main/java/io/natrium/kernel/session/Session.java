@@ -204,6 +204,11 @@ public final class Session implements SubscriptionOwner, Publisher, WriteDeadlin
   }
 
   @Override
+  public byte[] introduction() {
+    return authorization.introduction(this);
+  }
+
+  @Override
   public ReadLimit readLimitIn(Account other) {
     return authorization.readLimit(other);
   }

@@ -48,6 +48,14 @@ public interface Publisher {
     return null;
   }
 
+  /**
+   * The result of {@code IntroducedSink.headers} for a request without headers, or null if none is
+   * kept.
+   */
+  default byte[] introduction() {
+    return null;
+  }
+
   /** Nanoseconds of a round trip to the client, 0 while unknown. */
   default long roundTrip() {
     return 0;

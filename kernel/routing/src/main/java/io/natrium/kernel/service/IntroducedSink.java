@@ -22,23 +22,32 @@ public final class IntroducedSink extends ImportRoute {
     this.sink = sink;
   }
 
+  /**
+   * A header block with the headers that describe a publisher.
+   *
+   * @param isImported whether the request comes from another account, and so has its info already
+   */
+  public static byte[] headers(String block, Publisher publisher, boolean isImported) {
+    String info = isImported ? null : publisher.requestInfo(true, false);
+    String described = info == null ? block : new String(RequestInfo.set(block, info), ISO_8859_1);
+    Actor actor = Objects.requireNonNullElse(publisher.actor(), Actor.SERVER);
+    return HeaderBlock.with(described, Actor.HEADER, actor.json());
+  }
+
   @Override
   protected boolean cross(FanOut via, Publisher publisher, Message message, Publication room) {
     if (via.trace() != null && via.trace().only()) {
       return true;
     }
-    // What comes from another account tells it already.
-    String info = via.outer() == null ? publisher.requestInfo(true, false) : null;
     if (publisher.actor() == null && message.headerLength() == 0) {
       sink.onMessage(message);
     } else {
+      boolean isImported = via.outer() != null;
+      byte[] headers = isImported || message.headerLength() > 0 ? null : publisher.introduction();
+      if (headers == null) {
+        headers = headers(HeaderBlock.of(message), publisher, isImported);
+      }
       byte[] reply = message.replyLength() == 0 ? new byte[0] : message.reply().getBytes(UTF_8);
-      String block =
-          info == null
-              ? HeaderBlock.of(message)
-              : new String(RequestInfo.set(message, info), ISO_8859_1);
-      Actor actor = Objects.requireNonNullElse(publisher.actor(), Actor.SERVER);
-      byte[] headers = HeaderBlock.with(block, Actor.HEADER, actor.json());
       room.compose(message.subject().getBytes(UTF_8), reply, headers, message);
       sink.onMessage(room.message());
     }

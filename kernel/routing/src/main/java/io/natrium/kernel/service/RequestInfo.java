@@ -71,7 +71,11 @@ final class RequestInfo {
   }
 
   static byte[] set(Message message, String value) {
-    return HeaderBlock.with(HeaderBlock.of(message), NAME, value);
+    return set(HeaderBlock.of(message), value);
+  }
+
+  static byte[] set(String block, String value) {
+    return HeaderBlock.with(block, NAME, value);
   }
 
   /**
