@@ -95,27 +95,40 @@ final class ApiSubjects {
   private void offer(Accounts.Offer offer, Function<String, MessageSink> sinks) {
     offers.add(
         accounts.offer(
-            offer.lasting(),
-            name -> {
-              MessageSink sink = sinks.apply(name);
-              return Optional.of(message -> passOn(name, message, sink));
-            }));
+            offer.lasting(), name -> Optional.of(new UnlessImported(name, sinks.apply(name)))));
   }
 
   /** A reload may have an account import the API of another one, which then answers. */
-  private void passOn(String name, Message message, MessageSink sink) {
-    if (!imports(name)) {
-      sink.onMessage(message);
+  private final class UnlessImported implements MessageSink {
+    private record Finding(List<AccountImport> imports, boolean importsApi) {}
+
+    private final String account;
+    private final MessageSink sink;
+    private volatile Finding last = new Finding(List.of(), false);
+
+    UnlessImported(String account, MessageSink sink) {
+      this.account = account;
+      this.sink = sink;
+    }
+
+    @Override
+    @SuppressWarnings("ReferenceEquality") // comparing the imports costs more than searching them
+    public void onMessage(Message message) {
+      List<AccountImport> imports =
+          accounts.spec(account).map(AccountSpec::imports).orElse(List.of());
+      Finding found = last;
+      if (found.imports() != imports) {
+        found = new Finding(imports, imports.stream().anyMatch(ApiSubjects::isOfApi));
+        last = found;
+      }
+      if (!found.importsApi()) {
+        sink.onMessage(message);
+      }
     }
   }
 
-  private boolean imports(String name) {
-    return accounts.spec(name).stream()
-        .map(AccountSpec::imports)
-        .flatMap(List::stream)
-        .anyMatch(
-            one ->
-                one instanceof AccountImport.Service && Subjects.covers(one.to(), PREFIX + "INFO"));
+  private static boolean isOfApi(AccountImport one) {
+    return one instanceof AccountImport.Service && Subjects.covers(one.to(), PREFIX + "INFO");
   }
 
   private void forward(ApiAccount account, Message message, int prefix) {

@@ -199,16 +199,8 @@ final class ConsumerEndpoints {
 
   private static CompletionStage<Consumer<JsonOut>> delete(ApiCall call) {
     call.requireNoBody();
-    consumers(call)
-        .localInfo(call.stream(), call.consumer())
-        .thenAccept(
-            info -> {
-              if (info.config().durableName().isEmpty()) {
-                call.extras().markRoutine();
-              }
-            });
     return consumers(call)
-        .delete(call.stream(), call.consumer())
+        .delete(call.stream(), call.consumer(), call.extras()::markRoutine)
         .thenApply(
             deleted -> {
               tell(call, "DELETED", "delete", call.consumer());

@@ -28,11 +28,18 @@ final class Endpoints {
 
   /** The endpoint of a subject without its prefix; empty if there is none. */
   Optional<Match> find(String subject) {
-    List<String> tokens = Arrays.asList(subject.split("\\.", -1));
-    for (int length = Math.min(LONGEST_PATH, tokens.size()); length > 0; length--) {
-      Endpoint endpoint = byPath.get(String.join(".", tokens.subList(0, length)));
+    int end = -1;
+    for (int i = 0; i < LONGEST_PATH && end < subject.length(); i++) {
+      int dot = subject.indexOf('.', end + 1);
+      end = dot < 0 ? subject.length() : dot;
+    }
+    for (; end > 0; end = subject.lastIndexOf('.', end - 1)) {
+      Endpoint endpoint = byPath.get(subject.substring(0, end));
       if (endpoint != null) {
-        List<String> names = tokens.subList(length, tokens.size());
+        List<String> names =
+            end == subject.length()
+                ? List.of()
+                : Arrays.asList(subject.substring(end + 1).split("\\.", -1));
         return names.size() >= endpoint.names() && names.size() <= endpoint.mostNames()
             ? Optional.of(new Match(endpoint, names))
             : Optional.empty();

@@ -302,8 +302,9 @@ public record ConsumerRules(ServerLimits server, AccountLimits account, StreamCo
   }
 
   private static void acknowledgements(ConsumerConfig config) {
-    ErrorCode.CONSUMER_BACKOFF_NEGATIVE.when(
-        config.backoff().stream().anyMatch(Duration::isNegative));
+    for (Duration delay : config.backoff()) {
+      ErrorCode.CONSUMER_BACKOFF_NEGATIVE.when(delay.isNegative());
+    }
     ErrorCode.CONSUMER_ACK_WAIT_NEGATIVE.when(config.ackWait().isNegative());
     if (config.ackPolicy() == AckPolicy.FLOW_CONTROL) {
       ErrorCode.ACK_FLOW_CONTROL_REQUIRES_PUSH.when(config.deliverSubject().isEmpty());
@@ -330,8 +331,9 @@ public record ConsumerRules(ServerLimits server, AccountLimits account, StreamCo
         Subjects.isValid(deliver) && !Subjects.isValidLiteral(deliver));
     ErrorCode.CONSUMER_INVALID_DELIVER_SUBJECT.when(
         !Subjects.isValidLiteral(deliver) || isReserved(deliver));
-    ErrorCode.CONSUMER_DELIVER_CYCLE.when(
-        stream.subjects().stream().anyMatch(subject -> Subjects.covers(subject, deliver)));
+    for (String subject : stream.subjects()) {
+      ErrorCode.CONSUMER_DELIVER_CYCLE.when(Subjects.covers(subject, deliver));
+    }
     ErrorCode.CONSUMER_PUSH_MAX_WAITING.when(config.maxWaiting() != 0);
     ErrorCode.CONSUMER_MAX_PENDING_ACK_POLICY_REQUIRED.when(
         config.maxAckPending() > 0 && config.ackPolicy() == AckPolicy.NONE);
@@ -369,9 +371,9 @@ public record ConsumerRules(ServerLimits server, AccountLimits account, StreamCo
       ErrorCode.CONSUMER_MAX_PENDING_ACK_EXCESS.when(exceeds(config.maxAckPending(), limit), limit);
     }
     Duration longest = stream.consumerLimits().inactiveThreshold();
-    ErrorCode.CONSUMER_INACTIVE_THRESHOLD_EXCESS.when(
-        !longest.isZero() && config.inactiveThreshold().compareTo(longest) > 0,
-        GoDuration.format(longest));
+    if (!longest.isZero() && config.inactiveThreshold().compareTo(longest) > 0) {
+      throw ErrorCode.CONSUMER_INACTIVE_THRESHOLD_EXCESS.exception(GoDuration.format(longest));
+    }
   }
 
   private static boolean exceeds(int value, int limit) {
@@ -383,10 +385,9 @@ public record ConsumerRules(ServerLimits server, AccountLimits account, StreamCo
     String single = config.filterSubject();
     ErrorCode.CONSUMER_DUPLICATE_FILTER_SUBJECTS.when(!single.isEmpty() && !filters.isEmpty());
     ErrorCode.CONSUMER_EMPTY_FILTER.when(filters.contains(""));
-    STREAM_INVALID_CONFIG.when(
-        !single.isEmpty() && !Subjects.isValid(single)
-            || !filters.stream().allMatch(Subjects::isValid),
-        "invalid subject");
+    for (String filter : config.filters()) {
+      STREAM_INVALID_CONFIG.when(!Subjects.isValid(filter), "invalid subject");
+    }
     ErrorCode.CONSUMER_OVERLAPPING_SUBJECT_FILTERS.when(Overlaps.anyCovers(filters));
   }
 

@@ -29,7 +29,10 @@ public final class JsonFields {
   private static final long LARGEST_UNSIGNED = 1L << 62;
 
   private final JsonObject object;
+
+  /** The names that were asked for and are present. */
   private final Set<String> known = new HashSet<>();
+
   private final List<JsonFields> inner = new ArrayList<>();
 
   /** Begins to read an object. */
@@ -38,7 +41,9 @@ public final class JsonFields {
   }
 
   private JsonObject field(String name) {
-    known.add(name);
+    if (object.members().containsKey(name)) {
+      known.add(name);
+    }
     return object;
   }
 
@@ -48,10 +53,16 @@ public final class JsonFields {
 
   /** The first field of this object, or of one within it, that was not asked for. */
   public Optional<String> unknown() {
-    return object.members().keySet().stream()
-        .filter(name -> !known.contains(name))
-        .findFirst()
-        .or(() -> inner.stream().flatMap(fields -> fields.unknown().stream()).findFirst());
+    if (known.size() < object.members().size()) {
+      return object.members().keySet().stream().filter(name -> !known.contains(name)).findFirst();
+    }
+    for (JsonFields fields : inner) {
+      Optional<String> unknown = fields.unknown();
+      if (unknown.isPresent()) {
+        return unknown;
+      }
+    }
+    return Optional.empty();
   }
 
   /** True if the field is present and not null. */
@@ -66,7 +77,7 @@ public final class JsonFields {
 
   /** A list of texts. */
   public List<String> texts(String name) {
-    return field(name).texts(name);
+    return has(name) ? object.texts(name) : List.of();
   }
 
   /** A whole number. */
@@ -141,7 +152,7 @@ public final class JsonFields {
   public Optional<Instant> time(String name) {
     String text = text(name);
     try {
-      return Optional.of(text).filter(written -> !written.isEmpty()).map(Instant::parse);
+      return text.isEmpty() ? Optional.empty() : Optional.of(Instant.parse(text));
     } catch (DateTimeException invalid) {
       throw new JsonException("field \"" + name + "\" is not a time: " + text);
     }

@@ -56,6 +56,9 @@ final class Overlaps {
 
   /** Whether a valid subject of a list matches all that another one of it does. */
   static boolean anyCovers(List<String> subjects) {
+    if (subjects.size() < 2) {
+      return false;
+    }
     List<Subject> all = valid(subjects);
     return !new Overlaps(true).find(all, all).isEmpty();
   }

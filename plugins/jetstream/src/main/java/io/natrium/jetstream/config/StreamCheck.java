@@ -55,9 +55,11 @@ final class StreamCheck {
   }
 
   static int length(Map<String, String> metadata) {
-    return metadata.entrySet().stream()
-        .mapToInt(entry -> length(entry.getKey()) + length(entry.getValue()))
-        .sum();
+    int sum = 0;
+    for (Map.Entry<String, String> entry : metadata.entrySet()) {
+      sum += length(entry.getKey()) + length(entry.getValue());
+    }
+    return sum;
   }
 
   /** The configuration with its defaults. */

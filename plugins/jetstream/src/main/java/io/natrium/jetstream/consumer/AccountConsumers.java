@@ -119,7 +119,12 @@ public interface AccountConsumers {
       String stream, String origin, List<String> removed, List<ConsumerSnapshot> snapshots);
 
   /** Deletes a consumer. */
-  CompletionStage<Void> delete(String stream, String name);
+  default CompletionStage<Void> delete(String stream, String name) {
+    return delete(stream, name, () -> {});
+  }
+
+  /** Likewise, and runs {@code ifEphemeral} first if the consumer is not durable. */
+  CompletionStage<Void> delete(String stream, String name, Runnable ifEphemeral);
 
   /** A consumer at this moment. */
   CompletionStage<ConsumerInfo> info(String stream, String name);

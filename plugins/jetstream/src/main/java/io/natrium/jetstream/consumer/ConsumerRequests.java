@@ -328,15 +328,17 @@ public final class ConsumerRequests implements AccountConsumers {
   }
 
   @Override
-  public CompletionStage<Void> delete(String stream, String name) {
+  public CompletionStage<Void> delete(String stream, String name, Runnable ifEphemeral) {
     if (isOffline(stream)) {
       return atOffline(stream, place -> deleteOffline(place, name))
           .thenCompose(Function.identity());
     }
-    return read(stream, (on, now) -> delete(on, name, now)).thenCompose(Function.identity());
+    return read(stream, (on, now) -> delete(on, name, ifEphemeral, now))
+        .thenCompose(Function.identity());
   }
 
-  private static CompletionStage<Void> delete(StreamConsumers on, String name, long now) {
+  private static CompletionStage<Void> delete(
+      StreamConsumers on, String name, Runnable ifEphemeral, long now) {
     ConsumerLog log = on.host().log();
     if (!on.has(name) && log.isDeleting(on.host().number(), name)) {
       // "Not found" would confirm the earlier deletion too soon.
@@ -345,6 +347,9 @@ public final class ConsumerRequests implements AccountConsumers {
               () -> {
                 throw ErrorCode.CONSUMER_NOT_FOUND.exception();
               });
+    }
+    if (on.existing(name).config().durableName().isEmpty()) {
+      ifEphemeral.run();
     }
     long before = log.promised();
     on.delete(name, now);

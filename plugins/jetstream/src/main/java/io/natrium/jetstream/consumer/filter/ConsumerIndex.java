@@ -44,7 +44,8 @@ public final class ConsumerIndex {
 
   /** The group of a filter. It is in the index from its first member on. */
   public FilterGroup group(List<String> subjects) {
-    List<String> sorted = subjects.stream().sorted().toList();
+    List<String> sorted =
+        subjects.size() < 2 ? List.copyOf(subjects) : subjects.stream().sorted().toList();
     FilterGroup known = groups.get(sorted);
     return known == null ? new FilterGroup(sorted, messages.consumerFilter(sorted)) : known;
   }
@@ -106,7 +107,9 @@ public final class ConsumerIndex {
   }
 
   private static FilterGroup[] without(FilterGroup[] groups, FilterGroup group) {
-    return Arrays.stream(groups).filter(each -> each != group).toArray(FilterGroup[]::new);
+    return groups.length == 1 && groups[0] == group
+        ? Node.NONE
+        : Arrays.stream(groups).filter(each -> each != group).toArray(FilterGroup[]::new);
   }
 
   boolean isEmpty() {

@@ -525,13 +525,14 @@ public final class ScheduledConsumer extends ConsumerSchedule.Entry implements M
   }
 
   private List<ConsumerInfo.Group> groups() {
+    if (config().priorityGroups().isEmpty()) {
+      return List.of();
+    }
     PriorityGroup pinned = consumer.pinned();
     Optional<Instant> since =
         pinned.id().isEmpty() ? Optional.empty() : Optional.of(dateOf(pinned.since()));
-    return config().priorityGroups().stream()
-        .limit(1)
-        .map(group -> new ConsumerInfo.Group(group, pinned.id(), since))
-        .toList();
+    return List.of(
+        new ConsumerInfo.Group(config().priorityGroups().getFirst(), pinned.id(), since));
   }
 
   private ConsumerInfo.Position position(long number, long sequence, long time) {
