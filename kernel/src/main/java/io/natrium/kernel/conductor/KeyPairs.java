@@ -8,6 +8,7 @@ import java.security.KeyFactory;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
 import java.security.Signature;
+import java.security.interfaces.EdECPrivateKey;
 import java.security.interfaces.XECPublicKey;
 import java.security.spec.NamedParameterSpec;
 import java.security.spec.XECPublicKeySpec;
@@ -61,6 +62,11 @@ final class KeyPairs implements ServerKeys, AutoCloseable {
     } catch (GeneralSecurityException impossible) {
       throw new IllegalStateException("the JDK cannot sign with its own key", impossible);
     }
+  }
+
+  @Override
+  public byte[] signingSeed() {
+    return ((EdECPrivateKey) signing.join().getPrivate()).getBytes().orElseThrow();
   }
 
   /** Waits until the key is made. */

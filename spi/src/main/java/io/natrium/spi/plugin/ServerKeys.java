@@ -4,7 +4,7 @@ import io.natrium.spi.DoNotImplement;
 import io.natrium.spi.Stable;
 
 /**
- * The key pairs of the running server, new at each start, used without being seen. Offered by the
+ * The key pairs of the running server, new at each start. Offered by the
  * kernel as a service. Thread: any that may compute for some milliseconds, so no loop.
  */
 @Stable
@@ -16,6 +16,14 @@ public interface ServerKeys {
 
   /** Signs with Ed25519. */
   byte[] sign(byte[] message);
+
+  /**
+   * A copy of the 32 secret bytes behind {@link #sign}, for a plugin that signs often and has a faster
+   * Ed25519 than the JDK. They must stay in the process.
+   *
+   * @since 1.5
+   */
+  byte[] signingSeed();
 
   /** The public key by which the server is encrypted for, told in INFO: of type X. */
   String curvePublicKey();

@@ -8,6 +8,7 @@ import io.natrium.spi.auth.AuthRequest;
 import io.natrium.spi.auth.ClientDescription;
 import io.natrium.spi.auth.Credentials;
 import io.natrium.spi.json.JsonOut;
+import io.natrium.spi.nkey.PublicNkey;
 import io.natrium.spi.plugin.ServerIdentity;
 import io.natrium.spi.plugin.ServerKeys;
 import io.natrium.spi.plugin.ServerProfile;
@@ -41,11 +42,12 @@ public final class RequestClaims {
 
   /** The token of a question. */
   String token(Question question, Instant now) {
+    String issuer = keys.publicKey();
     ClaimsData claims =
         new ClaimsData(
             AUDIENCE,
             now.getEpochSecond(),
-            keys.publicKey(),
+            issuer,
             "",
             0,
             question.callee().issuer(),
@@ -59,7 +61,8 @@ public final class RequestClaims {
     nats.endObject();
     request.tls().ifPresent(tls -> tls(nats.name("client_tls").beginObject(), tls));
     nats.name("type").value(KIND).name("version").value(VERSION);
-    return SignedToken.write(claims, nats.endObject(), keys::sign);
+    byte[] publicKey = PublicNkey.decode(issuer, PublicNkey.Kind.SERVER).orElseThrow();
+    return SignedToken.write(claims, nats.endObject(), signed -> Ed25519Keys.sign(keys.signingSeed(), publicKey, signed));
   }
 
   private void server(JsonOut out, Callee callee) {
