@@ -29,10 +29,22 @@ public final class MappingTable {
   /** A destination and the sum of the weights up to it. */
   private record Choice(SubjectTransform transform, int upTo) {}
 
-  private record Mapping(byte[] source, List<Choice> choices) {}
+  /** A mapping with its place in the account's list. */
+  private record Mapping(int rank, List<Choice> choices) {}
+
+  /** The sources with wildcards that agree up to a token. */
+  private static final class Node {
+    final Map<ByteKey, Node> children = new HashMap<>(2);
+    Node any;
+
+    /** The first mapping whose source ends here, and the first that goes on with {@code >}. */
+    Mapping here;
+
+    Mapping rest;
+  }
 
   private final Map<ByteKey, Mapping> literal = new HashMap<>();
-  private final List<Mapping> wild = new ArrayList<>();
+  private final Node wild = new Node();
 
   private MappingTable() {}
 
@@ -42,9 +54,10 @@ public final class MappingTable {
       return null;
     }
     MappingTable table = new MappingTable();
+    int rank = 0;
     for (SubjectMapping mapping : mappings) {
       try {
-        table.add(mapping, cluster);
+        table.add(mapping, rank++, cluster);
       } catch (TransformException wrong) {
         throw new IllegalArgumentException(mapping.source() + ": " + wrong.getMessage(), wrong);
       }
@@ -52,15 +65,36 @@ public final class MappingTable {
     return table;
   }
 
-  private void add(SubjectMapping mapping, String cluster) throws TransformException {
+  private void add(SubjectMapping mapping, int rank, String cluster) throws TransformException {
     byte[] source = mapping.source().getBytes(UTF_8);
     boolean hasWildcard = Subjects.hasWildcard(source, 0, source.length);
-    Mapping compiled = new Mapping(source, choices(mapping, cluster));
+    Mapping compiled = new Mapping(rank, choices(mapping, cluster));
     if (hasWildcard) {
-      wild.add(compiled);
+      addWild(source, compiled);
     } else {
       literal.put(ByteKey.of(source, 0, source.length), compiled);
     }
+  }
+
+  private void addWild(byte[] source, Mapping mapping) {
+    Node node = wild;
+    for (int start = 0; start < source.length; ) {
+      if (Subjects.isToken(source, start, source.length, '>')) {
+        node.rest = earlier(node.rest, mapping);
+        return;
+      }
+      int end = Subjects.tokenEnd(source, start, source.length);
+      if (Subjects.isToken(source, start, end, '*')) {
+        node.any = node.any == null ? new Node() : node.any;
+        node = node.any;
+      } else {
+        node =
+            node.children.computeIfAbsent(
+                ByteKey.of(source, start, end - start), key -> new Node());
+      }
+      start = end + 1;
+    }
+    node.here = earlier(node.here, mapping);
   }
 
   private static List<Choice> choices(SubjectMapping mapping, String cluster)
@@ -97,7 +131,7 @@ public final class MappingTable {
   public byte[] map(byte[] bytes, int offset, int length, ByteKey probe) {
     Mapping mapping = probe.lookUp(literal, bytes, offset, length);
     if (mapping == null) {
-      mapping = wildFor(bytes, offset, length);
+      mapping = first(wild, bytes, offset, offset + length, probe);
     }
     if (mapping == null) {
       return null;
@@ -112,13 +146,25 @@ public final class MappingTable {
         : chosen.transform().apply(new String(bytes, offset, length, UTF_8)).getBytes(UTF_8);
   }
 
-  private Mapping wildFor(byte[] bytes, int offset, int length) {
-    for (Mapping mapping : wild) {
-      if (Subjects.matches(mapping.source(), bytes, offset, length)) {
-        return mapping;
-      }
+  /** The first mapping below a node that matches the tokens from {@code start} on, or null. */
+  private static Mapping first(Node node, byte[] bytes, int start, int end, ByteKey probe) {
+    if (node == null) {
+      return null;
     }
-    return null;
+    if (start >= end) {
+      return node.here;
+    }
+    int tokenEnd = Subjects.tokenEnd(bytes, start, end);
+    Node named = probe.lookUp(node.children, bytes, start, tokenEnd - start);
+    Mapping below =
+        earlier(
+            first(named, bytes, tokenEnd + 1, end, probe),
+            first(node.any, bytes, tokenEnd + 1, end, probe));
+    return earlier(node.rest, below);
+  }
+
+  private static Mapping earlier(Mapping one, Mapping other) {
+    return one == null || (other != null && other.rank() < one.rank()) ? other : one;
   }
 
   private static Choice choose(List<Choice> choices) {
