@@ -98,13 +98,15 @@ public record JsonObject(Map<String, Object> members) {
   /** The list of objects of a field. */
   public List<JsonObject> objects(String name) {
     List<?> list = get(name, List.class, List.of());
-    return list.stream().map(each -> object(name, each)).toList();
+    return list.isEmpty() ? List.of() : list.stream().map(each -> object(name, each)).toList();
   }
 
   /** The list of texts of a field. */
   public List<String> texts(String name) {
     List<?> list = get(name, List.class, List.of());
-    return list.stream().map(each -> cast(name, each, String.class)).toList();
+    return list.isEmpty()
+        ? List.of()
+        : list.stream().map(each -> cast(name, each, String.class)).toList();
   }
 
   private <T> T get(String name, Class<T> type, T absent) {

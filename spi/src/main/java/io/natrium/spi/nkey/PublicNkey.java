@@ -59,6 +59,9 @@ public final class PublicNkey {
    * The error for a post-quantum key, ID or seed, without the text itself; empty for other texts.
    */
   public static Optional<String> postQuantumProblem(String text) {
+    if (text.length() <= CHARACTERS) {
+      return Optional.empty();
+    }
     Matcher key = POST_QUANTUM.matcher(text);
     if (!key.matches()) {
       return Optional.empty();

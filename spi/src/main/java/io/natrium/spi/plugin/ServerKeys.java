@@ -4,8 +4,8 @@ import io.natrium.spi.DoNotImplement;
 import io.natrium.spi.Stable;
 
 /**
- * The key pairs of the running server, new at each start. Offered by the
- * kernel as a service. Thread: any that may compute for some milliseconds, so no loop.
+ * The key pairs of the running server, new at each start. Offered by the kernel as a service.
+ * Thread: any that may compute for some milliseconds, so no loop.
  */
 @Stable
 @DoNotImplement
@@ -18,8 +18,8 @@ public interface ServerKeys {
   byte[] sign(byte[] message);
 
   /**
-   * A copy of the 32 secret bytes behind {@link #sign}, for a plugin that signs often and has a faster
-   * Ed25519 than the JDK. They must stay in the process.
+   * A copy of the 32 secret bytes behind {@link #sign}, for a plugin that signs often and has a
+   * faster Ed25519 than the JDK. They must stay in the process.
    *
    * @since 1.5
    */

@@ -77,7 +77,7 @@ public final class JsonFields {
 
   /** A list of texts. */
   public List<String> texts(String name) {
-    return has(name) ? object.texts(name) : List.of();
+    return field(name).texts(name);
   }
 
   /** A whole number. */

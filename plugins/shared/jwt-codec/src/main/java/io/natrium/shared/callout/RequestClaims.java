@@ -62,7 +62,10 @@ public final class RequestClaims {
     request.tls().ifPresent(tls -> tls(nats.name("client_tls").beginObject(), tls));
     nats.name("type").value(KIND).name("version").value(VERSION);
     byte[] publicKey = PublicNkey.decode(issuer, PublicNkey.Kind.SERVER).orElseThrow();
-    return SignedToken.write(claims, nats.endObject(), signed -> Ed25519Keys.sign(keys.signingSeed(), publicKey, signed));
+    return SignedToken.write(
+        claims,
+        nats.endObject(),
+        signed -> Ed25519Keys.sign(keys.signingSeed(), publicKey, signed));
   }
 
   private void server(JsonOut out, Callee callee) {

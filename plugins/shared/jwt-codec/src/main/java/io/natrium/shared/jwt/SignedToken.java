@@ -27,7 +27,11 @@ public record SignedToken(
     String kind, long version, ClaimsData claims, JsonObject fields, JsonObject nats) {
 
   private static final String PREFIX = "eyJ";
-  private static final String HEADER = "{\"typ\":\"JWT\",\"alg\":\"ed25519-nkey\"}";
+  private static final String ALGORITHM = "ed25519-nkey";
+
+  /** The first part of nearly every token. */
+  private static final String HEADER =
+      encode(("{\"typ\":\"JWT\",\"alg\":\"" + ALGORITHM + "\"}").getBytes(UTF_8));
 
   /** Characters of the longest token. */
   public static final int LONGEST = 1 << 20;
@@ -69,7 +73,10 @@ public record SignedToken(
     if (parts.length != 3) {
       throw new BadTokenException("expected 3 chunks");
     }
-    String algorithm = algorithm(JsonObject.read(new String(decode(parts[0]), UTF_8)));
+    String algorithm =
+        parts[0].equals(HEADER)
+            ? ALGORITHM
+            : algorithm(JsonObject.read(new String(decode(parts[0]), UTF_8)));
     JsonObject fields = JsonObject.read(new String(decode(parts[1]), UTF_8));
     JsonObject nats = fields.object("nats");
     boolean old = !fields.text("type").isEmpty();
@@ -121,7 +128,7 @@ public record SignedToken(
       throw new BadTokenException(
           "post-quantum keys (" + header.text("alg") + ") are not supported");
     }
-    if (!algorithm.equals("ed25519-nkey") && !algorithm.equals("ed25519")) {
+    if (!algorithm.equals(ALGORITHM) && !algorithm.equals("ed25519")) {
       throw new BadTokenException("unexpected \"" + header.text("alg") + "\" algorithm");
     }
     return algorithm;
@@ -161,7 +168,7 @@ public record SignedToken(
     JsonOut fields = new JsonOut().beginObject();
     claims.write(fields);
     fields.name("nats").raw(nats.text()).endObject();
-    String signed = encode(HEADER.getBytes(UTF_8)) + '.' + encode(fields.bytes());
+    String signed = HEADER + '.' + encode(fields.bytes());
     return signed + '.' + encode(signer.apply(signed.getBytes(US_ASCII)));
   }
 
