@@ -8,9 +8,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.natrium.kernel.interest.ByteKey;
 import io.natrium.spi.account.SubjectMapping;
 import io.natrium.spi.account.SubjectMapping.Destination;
+import io.natrium.spi.subject.Subjects;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 class MappingTableTest {
@@ -48,6 +52,42 @@ class MappingTableTest {
   @Test
   void shouldBeNothingWithoutMappings() {
     assertNull(MappingTable.of(List.of(), ""));
+  }
+
+  @Test
+  void shouldTakeTheFirstWildcardSourceThatMatches() {
+    Random random = new Random(1);
+    List<String> sources =
+        new ArrayList<>(
+            List.of(
+                "*", ">", "a.*", "*.b", "*.*", "a.>", "*.>", "a.*.c", "*.b.c", "a.b.*", "a.b.>"));
+    for (int round = 0; round < 200; round++) {
+      Collections.shuffle(sources, random);
+      List<String> chosen = sources.subList(0, 4);
+      MappingTable table =
+          MappingTable.of(
+              chosen.stream()
+                  .map(
+                      source ->
+                          mapping(
+                              source,
+                              to(
+                                  "m" + chosen.indexOf(source) + (source.endsWith(">") ? ".>" : ""),
+                                  100)))
+                  .toList(),
+              "");
+      for (String subject :
+          List.of("a", "a.b", "a.x", "x.b", "a.b.c", "x.b.c", "a.x.c", "a.b.c.d")) {
+        String expected =
+            chosen.stream()
+                .filter(source -> Subjects.covers(source, subject))
+                .findFirst()
+                .map(source -> "m" + chosen.indexOf(source))
+                .orElse(null);
+        String mapped = map(table, subject);
+        assertEquals(expected, mapped == null ? null : mapped.substring(0, 2), subject + chosen);
+      }
+    }
   }
 
   @Test

@@ -20,6 +20,7 @@ import io.natrium.spi.session.InternalClient;
 import io.natrium.spi.session.Message;
 import io.natrium.spi.session.MessageSink;
 import io.natrium.testkit.EmbeddedServer;
+import io.natrium.testkit.RawClient;
 import io.nats.client.Connection;
 import io.nats.client.Nats;
 import io.nats.client.Options;
@@ -162,6 +163,19 @@ class PluginAccountsTest {
       assertEquals("$G", told.text("acc"));
       assertEquals("asker", told.text("name"));
       assertEquals("127.0.0.1", told.text("host"));
+    }
+  }
+
+  @Test
+  void shouldDescribeAClientAnewWhenItHasChanged() throws Exception {
+    try (RawClient client = server.connect()) {
+      client.sendLines("SUB told 1");
+      for (String name : List.of("first", "first", "second")) {
+        client.sendLines(
+            "CONNECT {\"verbose\":false,\"name\":\"" + name + "\"}", "PUB api.x told 0", "");
+        client.line();
+        assertEquals(name, JsonObject.read(client.line()).text("name"));
+      }
     }
   }
 

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.natrium.kernel.NatsServer;
+import io.natrium.spi.json.JsonObject;
 import io.natrium.spi.session.InternalClient;
 import io.natrium.testkit.RawClient;
 import io.natrium.testkit.TestServers;
@@ -13,6 +14,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
@@ -155,6 +157,24 @@ class SystemServicesTest {
     }
     String unused = ask("$SYS.REQ.ACCOUNT.PING.STATZ", "{\"include_unused\":true}");
     contains(unused, "\"acc\":\"B\",\"name\":\"B\",\"conns\":0,");
+  }
+
+  @Test
+  void shouldListAPageOfSubscriptionsInTheirOrder() throws Exception {
+    try (RawClient a = user("a")) {
+      for (int sid : new int[] {5, 2, 7, 1, 4, 6, 3}) {
+        a.sendLines("SUB paged " + sid);
+      }
+      a.settle();
+      JsonObject page =
+          JsonObject.read(
+                  ask("$SYS.REQ.ACCOUNT.A.SUBSZ", "{\"test\":\"paged\",\"offset\":2,\"limit\":3}"))
+              .object("data");
+      assertEquals(7, page.number("total"));
+      assertEquals(
+          List.of("3", "4", "5"),
+          page.objects("subscriptions_list").stream().map(each -> each.text("sid")).toList());
+    }
   }
 
   @Test
