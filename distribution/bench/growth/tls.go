@@ -32,7 +32,7 @@ func registerTLS() {
 		t.server.reload(fmt.Sprintf("tls { cert_file: %q, key_file: %[1]q, timeout: 30 }", file))
 	}
 	register(
-		operation{"tls-connect", 50, linear, func(t *trial, n int) {
+		operation{"tls-connect", 200, linear, func(t *trial, n int) {
 			serve(t)
 			t.timed(func() { parallel(n, func(int) { t.connect(secure).Close() }) })
 		}},

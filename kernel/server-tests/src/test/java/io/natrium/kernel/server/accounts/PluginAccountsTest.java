@@ -169,12 +169,13 @@ class PluginAccountsTest {
   @Test
   void shouldDescribeAClientAnewWhenItHasChanged() throws Exception {
     try (RawClient client = server.connect()) {
-      client.sendLines("SUB told 1");
-      for (String name : List.of("first", "first", "second")) {
-        client.sendLines(
-            "CONNECT {\"verbose\":false,\"name\":\"" + name + "\"}", "PUB api.x told 0", "");
-        client.line();
-        assertEquals(name, JsonObject.read(client.line()).text("name"));
+      for (String name : List.of("first", "second")) {
+        client.sendLines("CONNECT {\"verbose\":false,\"name\":\"" + name + "\"}");
+        client.subscribe(name, name);
+        for (int request = 0; request < 2; request++) {
+          client.sendLines("PUB api.x " + name + " 0", "");
+          assertEquals(name, JsonObject.read(client.payloadOn(name)).text("name"));
+        }
       }
     }
   }
