@@ -100,7 +100,7 @@ final class CatchUp {
       writing++;
       piece.body.release(host.arrays());
     } while (!arrived.isEmpty()
-        && bytes + arrived.element().content().size() <= host.limits().piece()
+        && bytes < 2L * host.limits().piece()
         && !group.journal().isBehind()
         && hasRoomForNext());
   }

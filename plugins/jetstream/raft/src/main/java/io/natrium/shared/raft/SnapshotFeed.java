@@ -20,9 +20,6 @@ final class SnapshotFeed {
    */
   private static final int MAX_AHEAD = 256 << 10;
 
-  /** At least so many of them make a piece of the full size. */
-  private static final int PARTS = 4;
-
   private record Sent(long id, long stamp, int bytes) {}
 
   private final Group group;
@@ -81,7 +78,7 @@ final class SnapshotFeed {
     }
     int max = group.host().limits().piece();
     boolean isAhead = !unstored.isEmpty();
-    max = isAhead ? Math.clamp(max / PARTS, 1, MAX_AHEAD) : max;
+    max = isAhead ? Math.min(max, MAX_AHEAD) : max;
     int bytes = room == 0 ? link.whole(max) : link.part(max);
     if (isAhead && (unstoredBytes + bytes > room || group.slices().isSendingTo(peer))
         || !link.admits(group)) {
