@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.natrium.spi.Stable;
 import java.math.BigDecimal;
 import java.util.Collection;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 
@@ -228,7 +229,7 @@ public final class JsonOut {
         case '\t' -> text.append("\\t");
         default -> {
           if (c < ' ' || Character.isSurrogate(c) && !isPaired(value, i)) {
-            text.append(String.format("\\u%04x", (int) c));
+            text.append("\\u").append(HexFormat.of().toHexDigits(c));
           } else {
             text.append(c);
           }

@@ -116,7 +116,7 @@ public final class Headers {
 
   /** A copy of a message with these headers in place of its own. */
   public Message applyTo(Message message) {
-    return Message.of(message.subject(), message.reply(), bytes(), message.payload());
+    return message.copyAs(message.subject(), message.reply(), bytes());
   }
 
   private static boolean hasName(String line, String name) {

@@ -39,10 +39,26 @@ public final class Message {
    */
   public static Message of(String subject, String reply, byte[] headers, byte[] payload) {
     Objects.requireNonNull(payload, "payload");
+    return of(subject, reply, headers, payload, 0, payload.length);
+  }
+
+  /**
+   * A message of its own with the payload of this one, which is copied once.
+   *
+   * @param reply reply subject, null for none
+   * @param headers header block, null for none
+   * @since 1.5
+   */
+  public Message copyAs(String subject, String reply, byte[] headers) {
+    return of(subject, reply, headers, buffer, payloadOffset, payloadLength);
+  }
+
+  private static Message of(
+      String subject, String reply, byte[] headers, byte[] from, int offset, int length) {
     byte[] name = subject.getBytes(UTF_8);
     byte[] answer = reply == null ? new byte[0] : reply.getBytes(UTF_8);
     byte[] head = headers == null ? new byte[0] : headers;
-    byte[] all = new byte[name.length + answer.length + head.length + payload.length];
+    byte[] all = new byte[name.length + answer.length + head.length + length];
     int at = 0;
     System.arraycopy(name, 0, all, at, name.length);
     at += name.length;
@@ -50,12 +66,12 @@ public final class Message {
     at += answer.length;
     System.arraycopy(head, 0, all, at, head.length);
     at += head.length;
-    System.arraycopy(payload, 0, all, at, payload.length);
+    System.arraycopy(from, offset, all, at, length);
     Message message = new Message().wrap(all).subject(0, name.length);
     return message
         .reply(name.length, answer.length)
         .headers(name.length + answer.length, head.length)
-        .payload(at, payload.length);
+        .payload(at, length);
   }
 
   /** The status "no responders" to a request's reply subject. Since SPI 1.5. */

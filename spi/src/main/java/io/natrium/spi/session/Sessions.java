@@ -59,4 +59,16 @@ public interface Sessions {
   default Pause pause() {
     throw new UnsupportedOperationException("only the sessions of a plugin can pause");
   }
+
+  /**
+   * Whether a large message should be sent now. All connections share the memory for their pending
+   * bytes, and beyond it the server closes slow consumers. A sender that can wait therefore asks
+   * again after a few milliseconds. While the memory stays short, one caller gets true every second
+   * or two, so that stalled peers stop nobody for good. Thread: any.
+   *
+   * @since 1.5
+   */
+  default boolean hasRoomToSend(long bytes) {
+    return true;
+  }
 }

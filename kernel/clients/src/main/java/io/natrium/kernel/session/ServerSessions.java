@@ -1,6 +1,7 @@
 package io.natrium.kernel.session;
 
 import io.natrium.kernel.account.Account;
+import io.natrium.kernel.outbound.BlockPool;
 import io.natrium.kernel.subject.Origin;
 import io.natrium.spi.session.Backpressure;
 import io.natrium.spi.session.ClientSession;
@@ -52,6 +53,15 @@ public record ServerSessions(SessionEnvironment environment, boolean keepsSender
         Origin::ofPlugin,
         keepsSenders,
         isMapped);
+  }
+
+  @Override
+  public boolean hasRoomToSend(long bytes) {
+    BlockPool.Admission admission = environment.blocks().admit(bytes, System.nanoTime());
+    if (admission == BlockPool.Admission.SHED) {
+      environment.connections().shedLargest(() -> true);
+    }
+    return admission == BlockPool.Admission.SEND;
   }
 
   @Override

@@ -35,6 +35,9 @@ public final class BlockPool {
   private static final int TIGHT = 1 << 16;
   private static final int SCARCE = 1 << 12;
 
+  /** For so many ns a large message waits for the room that others leave by themselves. */
+  private static final long ADMISSION_NANOS = 1_000_000_000;
+
   private final BlockShelf[] shelves = new BlockShelf[SIZES.length];
   private final AtomicLong lent = new AtomicLong();
 
@@ -46,6 +49,12 @@ public final class BlockPool {
 
   /** Follows the bytes lent; publishers read it often and it seldom changes. */
   private volatile int patience = EASY;
+
+  /** Since when large messages have waited without an admission. */
+  private volatile long waitStart;
+
+  /** When the last one was told to wait. Guarded by this. */
+  private long lastRefusal = System.nanoTime() - ADMISSION_NANOS;
 
   /** The most bytes to hold; lower for a while after the JVM had no more memory. */
   private volatile long ceiling;
@@ -78,6 +87,44 @@ public final class BlockPool {
 
   public boolean overBudget() {
     return lent.get() > budget;
+  }
+
+  /** What becomes of a large message whose sender can wait. */
+  public enum Admission {
+    SEND,
+    WAIT,
+    /** It waits until the connection with the most pending bytes is closed. */
+    SHED
+  }
+
+  /**
+   * Decides on a large message. It leaves a quarter of the budget to senders that cannot wait. When
+   * none was admitted for a second, one may have that quarter, or the place of a slow consumer.
+   * After another second, one is admitted in any case.
+   *
+   * @param now as of {@link System#nanoTime}
+   */
+  public Admission admit(long bytes, long now) {
+    return lent.get() <= Math.max(budget / 8, budget / 4 * 3 - bytes)
+        ? send(now)
+        : admitWithoutRoom(bytes, now);
+  }
+
+  private synchronized Admission admitWithoutRoom(long bytes, long now) {
+    if (now - lastRefusal >= ADMISSION_NANOS) {
+      waitStart = now; // nobody has been waiting
+    }
+    lastRefusal = now;
+    long waited = now - waitStart;
+    if (waited < ADMISSION_NANOS) {
+      return Admission.WAIT;
+    }
+    return lent.get() + bytes > budget && waited < 2 * ADMISSION_NANOS ? Admission.SHED : send(now);
+  }
+
+  private Admission send(long now) {
+    waitStart = now;
+    return Admission.SEND;
   }
 
   /**

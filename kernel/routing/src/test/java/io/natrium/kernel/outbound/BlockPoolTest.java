@@ -7,9 +7,11 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.natrium.kernel.outbound.BlockPool.Admission;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 class BlockPoolTest {
@@ -198,5 +200,24 @@ class BlockPoolTest {
     poor.give(poor.take(3, 1, 0));
     assertNotNull(poor.take(0, 1, 4 * KIB));
     assertEquals(KIB, poor.held());
+  }
+
+  @Test
+  void shouldLetLargeMessagesWaitAndThenTakeThePlaceOfSlowConsumers() {
+    long start = System.nanoTime();
+    long step = 500_000_000;
+    assertEquals(Admission.SEND, pool.admit(2 * BUDGET, start));
+    while (pool.lent() < BUDGET / 2) {
+      pool.take(0, 64 * KIB, 0);
+    }
+    assertEquals(Admission.SEND, pool.admit(BUDGET / 4, start));
+
+    long later = start + 100 * step;
+    assertEquals(
+        List.of(Admission.WAIT, Admission.WAIT, Admission.SEND, Admission.WAIT),
+        LongStream.range(0, 4).mapToObj(i -> pool.admit(BUDGET / 2, later + i * step)).toList());
+    assertEquals(
+        List.of(Admission.SHED, Admission.SHED, Admission.SEND, Admission.WAIT),
+        LongStream.range(4, 8).mapToObj(i -> pool.admit(BUDGET, later + i * step)).toList());
   }
 }

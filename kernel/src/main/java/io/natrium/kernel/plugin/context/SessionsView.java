@@ -58,6 +58,11 @@ record SessionsView(Sessions sessions, StartScope scope) implements Sessions {
   }
 
   @Override
+  public boolean hasRoomToSend(long bytes) {
+    return sessions.hasRoomToSend(bytes);
+  }
+
+  @Override
   public Backpressure backpressure() {
     Backpressure opened = sessions.backpressure();
     return new BackpressureView(opened, scope.ledger().enter(Kind.BACKPRESSURE, "", () -> opened));
