@@ -21,6 +21,7 @@ import io.natrium.spi.plugin.ServerPlugin;
 import io.natrium.spi.plugin.ServerProfile;
 import io.natrium.spi.plugin.ServerReady;
 import io.natrium.spi.session.JetStreamSandbox;
+import io.natrium.spi.session.StreamCounts;
 import io.natrium.spi.store.Archive;
 import io.natrium.spi.store.Archives;
 import io.natrium.spi.store.JournalProvider;
@@ -117,6 +118,7 @@ public final class JetStreamPlugin implements ServerPlugin {
     declaration.uses(ClusterGossip.class, false);
     declaration.provides(LeaderHandover.class);
     declaration.provides(JetStreamSandbox.class);
+    declaration.provides(StreamCounts.class);
     declaration.provides(StateDirectory.class);
     KernelServices.declare(declaration);
     declaration.startWithin(LONGEST_START);

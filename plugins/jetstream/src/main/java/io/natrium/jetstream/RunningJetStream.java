@@ -33,6 +33,7 @@ import io.natrium.spi.plugin.ServerProfile;
 import io.natrium.spi.session.JetStreamSandbox;
 import io.natrium.spi.session.Pause;
 import io.natrium.spi.session.Sessions;
+import io.natrium.spi.session.StreamCounts;
 import io.natrium.spi.store.Archives;
 import io.natrium.spi.store.JournalProvider;
 import java.io.IOException;
@@ -189,6 +190,7 @@ final class RunningJetStream {
 
     services.add(api.serve(context, disk));
     services.add(context.publish(JetStreamSandbox.class, sandboxes));
+    services.add(context.publish(StreamCounts.class, streams::messages));
     if (returning.isEmpty()) {
       finish("take over", streams.reload().takeOver(), MAX_STEP);
       return;

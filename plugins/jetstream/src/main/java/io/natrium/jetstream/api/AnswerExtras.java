@@ -9,6 +9,16 @@ final class AnswerExtras {
   private final Map<String, String> headers = new ConcurrentHashMap<>();
   private volatile Runnable afterwards = () -> {};
   private volatile boolean isRoutine;
+  private volatile byte[] data = {};
+
+  /** The payload of the stored message that the answer has, not yet encoded; empty for none. */
+  byte[] data() {
+    return data;
+  }
+
+  void data(byte[] payload) {
+    data = payload;
+  }
 
   /** Marks a deletion that clients make all the time, so that it stays out of the INFO log. */
   void markRoutine() {

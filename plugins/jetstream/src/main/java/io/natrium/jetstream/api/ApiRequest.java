@@ -21,11 +21,18 @@ import java.util.Objects;
  * @param headers its header block, empty for none
  * @param body its payload
  * @param maxStallMillis how long a get may wait for a stalled archive
+ * @param room bytes of the largest stored message that its answer has heap for
  */
-record ApiRequest(String subject, String reply, String headers, String body, long maxStallMillis) {
+record ApiRequest(
+    String subject, String reply, String headers, String body, long maxStallMillis, long room) {
 
   /** The header by which a server describes the client. */
   static final String WHO_ASKS = "Nats-Request-Info";
+
+  /** A request with room for a small message. */
+  ApiRequest(String subject, String reply, String headers, String body, long maxStallMillis) {
+    this(subject, reply, headers, body, maxStallMillis, LargeAnswers.SMALL);
+  }
 
   /** Copies a message whose subject begins with a prefix. */
   static ApiRequest of(Message message, int prefix) {
@@ -36,12 +43,17 @@ record ApiRequest(String subject, String reply, String headers, String body, lon
   }
 
   ApiRequest withMaxStall(long millis) {
-    return new ApiRequest(subject, reply, headers, body, millis);
+    return new ApiRequest(subject, reply, headers, body, millis, room);
+  }
+
+  ApiRequest withRoom(long bytes) {
+    return new ApiRequest(subject, reply, headers, body, maxStallMillis, bytes);
   }
 
   /** The same request of somebody who may read no stored message. */
   ApiRequest readingNothing() {
-    return new ApiRequest(subject, reply, ReadLimit.NOTHING.addTo(headers), body, maxStallMillis);
+    return new ApiRequest(
+        subject, reply, ReadLimit.NOTHING.addTo(headers), body, maxStallMillis, room);
   }
 
   /**
@@ -95,7 +107,7 @@ record ApiRequest(String subject, String reply, String headers, String body, lon
             client.text("client_type", client.text("kind").toLowerCase(Locale.ROOT)),
             client.text("name"));
     String block = new String(HeaderBlock.with(headers, Actor.HEADER, actor.json()), ISO_8859_1);
-    return new ApiRequest(subject, reply, block, body, maxStallMillis);
+    return new ApiRequest(subject, reply, block, body, maxStallMillis, room);
   }
 
   /** The client, also if it is in another account. */

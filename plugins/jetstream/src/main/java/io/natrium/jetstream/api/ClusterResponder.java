@@ -7,6 +7,7 @@ import io.natrium.jetstream.config.AccountLimits;
 import io.natrium.jetstream.config.ErrorCode;
 import io.natrium.jetstream.config.Standby;
 import io.natrium.jetstream.config.StreamConfig;
+import io.natrium.jetstream.heap.CountedHeap;
 import io.natrium.jetstream.meta.StreamId;
 import io.natrium.jetstream.peer.ControlThread;
 import io.natrium.jetstream.peer.Deadline;
@@ -14,6 +15,7 @@ import io.natrium.jetstream.peer.PeerCalls;
 import io.natrium.jetstream.stream.StandbyIntake;
 import io.natrium.spi.account.ReadLimit;
 import io.natrium.spi.json.JsonObject;
+import io.natrium.spi.memory.MemoryBudget;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,6 +24,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -51,6 +54,9 @@ final class ClusterResponder implements Responder {
   private static final String MAX_STALL = "max_stall_millis";
   private static final String ROUTINE = "routine";
 
+  /** A server that sends it also takes the data of a message as an attachment. */
+  private static final String ROOM = "room";
+
   /** Ends before the deadline of the call, so that the client learns the reason. */
   private static final long MAX_STALL_MILLIS = 3_500;
 
@@ -59,6 +65,7 @@ final class ClusterResponder implements Responder {
   private final LocalResponder local;
   private final LocalResponder system;
   private final Set<String> anywhere;
+  private final LargeAnswers large;
 
   /**
    * Makes the responder.
@@ -70,7 +77,9 @@ final class ClusterResponder implements Responder {
       ApiAccounts accounts,
       LocalResponder alone,
       StreamInfoJson json,
-      Archiving archiving) {
+      Archiving archiving,
+      MemoryBudget memory) {
+    large = new LargeAnswers(CountedHeap.LEADER_ANSWERS, memory, alone.executor());
     this.cluster = cluster;
     this.accounts = accounts;
     AssignmentEndpoints assignments = new AssignmentEndpoints(cluster, json, archiving);
@@ -237,6 +246,8 @@ final class ClusterResponder implements Responder {
         request.body(),
         MAX_STALL,
         Math.min(MAX_STALL_MILLIS, request.maxStallMillis()),
+        ROOM,
+        request.room(),
         ReadLimit.APPLIED,
         true);
   }
@@ -247,6 +258,9 @@ final class ClusterResponder implements Responder {
     headers.members().keySet().forEach(name -> extras.headers().put(name, headers.text(name)));
     if (result.flag(ROUTINE)) {
       extras.markRoutine();
+    }
+    if (result.members().get(PeerCalls.ATTACHMENT) instanceof byte[] data) {
+      extras.data(data);
     }
     return new Reply(result.text("response"), false, extras);
   }
@@ -290,7 +304,19 @@ final class ClusterResponder implements Responder {
             null,
             fields.text("headers"),
             fields.text("body"),
-            fields.has(MAX_STALL) ? fields.number(MAX_STALL) : MAX_STALL_MILLIS);
+            fields.has(MAX_STALL) ? fields.number(MAX_STALL) : MAX_STALL_MILLIS,
+            fields.number(ROOM, LargeAnswers.SMALL));
+    Function<ApiRequest, CompletionStage<Map<String, Object>>> attempt =
+        sized -> forwarded(fields, sized, responder);
+    if (responder instanceof LocalResponder && request.subject().startsWith("STREAM.MSG.GET.")) {
+      return fields.has(ROOM) ? large.once(request, attempt) : large.run(request, attempt);
+    }
+    // It may wait for a get, so it must not hold the heap which that needs.
+    return attempt.apply(fields.has(ROOM) ? request : request.withRoom(Integer.MAX_VALUE));
+  }
+
+  private CompletionStage<Map<String, Object>> forwarded(
+      JsonObject fields, ApiRequest request, Responder responder) {
     return resolve(fields.text("account"))
         .thenComposeAsync(
             account -> {
@@ -310,7 +336,9 @@ final class ClusterResponder implements Responder {
               reply.extras().sent();
               return Map.of(
                   "response",
-                  reply.response(),
+                  fields.has(ROOM) ? reply.response() : reply.whole(),
+                  PeerCalls.ATTACHMENT,
+                  fields.has(ROOM) ? reply.extras().data() : new byte[0],
                   "headers",
                   reply.extras().headers(),
                   ROUTINE,

@@ -5,10 +5,12 @@ import io.natrium.jetstream.archive.Archiving;
 import io.natrium.jetstream.backup.BackupWorkers;
 import io.natrium.jetstream.cluster.GroupJson;
 import io.natrium.jetstream.cluster.JetStreamCluster;
+import io.natrium.jetstream.config.ApiError;
 import io.natrium.jetstream.config.ErrorCode;
 import io.natrium.jetstream.config.StreamConfig;
 import io.natrium.jetstream.consumer.ConsumerDirectory.Address;
 import io.natrium.jetstream.heap.CappedHeap;
+import io.natrium.jetstream.heap.CountedHeap;
 import io.natrium.jetstream.messages.StallError;
 import io.natrium.jetstream.options.JetStreamOptions;
 import io.natrium.jetstream.shard.OpenResults;
@@ -31,6 +33,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
@@ -84,9 +87,13 @@ public final class JetStreamApi {
   /** For about so long a get waits for a stalled archive, with its time in the queue. */
   private static final long MAX_STALL_MILLIS = 60_000;
 
+  /** How often a large answer looks whether the connections have room for it. */
+  private static final long ROOM_CHECK_MILLIS = 5;
+
   private final ServerIdentity server;
   private final Sessions sessions;
-  private final ExecutorService executor;
+  private final ScheduledExecutorService executor;
+  private final LargeAnswers large;
   private final ExecutorService sorter;
   private final BackupWorkers backups;
 
@@ -146,6 +153,7 @@ public final class JetStreamApi {
     this.accounts = new ApiAccounts(hosted::served);
     audit = new ApiAudit(server.name(), accounts, maxPayload);
     cluster.ifPresent(all -> all.usage().countRequestsWith(accounts::counts));
+    large = new LargeAnswers(CountedHeap.API_ANSWERS, memory, executor);
     this.queue = new ApiQueue<>(executor, memory);
     // A timer keeps its thread, for whose start the loop of a request must not wait.
     executor.schedule(() -> {}, Long.MAX_VALUE, TimeUnit.DAYS);
@@ -172,7 +180,8 @@ public final class JetStreamApi {
     this.responder =
         cluster.isEmpty()
             ? new StandaloneResponder(accounts, hosted::stored, alone)
-            : new ClusterResponder(cluster.get(), accounts, alone, streams, hosted.archiving());
+            : new ClusterResponder(
+                cluster.get(), accounts, alone, streams, hosted.archiving(), memory);
   }
 
   private Responder responder() {
@@ -289,10 +298,12 @@ public final class JetStreamApi {
               request -> {
                 ApiAccount own = accounts.get(account);
                 ErrorCode.NOT_ENABLED_FOR_ACCOUNT.when(own == null);
-                return responder.answer(own, request, responder.find(own, subject).orElseThrow());
+                Endpoints.Match found = responder.find(own, subject).orElseThrow();
+                return large.run(
+                    request, sized -> responder.answer(own, sized, found).thenApply(Reply::whole));
               },
               executor)
-          .thenApply(reply -> result.complete(reply.response()))
+          .thenApply(result::complete)
           .exceptionally(result::completeExceptionally);
     }
     return result;
@@ -403,6 +414,17 @@ public final class JetStreamApi {
 
   private CompletionStage<?> answer(
       ApiAccount account, ApiRequest request, Endpoints.Match found, ApiAccount via) {
+    return large
+        .run(request, sized -> attempt(account, sized, found, via))
+        .exceptionally(
+            failure -> {
+              LOG.warn("JetStream API cannot answer {}", request.subject(), failure);
+              return null;
+            });
+  }
+
+  private CompletionStage<Void> attempt(
+      ApiAccount account, ApiRequest request, Endpoints.Match found, ApiAccount via) {
     CompletableFuture<Reply> result = replies.add();
     if (!result.isDone()) {
       CompletableFuture.completedStage(request)
@@ -415,13 +437,25 @@ public final class JetStreamApi {
     return result
         .thenApply(Optional::of)
         .exceptionally(failure -> requeueOrReject(account, request, found, via, failure))
+        .thenCompose(
+            reply -> roomToSend(reply.map(Reply::encodedLength).orElse(0)).thenApply(room -> reply))
         .thenAcceptAsync(
-            reply -> reply.ifPresent(known -> send(account, request, found, known, via)), executor)
-        .exceptionally(
-            failure -> {
-              LOG.warn("JetStream API cannot answer {}", request.subject(), failure);
-              return null;
-            });
+            reply -> reply.ifPresent(known -> send(account, request, found, known, via)), executor);
+  }
+
+  /** Completes when an answer would not have the clients of earlier ones closed as too slow. */
+  private CompletionStage<Void> roomToSend(int bytes) {
+    CompletableFuture<Void> room = new CompletableFuture<>();
+    lookForRoom(bytes, room);
+    return room;
+  }
+
+  private void lookForRoom(int bytes, CompletableFuture<Void> room) {
+    if (bytes <= LargeAnswers.SMALL || sessions.hasRoomToSend(bytes)) {
+      room.complete(null);
+    } else {
+      executor.schedule(() -> lookForRoom(bytes, room), ROOM_CHECK_MILLIS, TimeUnit.MILLISECONDS);
+    }
   }
 
   /** The answer after a failure; empty for a get that goes on in the queue of a stalled archive. */
@@ -431,6 +465,9 @@ public final class JetStreamApi {
       Endpoints.Match found,
       ApiAccount via,
       Throwable failure) {
+    if (LargeAnswers.sizeIn(failure).isPresent()) {
+      throw new CompletionException(ApiError.cause(failure)); // it is made again with that room
+    }
     Endpoint endpoint = found.endpoint();
     Optional<String> archive = StallError.archiveOf(failure);
     if (archive.isEmpty()
@@ -442,7 +479,11 @@ public final class JetStreamApi {
     Supplier<CompletionStage<?>> again =
         () -> {
           long left = MAX_STALL_MILLIS - TimeUnit.NANOSECONDS.toMillis(Monotonic.nanos() - start);
-          return answer(account, request.withMaxStall(Math.max(1, left)), found, via);
+          return answer(
+              account,
+              request.withRoom(LargeAnswers.SMALL).withMaxStall(Math.max(1, left)),
+              found,
+              via);
         };
     return queue.addStalled(archive.get(), request.length(), again)
         ? Optional.empty()

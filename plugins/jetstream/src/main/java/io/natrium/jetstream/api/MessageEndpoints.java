@@ -81,27 +81,44 @@ final class MessageEndpoints {
     StreamEndpoints.config(call);
     return call.served()
         .streams()
-        .get(call.stream(), request.get(call.request().maxStallMillis()), Found::new)
-        .thenApply(found -> out -> found.write(request.withHeaders(), out));
+        .get(
+            call.stream(),
+            request.get(call.request().maxStallMillis()),
+            record -> new Found(record, request.withHeaders(), call.request()))
+        .thenApply(
+            found -> {
+              call.extras().data(found.payload);
+              return found::write;
+            });
   }
 
   /** A message that was found. */
-  private record Found(Message message, long sequence, long time) {
+  private static final class Found {
+    final String subject;
+    final byte[] headers;
+    final byte[] payload;
+    final long sequence;
+    final long time;
 
-    Found(Record record) {
-      this(record.message().copy(), record.sequence(), record.time());
+    Found(Record record, boolean withHeaders, ApiRequest request) {
+      Message message = record.message();
+      LargeAnswers.requireRoom(request, (long) message.headerLength() + message.payloadLength());
+      subject = message.subject();
+      headers = withHeaders ? message.headers() : null;
+      payload = message.payload();
+      sequence = record.sequence();
+      time = record.time();
     }
 
-    void write(boolean withHeaders, JsonOut out) {
-      Base64.Encoder base64 = Base64.getEncoder();
+    void write(JsonOut out) {
       out.name("message").beginObject();
-      out.name("subject").value(message.subject());
+      out.name("subject").value(subject);
       out.name("seq").value(sequence);
-      if (withHeaders && message.headerLength() > 0) {
-        out.name("hdrs").value(base64.encodeToString(message.headers()));
+      if (headers != null) {
+        out.name("hdrs").value(Base64.getEncoder().encodeToString(headers));
       }
-      if (message.payloadLength() > 0) {
-        out.name("data").value(base64.encodeToString(message.payload()));
+      if (payload.length > 0) {
+        out.name("data").value(""); // filled in by Reply
       }
       out.name("time").value(StreamInfoJson.time(time)).endObject();
     }

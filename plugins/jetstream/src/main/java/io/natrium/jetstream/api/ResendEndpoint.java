@@ -86,7 +86,11 @@ final class ResendEndpoint {
             .isPresent(),
         from + " allows no deletes");
     return api.get()
-        .ask(call.account(), "STREAM.MSG.GET." + from, Map.of("seq", wanted.sequence()))
+        .ask(
+            call.account(),
+            "STREAM.MSG.GET." + from,
+            Map.of("seq", wanted.sequence()),
+            call.request().room())
         .thenApply(DeadLetter::in)
         .thenCompose(
             letter -> {

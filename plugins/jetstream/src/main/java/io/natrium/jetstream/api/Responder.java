@@ -18,9 +18,16 @@ interface Responder {
 
   /** Makes a request of the server's own, which no read limit restricts. */
   default CompletionStage<JsonObject> ask(ApiAccount account, String subject, Map<String, ?> body) {
-    ApiRequest request = new ApiRequest(subject, null, "", new JsonOut().tree(body).text(), 0);
+    return ask(account, subject, body, LargeAnswers.SMALL);
+  }
+
+  /** Likewise, with the {@linkplain ApiRequest#room room} of the request that it is made for. */
+  default CompletionStage<JsonObject> ask(
+      ApiAccount account, String subject, Map<String, ?> body, long room) {
+    ApiRequest request =
+        new ApiRequest(subject, null, "", new JsonOut().tree(body).text(), 0, room);
     return CompletableFuture.completedStage(find(account, subject).orElseThrow())
         .thenCompose(found -> answer(account, request, found))
-        .thenApply(reply -> JsonObject.read(reply.response()));
+        .thenApply(reply -> JsonObject.read(reply.whole()));
   }
 }

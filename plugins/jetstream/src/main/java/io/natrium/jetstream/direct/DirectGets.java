@@ -29,6 +29,8 @@ import io.natrium.spi.json.JsonException;
 import io.natrium.spi.session.HeaderBlock;
 import io.natrium.spi.session.Message;
 import io.natrium.spi.subject.Subjects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -53,6 +55,10 @@ public final class DirectGets implements Receiver, WaitingGets.Answerer {
   /** Likewise in bytes. */
   private static final int BYTES_AT_ONCE = 1 << 20;
 
+  /** An answer of more bytes waits until the connections have room for it. */
+  private static final int LARGE_ANSWER = 64 << 10;
+
+  private static final long ROOM_CHECK_MILLIS = 5;
   private static final int LONG_REQUEST = 1 << 10;
 
   private static final String NOT_FOUND = "404 Message Not Found";
@@ -74,6 +80,9 @@ public final class DirectGets implements Receiver, WaitingGets.Answerer {
 
   /** For reads of cached messages, which are never pending. */
   private final Waiter cached = Waiter.detached();
+
+  /** Whether the answer that is being resumed has waited for room, and got it. */
+  private boolean isAdmitted;
 
   /** Begins to answer. */
   public DirectGets(Stream stream, Shard shard) {
@@ -144,8 +153,39 @@ public final class DirectGets implements Receiver, WaitingGets.Answerer {
     if (found != Lookup.FOUND) {
       return found == Lookup.PENDING ? again(request) : status(request, NOT_FOUND);
     }
+    if (!hasRoom()) {
+      return awaitRoom(size(record.message()), waiter, again(request));
+    }
     reply(answer.message(request, name, record));
     return null;
+  }
+
+  /** Whether the message that was just read may be sent now. */
+  private boolean hasRoom() {
+    long size = size(record.message());
+    if (size <= LARGE_ANSWER) {
+      return true;
+    }
+    boolean hasRoom = isAdmitted || shard.hasRoomToSend(size);
+    isAdmitted = false;
+    return hasRoom;
+  }
+
+  /** Goes on once there is room. The work reads its message again, which may have changed. */
+  private Rest awaitRoom(long size, Waiter waiter, Rest work) {
+    if (!waiter.isWaiting()) {
+      waiter.suspend();
+      CompletableFuture.delayedExecutor(ROOM_CHECK_MILLIS, TimeUnit.MILLISECONDS, shard)
+          .execute(waiter.whenLoaded());
+    }
+    return same -> {
+      isAdmitted = shard.hasRoomToSend(size);
+      try {
+        return isAdmitted ? work.resume(same) : awaitRoom(size, same, work);
+      } finally {
+        isAdmitted = false;
+      }
+    };
   }
 
   private Lookup read(long sequence, Waiter waiter) {
@@ -269,7 +309,7 @@ public final class DirectGets implements Receiver, WaitingGets.Answerer {
   }
 
   private boolean sendPlain(long sequence, Message request) {
-    if (messages.get(sequence, record, cached) != ReadResult.FOUND) {
+    if (messages.get(sequence, record, cached) != ReadResult.FOUND || !hasRoom()) {
       return false;
     }
     reply(answer.message(request, name, record));
@@ -355,7 +395,10 @@ public final class DirectGets implements Receiver, WaitingGets.Answerer {
       return getLasts(message, request, waiter);
     }
     Function<Lookup, Rest> send =
-        found -> found == Lookup.FOUND ? sendRecord(message, request) : status(message, NOT_FOUND);
+        found ->
+            found == Lookup.FOUND
+                ? sendRecord(message, request, waiter)
+                : status(message, NOT_FOUND);
     if (!request.lastOf().isEmpty()) {
       return after(
           new LastGet(stream.messages(), request.lastOf(), record)::advance, message, waiter, send);
@@ -399,9 +442,13 @@ public final class DirectGets implements Receiver, WaitingGets.Answerer {
         });
   }
 
-  private Rest sendRecord(Message message, DirectRequest request) {
+  private Rest sendRecord(Message message, DirectRequest request, Waiter waiter) {
     if (DirectLimit.of(message).withholds(record)) {
       return status(message, Reads.status(Reads.refusal(record.sequence())));
+    }
+    if (!hasRoom()) {
+      Rest again = ifLatest(message, same -> get(message, request, same));
+      return awaitRoom(size(record.message()), waiter, again);
     }
     byte[] reply = DirectAnswer.reply(message);
     reply(
@@ -467,6 +514,9 @@ public final class DirectGets implements Receiver, WaitingGets.Answerer {
                 : ReadResult.PENDING;
         if (read == ReadResult.PENDING) {
           return this;
+        }
+        if (read == ReadResult.FOUND && !hasRoom()) {
+          return awaitRoom(size(record.message()), waiter, this);
         }
         // A client would take a gap in the batch for removed messages.
         if (read == ReadResult.FOUND
@@ -564,6 +614,9 @@ public final class DirectGets implements Receiver, WaitingGets.Answerer {
         ReadResult read = messages.get(sequence, record, waiter);
         if (read == ReadResult.PENDING) {
           return this;
+        }
+        if (read == ReadResult.FOUND && !hasRoom()) {
+          return awaitRoom(size(record.message()), waiter, this);
         }
         passed++;
         if (read == ReadResult.FOUND) {

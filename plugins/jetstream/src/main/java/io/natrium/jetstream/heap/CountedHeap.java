@@ -19,6 +19,10 @@ public enum CountedHeap {
   BATCHES(Kind.TRANSIENT, heap -> heap / 8),
   /** JetStream API requests without an answer. */
   API_REQUESTS(Kind.TRANSIENT, heap -> heap / 32),
+  /** Answers of the API that have a large stored message. */
+  API_ANSWERS(Kind.TRANSIENT, heap -> heap / 8),
+  /** The same, while a leader makes them for the server of the client. */
+  LEADER_ANSWERS(Kind.TRANSIENT, heap -> heap / 8),
   /** Parts of backups that wait to be restored. */
   RESTORES(Kind.TRANSIENT, heap -> Math.min(256 << 20, heap / 8));
 

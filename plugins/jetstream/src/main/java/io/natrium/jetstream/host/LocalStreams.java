@@ -19,6 +19,7 @@ import io.natrium.jetstream.messages.Preparation;
 import io.natrium.jetstream.messages.StoredMessages;
 import io.natrium.jetstream.messages.StreamInfo;
 import io.natrium.jetstream.messages.StreamMessages;
+import io.natrium.jetstream.messages.Timestamp;
 import io.natrium.jetstream.shard.Shard;
 import io.natrium.jetstream.stream.AccountStreams;
 import io.natrium.jetstream.stream.CopyingStream;
@@ -38,10 +39,12 @@ import io.natrium.shared.log.Record;
 import io.natrium.spi.json.JsonOut;
 import io.natrium.spi.session.Message;
 import io.natrium.spi.session.MessageSink;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -564,6 +567,19 @@ final class LocalStreams implements AccountStreams {
       place.publishes().onBatchEnd();
     }
     return takes;
+  }
+
+  /** See {@link io.natrium.spi.session.StreamCounts}. */
+  OptionalLong messages(String name, Instant created) {
+    StreamPlace place = place(name);
+    long count =
+        place != null
+                && place.stream().lifecycle().servesClients()
+                && place.offline().isEmpty()
+                && place.stream().created() == Timestamp.nanos(created)
+            ? place.stream().countedMessages()
+            : -1;
+    return count < 0 ? OptionalLong.empty() : OptionalLong.of(count);
   }
 
   /** Has a stream answer a direct get; false unless its only replica is here and allows that. */

@@ -45,11 +45,13 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -167,7 +169,7 @@ public final class StreamHost extends ReplicaHost implements HealthCheck {
     this.limits = limits;
     watchdogs = executors.pool("watchdog", 1);
     stepChecks = watchdogs.scheduleWithFixedDelay(clockSteps, 1, 1, TimeUnit.SECONDS);
-    overload = new Overload(sessions.backpressure(), new StreamDrops());
+    overload = new Overload(sessions.backpressure(), new StreamDrops(), sessions::hasRoomToSend);
     dropReports =
         watchdogs.scheduleWithFixedDelay(overload.drops()::report, 1, 1, TimeUnit.SECONDS);
     int maxReaders = (int) Math.max(1, Math.min(MAX_READERS, heapSize / HEAP_PER_READER - 1));
@@ -396,6 +398,12 @@ public final class StreamHost extends ReplicaHost implements HealthCheck {
   @Override
   public AccountStreams streams(String account) {
     return local(account);
+  }
+
+  /** See {@link io.natrium.spi.session.StreamCounts}. */
+  public OptionalLong messages(String account, String stream, Instant created) {
+    LocalStreams known = accounts.get(account);
+    return known == null ? OptionalLong.empty() : known.messages(stream, created);
   }
 
   @Override

@@ -1,6 +1,7 @@
 package io.natrium.jetstream.ingest;
 
 import io.natrium.jetstream.config.ApiError;
+import io.natrium.jetstream.config.ErrorCode;
 import io.natrium.spi.session.Message;
 import java.util.Arrays;
 
@@ -11,6 +12,9 @@ public final class Parcel {
 
   /** In place of the length of the payload of a message of which only the reply was kept. */
   private static final int REFUSED = -1;
+
+  /** Likewise, for a message that can never be taken. */
+  private static final int TOO_LARGE = -2;
 
   private final byte[] bytes;
   private int[] heads = new int[2 * HEAD];
@@ -65,7 +69,7 @@ public final class Parcel {
 
   /** Whether a message goes to a receiver that {@linkplain Receiver#stores stores} it. */
   public boolean isToBeStored(int number) {
-    return heads[number * HEAD + 4] != REFUSED && receivers[number].stores();
+    return heads[number * HEAD + 4] >= 0 && receivers[number].stores();
   }
 
   /** Gives a message to its receiver. */
@@ -73,6 +77,8 @@ public final class Parcel {
     get(number, message);
     if (heads[number * HEAD + 4] == REFUSED) {
       receivers[number].refuse(message);
+    } else if (heads[number * HEAD + 4] == TOO_LARGE) {
+      receivers[number].fail(message, ErrorCode.STREAM_MESSAGE_EXCEEDS_MAXIMUM.with());
     } else {
       receivers[number].receive(message, now);
     }
@@ -87,7 +93,7 @@ public final class Parcel {
   /** See {@link Receiver#tryAnswer}. */
   public boolean tryAnswer(int number, Message message) {
     get(number, message);
-    return heads[number * HEAD + 4] != REFUSED && receivers[number].tryAnswer(message);
+    return heads[number * HEAD + 4] >= 0 && receivers[number].tryAnswer(message);
   }
 
   /** Copies a message for a receiver. */
@@ -112,9 +118,9 @@ public final class Parcel {
     copy(from, message.payloadOffset(), message.payloadLength());
   }
 
-  /** Copies only the reply of a message that its receiver has to refuse. */
-  public void refuse(Receiver receiver, Message message) {
-    add(receiver, 0, message.replyLength(), 0, REFUSED);
+  /** Copies only the reply of a message that its receiver has to refuse, for now or for good. */
+  public void refuse(Receiver receiver, Message message, boolean isTooLarge) {
+    add(receiver, 0, message.replyLength(), 0, isTooLarge ? TOO_LARGE : REFUSED);
     copy(message.buffer(), message.replyOffset(), message.replyLength());
   }
 

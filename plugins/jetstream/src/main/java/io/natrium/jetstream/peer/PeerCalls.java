@@ -11,7 +11,10 @@ import io.natrium.spi.json.JsonOut;
 import io.natrium.spi.session.InternalClient;
 import io.natrium.spi.session.Message;
 import io.natrium.spi.session.PublishResult;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -34,6 +37,14 @@ import org.slf4j.LoggerFactory;
 public final class PeerCalls {
 
   private static final Logger LOG = LoggerFactory.getLogger(PeerCalls.class);
+
+  /**
+   * A field of a result whose value is a byte array. It follows the JSON behind a line feed, so it
+   * is not encoded. It must be empty unless the caller has said that it knows attachments.
+   */
+  public static final String ATTACHMENT = "attachment";
+
+  private static final byte[] NOTHING = {};
 
   /** Changes only when a former release would misread a call. */
   private static final int FORMAT = 1;
@@ -95,7 +106,7 @@ public final class PeerCalls {
     JsonOut out = begin(id).name("from").value(peers.self()).name("call").value(service);
     if (!peers.isOnline(peer)
         || peer.equals(avoided)
-        || !send(peer, out.name("arguments").tree(arguments))) {
+        || !send(peer, out.name("arguments").tree(arguments), NOTHING)) {
       return CompletableFuture.failedStage(ErrorCode.CLUSTER_NOT_LEADER.exception());
     }
     CompletableFuture<JsonObject> result = new CompletableFuture<>();
@@ -136,18 +147,30 @@ public final class PeerCalls {
     return new JsonOut().beginObject().name("format").value(FORMAT).name("id").value(id);
   }
 
-  private boolean send(String peer, JsonOut out) {
-    return system.publish(peers.subjectOf(peer), out.endObject().bytes())
+  private boolean send(String peer, JsonOut out, byte[] attachment) {
+    byte[] subject = peers.subjectOf(peer).getBytes(UTF_8);
+    byte[] json = (out.endObject().text() + (attachment.length == 0 ? "" : "\n")).getBytes(UTF_8);
+    int length = json.length + attachment.length;
+    ByteBuffer all = ByteBuffer.allocate(subject.length + length);
+    Message message = new Message().wrap(all.put(subject).put(json).put(attachment).array());
+    return system.publish(message.subject(0, subject.length).payload(subject.length, length))
         == PublishResult.DELIVERED;
   }
 
   private void take(Message message) {
+    byte[] bytes = message.buffer();
+    int from = message.payloadOffset();
+    int end = from + message.payloadLength();
+    int to = from;
+    while (to < end && bytes[to] != '\n') {
+      to++;
+    }
     try {
-      JsonObject fields = JsonObject.read(new String(message.payload(), UTF_8));
+      JsonObject fields = JsonObject.read(new String(bytes, from, to - from, UTF_8));
       if (fields.has("call")) {
         answer(fields);
       } else {
-        complete(fields);
+        complete(fields, to == end ? NOTHING : Arrays.copyOfRange(bytes, to + 1, end));
       }
     } catch (JsonException invalid) {
       LOG.debug("JetStream ignores an invalid call: {}", invalid.getMessage());
@@ -161,12 +184,15 @@ public final class PeerCalls {
         .thenCompose(this::run)
         .whenCompleteAsync(
             (result, failure) -> {
+              byte[] attachment = NOTHING;
               if (failure == null) {
-                out.name("result").tree(result);
+                Map<String, Object> fields = new LinkedHashMap<>(result);
+                attachment = fields.remove(ATTACHMENT) instanceof byte[] bytes ? bytes : NOTHING;
+                out.name("result").tree(fields);
               } else {
                 ApiError.of(failure).write(out.name("error"));
               }
-              send(from, out);
+              send(from, out, attachment);
             },
             control);
   }
@@ -178,8 +204,13 @@ public final class PeerCalls {
     return service.answer(call.object("arguments"));
   }
 
-  private void complete(JsonObject answer) {
+  private void complete(JsonObject answer, byte[] attachment) {
     JsonObject result = answer.object("result");
+    if (attachment.length > 0) {
+      Map<String, Object> fields = new LinkedHashMap<>(result.members());
+      fields.put(ATTACHMENT, attachment);
+      result = new JsonObject(fields);
+    }
     ApiError error = ApiError.read(answer.object("error"));
     Pending call = pending.remove(answer.number("id"));
     if (call == null) {

@@ -115,6 +115,7 @@ final class Inbox {
   private static final String NOT_TAKEN = "an overloaded stream has not stored the message";
   private static final String TOO_FAST = "they came faster than it could store them";
   private static final String STUCK = "it makes no progress; check its disk and its quorum";
+  private static final String TOO_LARGE = "the message is larger than an eighth of the heap";
   private static final String STOPPED = "it has stopped";
 
   private final ShardLimits limits;
@@ -185,7 +186,7 @@ final class Inbox {
       if (!wasHalfFull && !box.isStalled && isHalfFull(entrance)) {
         wasHalfFull = true;
       }
-    } else if (!turnAway(entrance, message)) {
+    } else if (!turnAway(entrance, message, length > limits.message())) {
       return;
     }
     if (!box.isAnnounced) {
@@ -221,7 +222,7 @@ final class Inbox {
   }
 
   /** Refuses or drops a message; true if a refusal waits for the shard. */
-  private boolean turnAway(Entrance entrance, Message message) {
+  private boolean turnAway(Entrance entrance, Message message, boolean isTooLarge) {
     Mailbox box = entrance.queue.mailbox();
     Receiver receiver = entrance.receiver;
     boolean isRefused =
@@ -231,13 +232,16 @@ final class Inbox {
     if (isRefused) {
       box.refused += message.replyLength() + OVERHEAD;
       refused += message.replyLength() + OVERHEAD;
-      reserve(box, message.replyLength()).refuse(receiver, message);
+      reserve(box, message.replyLength())
+          .refuse(receiver, message, isTooLarge && receiver.stores());
     }
     if (!receiver.stream().isEmpty()) { // a source asks again, and so does a consumer's client
-      overload.backpressure().dropped(NOT_TAKEN);
+      if (!(isTooLarge && isRefused)) { // or a protocol would tell the publisher to try again
+        overload.backpressure().dropped(isTooLarge ? TOO_LARGE : NOT_TAKEN);
+      }
       if (!isRefused) {
-        String reason =
-            hasEnded ? STOPPED : box.publishers.isStuck(entrance.queue) ? STUCK : TOO_FAST;
+        String overloaded = box.publishers.isStuck(entrance.queue) ? STUCK : TOO_FAST;
+        String reason = hasEnded ? STOPPED : isTooLarge ? TOO_LARGE : overloaded;
         overload.drops().add(entrance.queue.account().name, receiver.stream(), 1, reason);
       }
     }
@@ -245,11 +249,15 @@ final class Inbox {
   }
 
   private boolean hasRoom(Entrance entrance, int length) {
-    if (entrance.messages >= entrance.maxMessages || entrance.bytes + length > entrance.maxBytes) {
+    // A publish that is larger than max_buffered_size waits alone, or no retry could succeed.
+    boolean isAlone = entrance.messages == 0 && !entrance.receiver.stream().isEmpty();
+    if (length > limits.message()
+        || entrance.messages >= entrance.maxMessages
+        || (entrance.bytes + length > entrance.maxBytes && !isAlone)) {
       return false;
     }
     if (heap == 0 && takenHeap <= limits.inbox()) {
-      return length <= limits.message();
+      return true;
     }
     long left = free() - length;
     Mailbox box = entrance.queue.mailbox();

@@ -229,6 +229,11 @@ public final class Shard implements Executor {
     return queues.parking();
   }
 
+  /** Whether the connections have room for a large answer. */
+  public boolean hasRoomToSend(long bytes) {
+    return setting.overload().hasRoomToSend().test(bytes);
+  }
+
   /** What copies other streams. */
   public ShardSources sources() {
     return sources;

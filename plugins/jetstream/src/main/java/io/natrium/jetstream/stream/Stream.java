@@ -78,6 +78,9 @@ public final class Stream implements PublishTarget {
   /** Null unless the stream has a group. */
   private volatile Replica replica;
 
+  /** The messages at the last {@link #count}; -1 if removals were under way then. */
+  private volatile long countedMessages = -1;
+
   private byte[] acknowledgement;
 
   private boolean isRecovering = true;
@@ -389,8 +392,14 @@ public final class Stream implements PublishTarget {
     return usage;
   }
 
+  /** Its messages with all applied changes, -1 if only its shard can tell. Thread: any. */
+  public long countedMessages() {
+    return replica == null ? countedMessages : -1;
+  }
+
   /** Brings the usage of its account up to date. */
   public void count() {
+    countedMessages = messages.isRemoving() ? -1 : messages.count();
     usage.count(config, messages.catalog().localOf(messages.bytes()));
     PublishCheck check = publishing.check();
     if (lifecycle.state() == StreamLifecycle.State.DELETED) {

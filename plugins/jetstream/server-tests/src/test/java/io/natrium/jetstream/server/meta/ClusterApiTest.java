@@ -11,12 +11,14 @@ import io.natrium.jetstream.JetStreamPlugin;
 import io.natrium.junit.ClusterUnderTest;
 import io.natrium.junit.NatsServerTest;
 import io.natrium.junit.UsePlugin;
+import io.natrium.spi.auth.Grant;
 import io.natrium.spi.json.JsonObject;
 import io.natrium.spi.session.InternalClient;
 import io.natrium.spi.session.Message;
 import io.natrium.testkit.Await;
 import io.natrium.testkit.Task;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
@@ -68,6 +70,18 @@ class ClusterApiTest {
       ok(api.ask(1, "STREAM.DELETE." + name, ""));
       assertEquals(10059, code(api.info(1, name)));
     }
+  }
+
+  @Test
+  void shouldGetALargeMessageThroughEveryServer() {
+    String payload = "0123456789\n".repeat(20_000);
+    ok(api.create(0, "LARGE", "'num_replicas':1"));
+    ok(api.request(0, Grant.GLOBAL_ACCOUNT, "LARGE", "", payload));
+    for (int server = 0; server < 3; server++) {
+      JsonObject found = ok(api.ask(server, "STREAM.MSG.GET.LARGE", "{'seq':1}")).object("message");
+      assertTrue(payload.equals(new String(Base64.getDecoder().decode(found.text("data")), UTF_8)));
+    }
+    ok(api.ask(0, "STREAM.DELETE.LARGE", ""));
   }
 
   @Test

@@ -1,0 +1,84 @@
+package io.natrium.jetstream.server.stream;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.natrium.jetstream.JetStreamPlugin;
+import io.natrium.spi.json.JsonObject;
+import io.natrium.testkit.EmbeddedServer;
+import io.natrium.testkit.Frame;
+import io.natrium.testkit.RawClient;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.Base64;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Messages that are large for the heap of their server. */
+@Tag("slow")
+class LargeMessagesTest {
+  private static final int HEAP = 32 << 20;
+
+  private static EmbeddedServer server;
+
+  @BeforeAll
+  static void start(@TempDir Path store) {
+    server =
+        EmbeddedServer.start(
+            "max_payload: 8MB, jetstream { store_dir: '" + store + "', max_buffered_size: 1MB }",
+            builder -> builder.memoryBudget(HEAP).plugin("jetstream", new JetStreamPlugin()));
+  }
+
+  @AfterAll
+  static void stop() {
+    server.close();
+  }
+
+  private static JsonObject ask(RawClient client, String subject, String body) throws IOException {
+    client.send("PUB " + subject + " r.0 " + body.length() + "\r\n" + body + "\r\n");
+    return JsonObject.read(client.message().text());
+  }
+
+  private static RawClient withStream(String name) throws IOException {
+    RawClient client = server.connect();
+    client.send("SUB r.* 1\r\n");
+    assertTrue(
+        ask(client, "$JS.API.STREAM.CREATE." + name, "{\"name\":\"" + name + "\"}").has("config"));
+    return client;
+  }
+
+  @Test
+  void shouldRefuseForItsSizeWhatCanNeverFitAndStoreWhatCan() throws IOException {
+    try (RawClient client = withStream("SIZES")) {
+      assertEquals(
+          10054, ask(client, "SIZES", "x".repeat(HEAP / 8 + 1)).object("error").number("err_code"));
+      assertEquals(1, ask(client, "SIZES", "x".repeat(HEAP / 8 - 100)).number("seq"));
+    }
+  }
+
+  @Test
+  void shouldAnswerEachGetOnceThoughTheHeapHoldsOneAnswer() throws IOException {
+    String payload = "0123456789".repeat(100_000);
+    String encoded = Base64.getEncoder().encodeToString(payload.getBytes(StandardCharsets.UTF_8));
+    try (RawClient client = withStream("GETS")) {
+      assertEquals(1, ask(client, "GETS", payload).number("seq"));
+      for (int i = 0; i < 8; i++) {
+        client.send("PUB $JS.API.STREAM.MSG.GET.GETS r." + i + " 9\r\n{\"seq\":1}\r\n");
+      }
+      Set<String> answered = new HashSet<>();
+      for (int i = 0; i < 8; i++) {
+        Frame answer = client.message();
+        assertTrue(answered.add(answer.subject()));
+        assertTrue(encoded.equals(JsonObject.read(answer.text()).object("message").text("data")));
+      }
+      assertEquals(List.of(), client.flush());
+    }
+  }
+}
