@@ -2,11 +2,13 @@ package io.natrium.http.jetstream;
 
 import io.natrium.http.wire.Exchange;
 import io.natrium.http.wire.Problem;
+import io.natrium.http.wire.Response;
 import io.natrium.http.wire.Stages;
 import io.natrium.shared.jetstream.Stored;
-import java.nio.ByteBuffer;
+import io.natrium.spi.session.Message;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import java.security.MessageDigest;
-import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -71,22 +73,21 @@ public final class Download {
         && reader.consumer().filter(source -> source.pending() < chunksLeft).isPresent()) {
       throw incomplete();
     }
-    ByteBuffer bytes =
-        ByteBuffer.allocate(
-            chunks.stream().mapToInt(chunk -> chunk.message().payloadLength()).sum());
-    chunks.forEach(
-        chunk ->
-            bytes.put(
-                chunk.message().buffer(),
-                chunk.message().payloadOffset(),
-                chunk.message().payloadLength()));
+    ByteBuf bytes =
+        Unpooled.wrappedUnmodifiableBuffer(
+            chunks.stream()
+                .map(chunk -> Response.payloadOf(chunk.message()))
+                .toArray(ByteBuf[]::new));
     if (bytes.capacity() == 0) {
       if (System.nanoTime() - lastWritten > MAX_WAIT_NANOS) {
         throw incomplete();
       }
       return CompletableFuture.completedFuture(true);
     }
-    digest.update(bytes.array());
+    for (Stored chunk : chunks) {
+      Message each = chunk.message();
+      digest.update(each.buffer(), each.payloadOffset(), each.payloadLength());
+    }
     long offset = size;
     size += bytes.capacity();
     if (size > info.size() || (size == info.size() && !info.hasDigest(digest))) {
@@ -103,10 +104,7 @@ public final class Download {
     }
     return exchange
         .response()
-        .write(
-            to - from == bytes.capacity()
-                ? bytes.array()
-                : Arrays.copyOfRange(bytes.array(), from, to))
+        .write(bytes.slice(from, to - from))
         .thenApply(
             sent -> {
               lastWritten = System.nanoTime();

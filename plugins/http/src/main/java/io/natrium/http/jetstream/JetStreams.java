@@ -27,6 +27,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 
 /** What the plugin knows of the JetStreams that its messages can reach. Thread: any. */
 public final class JetStreams {
@@ -61,6 +62,12 @@ public final class JetStreams {
 
   /** Asks with the server's own rights in an account. The stage completes on any thread. */
   CompletableFuture<JsonObject> ask(String account, String subject, Map<String, ?> body) {
+    return ask(account, subject, body, whole -> whole);
+  }
+
+  /** Likewise, and reads only a part of the response. */
+  CompletableFuture<JsonObject> ask(
+      String account, String subject, Map<String, ?> body, UnaryOperator<byte[]> part) {
     return Stages.attempt(
             () -> {
               ApiClient client = new ApiClient(context.sessions().internal(account, "http"));
@@ -69,6 +76,7 @@ public final class JetStreams {
                       client::close, StreamClient.TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
               return client
                   .requestOn(subject, new JsonOut().tree(body).bytes())
+                  .thenApply(part)
                   .whenCompleteAsync(
                       (response, failure) -> {
                         timeout.cancel(false);

@@ -3,6 +3,7 @@ package io.natrium.http.jetstream;
 import io.natrium.http.login.Caller;
 import io.natrium.http.login.Mailbox;
 import io.natrium.http.wire.Problem;
+import io.natrium.http.wire.Reservation;
 import io.natrium.http.wire.Stages;
 import io.natrium.shared.jetstream.AckSubject;
 import io.natrium.shared.jetstream.Leadership;
@@ -25,12 +26,17 @@ import org.slf4j.LoggerFactory;
 
 /**
  * An ephemeral consumer without acknowledgements. It asks for more only when its messages are
- * taken, so a slow reader holds one window at most. It fails with a temporary problem where a
- * delivery may be missing. Owner: the request's loop.
+ * taken, so a slow reader holds one window at most. A larger message is pulled alone, in the
+ * request's {@link Reservation turn}. It fails with a temporary problem where a delivery may be
+ * missing. Owner: the request's loop.
  */
 final class OrderedConsumer {
   private static final Logger LOG = LoggerFactory.getLogger(OrderedConsumer.class);
   private static final Duration EXPIRES = Duration.ofSeconds(20);
+
+  /** Of a pull for a large message, which others may wait for. */
+  private static final Duration EXPIRES_IN_TURN = Duration.ofSeconds(4);
+
   private static final Duration HEARTBEAT = Duration.ofSeconds(2);
   private static final Duration MAX_SILENCE = Duration.ofSeconds(5);
   private static final String FLOW_CONTROL = "$JS.FC.";
@@ -41,6 +47,9 @@ final class OrderedConsumer {
 
   private static final int MAX_BATCH = 2048;
 
+  /** For the subjects of a delivery and the headers that a stream adds. */
+  private static final int ENVELOPE = 16 << 10;
+
   private final StreamClient stream;
   private final JsonObject info;
   private final Mailbox inbox;
@@ -48,7 +57,11 @@ final class OrderedConsumer {
   private long deliveredBeforePull;
   private long pending;
   private long window;
+  private boolean isInTurn;
+
+  /** Not 0 if the next message has not fitted into a whole window. */
   private long neededWindow;
+
   private long messagesLeft;
   private long bytesLeft;
   private String flowControl = "";
@@ -166,12 +179,28 @@ final class OrderedConsumer {
     if (messagesLeft > 0 && bytesLeft > 0) {
       return Stages.done();
     }
-    window =
-        Math.max(
-            neededWindow,
-            stream.caller().exchange().connection().budget().isTight() ? SMALL_WINDOW : WINDOW);
+    inbox.free();
+    if (isInTurn) {
+      isInTurn = false;
+      reservation().release();
+    }
+    long needed = neededWindow;
+    neededWindow = 0;
+    return needed == 0 ? sendPull() : reservation().await(needed).thenCompose(turn -> sendPull());
+  }
+
+  private Reservation reservation() {
+    return stream.caller().exchange().reservation();
+  }
+
+  /** A turn for which a former consumer has waited until it expired serves this one. */
+  private CompletableFuture<Void> sendPull() {
+    long usual = stream.caller().exchange().connection().budget().isTight() ? SMALL_WINDOW : WINDOW;
+    isInTurn = reservation().bytes() > 0;
+    window = Math.max(usual, Math.min(Integer.MAX_VALUE, reservation().bytes()));
     bytesLeft = window;
-    messagesLeft = Math.min(MAX_BATCH, info.object("config").number("max_batch", MAX_BATCH));
+    messagesLeft =
+        isInTurn ? 1 : Math.min(MAX_BATCH, info.object("config").number("max_batch", MAX_BATCH));
     deliveredBeforePull = delivered;
     Map<String, Long> pull =
         Map.of(
@@ -180,7 +209,7 @@ final class OrderedConsumer {
             "max_bytes",
             bytesLeft,
             "expires",
-            EXPIRES.toNanos(),
+            (isInTurn ? EXPIRES_IN_TURN : EXPIRES).toNanos(),
             "idle_heartbeat",
             HEARTBEAT.toNanos());
     return stream
@@ -226,6 +255,9 @@ final class OrderedConsumer {
     pending = ack.pending();
     messagesLeft--;
     bytesLeft -= message.buffer().length;
+    if (isInTurn) {
+      reservation().shrinkTo(message.buffer().length);
+    }
     return new Stored(
         ack.streamSequence(), Instant.EPOCH.plusNanos(ack.time()).toString(), message);
   }
@@ -250,7 +282,10 @@ final class OrderedConsumer {
       messagesLeft = 0;
     } else if (status.startsWith("409 Message Size Exceeds")) {
       messagesLeft = 0;
-      neededWindow = delivered == deliveredBeforePull ? Math.min(2 * window, Integer.MAX_VALUE) : 0;
+      // The status does not say how large the message is.
+      long usualMax = (long) stream.caller().maxPayload() + ENVELOPE;
+      neededWindow =
+          delivered > deliveredBeforePull ? 0 : window < usualMax ? usualMax : 2 * window;
     } else if (!status.isEmpty() && !status.startsWith("409 Batch Completed")) {
       throw new Problem(503, "the consumer has ended: " + status);
     }

@@ -103,10 +103,17 @@ public record StreamClient(
     return inspect(subject("STREAM.INFO"), request);
   }
 
-  /** For what the user's permissions must not decide, and the user is not shown. */
+  /**
+   * For what the user's permissions must not decide, and the user is not shown. A get gives no
+   * data.
+   */
   CompletableFuture<JsonObject> callAsServer(String subject, Map<String, ?> body) {
     ApiPrefix named = api.isLocal() ? ApiPrefix.ofDomain(all.domainOf(caller.account(), "")) : api;
-    return all.ask(caller.account(), named.text() + subject.substring(api.text().length()), body)
+    return all.ask(
+            caller.account(),
+            named.text() + subject.substring(api.text().length()),
+            body,
+            Stored::withoutData)
         .whenCompleteAsync((response, failure) -> {}, loop());
   }
 
@@ -237,17 +244,35 @@ public record StreamClient(
             .without("Nats-Stream")
             .without("Nats-Subject");
     return Optional.of(
-        new Stored(Long.parseLong(sequence), times.get(times.size() - 1), stored.applyTo(reply)));
+        new Stored(Long.parseLong(sequence), times.get(times.size() - 1), relabel(reply, stored)));
+  }
+
+  /** Replaces the headers of a reply, in place if they fit, because its payload may be large. */
+  private static Message relabel(Message reply, Headers headers) {
+    byte[] block = headers.bytes();
+    if (block.length > reply.headerLength()) {
+      return headers.applyTo(reply);
+    }
+    System.arraycopy(block, 0, reply.buffer(), reply.headerOffset(), block.length);
+    return reply.headers(reply.headerOffset(), block.length);
   }
 
   private CompletableFuture<Optional<Stored>> lastByApi(String subject) {
-    return messageOf(call(subject("STREAM.MSG.GET"), Map.of("last_by_subj", subject), TIMEOUT));
+    byte[] body = new JsonOut().tree(Map.of("last_by_subj", subject)).bytes();
+    return orAbsent(
+        caller
+            .askJetStream(subject("STREAM.MSG.GET"), body, TIMEOUT)
+            .thenApply(reply -> Stored.in(reply, ApiErrors::read)));
   }
 
   /** What a {@code STREAM.MSG.GET} has found. */
   static CompletableFuture<Optional<Stored>> messageOf(CompletableFuture<JsonObject> get) {
+    return orAbsent(get.thenApply(Stored::in));
+  }
+
+  private static CompletableFuture<Optional<Stored>> orAbsent(CompletableFuture<Stored> get) {
     return Stages.recover(
-        get.thenApply(response -> Optional.of(Stored.in(response))),
+        get.thenApply(Optional::of),
         problem ->
             problem.errorCode() == ApiError.NO_MESSAGE
                 ? CompletableFuture.completedFuture(Optional.empty())

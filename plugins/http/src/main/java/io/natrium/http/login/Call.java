@@ -10,6 +10,7 @@ import io.natrium.spi.wire.Quoted;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +23,18 @@ final class Call {
     QUEUED,
     SENT,
     DONE
+  }
+
+  /** An answer has come, and was dropped for its size. */
+  static final class NoRoomException extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+
+    final int size;
+
+    NoRoomException(int size) {
+      super(null, null, false, false);
+      this.size = size;
+    }
   }
 
   /** For a publish that expects no reply. */
@@ -45,6 +58,7 @@ final class Call {
   private Registration timer = () -> {};
   private Predicate<Duration> waitsAgain = time -> false;
   private Predicate<Message> mayBeAnswer = reply -> true;
+  private IntPredicate hasRoom = size -> true;
   private @Nullable Addressee addressee;
   private int unjudgedBytes;
   private int doubts;
@@ -96,6 +110,11 @@ final class Call {
     mayBeAnswer = only;
   }
 
+  /** Has the call fail with {@link NoRoomException} if the size of its answer is refused. */
+  synchronized void keepIf(IntPredicate condition) {
+    hasRoom = condition;
+  }
+
   /** Without an addressee, the first accepted reply is the answer. */
   synchronized void waitFor(Addressee only) {
     addressee = only;
@@ -108,8 +127,10 @@ final class Call {
     if (state != State.SENT || !mayBeAnswer.test(reply)) {
       return;
     }
-    if (awaited == null) {
+    if (awaited == null && hasRoom.test(size)) {
       answer(reply.copy());
+    } else if (awaited == null) {
+      end(() -> result.completeExceptionally(new NoRoomException(size)));
     } else if (size <= MAX_ANSWER_BYTES && unjudgedBytes < MAX_UNJUDGED_BYTES) {
       Message copy = reply.copy();
       unjudgedBytes += size;

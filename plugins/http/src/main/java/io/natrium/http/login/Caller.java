@@ -2,8 +2,10 @@ package io.natrium.http.login;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.natrium.http.wire.BufferBudget;
 import io.natrium.http.wire.Exchange;
 import io.natrium.http.wire.Problem;
+import io.natrium.http.wire.Response;
 import io.natrium.shared.jetstream.ApiResponse;
 import io.natrium.spi.session.HeaderBlock;
 import io.natrium.spi.session.Headers;
@@ -18,7 +20,11 @@ import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,11 +37,18 @@ public final class Caller {
   private static final Logger LOG = LoggerFactory.getLogger(Caller.class);
   private static final String STATUS_LINE = "NATS/1.0 ";
 
+  /** The requests for one message, which may be repeated. */
+  private static final Pattern GET = Pattern.compile("\\.(DIRECT|STREAM\\.MSG)\\.GET\\.");
+
   private final Login login;
   private final Exchange exchange;
   private final Predicate<Duration> hasPaused;
   private final Set<Call> calls = new HashSet<>();
   private final Map<Mailbox, Subscription> subscriptions = new HashMap<>();
+
+  /** Bytes of the last large reply, which count until the next one or the end of the request. */
+  private final AtomicLong replyBytes = new AtomicLong();
+
   private boolean isClosed;
 
   Caller(Login login, Exchange exchange, Predicate<Duration> hasPaused) {
@@ -134,7 +147,9 @@ public final class Caller {
 
   public CompletableFuture<Message> request(
       String subject, Headers headers, byte[] payload, Duration timeout) {
-    return replyTo(new Call(exchange.loop(), subject, headers.bytes(), payload, timeout));
+    return replyTo(
+        () -> new Call(exchange.loop(), subject, headers.bytes(), payload, timeout),
+        subject.startsWith("$JS."));
   }
 
   /**
@@ -142,14 +157,18 @@ public final class Caller {
    * not expire because of a reload of JetStream.
    */
   public CompletableFuture<Message> askJetStream(String subject, byte[] payload, Duration timeout) {
-    Call call = new Call(exchange.loop(), subject, new byte[0], payload, timeout);
-    call.waitAgainIf(hasPaused);
-    call.accept(
-        reply ->
-            HeaderBlock.of(reply).contains("\r\nNats-Sequence:")
-                || !statusOf(reply).isEmpty()
-                || ApiResponse.isIn(reply));
-    return replyTo(call);
+    return replyTo(
+        () -> {
+          Call call = new Call(exchange.loop(), subject, new byte[0], payload, timeout);
+          call.waitAgainIf(hasPaused);
+          call.accept(
+              reply ->
+                  HeaderBlock.of(reply).contains("\r\nNats-Sequence:")
+                      || !statusOf(reply).isEmpty()
+                      || ApiResponse.isIn(reply));
+          return call;
+        },
+        true);
   }
 
   /** Publishes likewise, and passes over the replies of others than one stream. */
@@ -159,6 +178,31 @@ public final class Caller {
     call.waitAgainIf(hasPaused);
     call.waitFor(stream);
     return replyTo(call);
+  }
+
+  /** A get whose answer is large and comes out of turn waits for its turn, and is made again. */
+  private CompletableFuture<Message> replyTo(Supplier<Call> attempts, boolean isToApi) {
+    Call call = attempts.get();
+    BooleanSupplier isGet = () -> isToApi && GET.matcher(call.subject).find();
+    call.keepIf(
+        size ->
+            size <= Response.SLICE
+                || ((!isGet.getAsBoolean() || exchange.reservation().ask(size))
+                    && exchange.admit(size - replyBytes.getAndSet(size))));
+    return replyTo(call)
+        .exceptionallyCompose(
+            failure -> {
+              if (!(failure.getCause() instanceof Call.NoRoomException dropped)) {
+                return CompletableFuture.failedFuture(failure);
+              }
+              if (!isGet.getAsBoolean()) {
+                throw BufferBudget.full().with(Problem.Fate.UNKNOWN);
+              }
+              return exchange
+                  .reservation()
+                  .await(dropped.size)
+                  .thenCompose(turn -> replyTo(attempts, true));
+            });
   }
 
   private CompletableFuture<Message> replyTo(Call call) {

@@ -1,5 +1,6 @@
 package io.natrium.http.login;
 
+import io.natrium.http.wire.BufferBudget;
 import io.natrium.http.wire.Deadline;
 import io.natrium.http.wire.Exchange;
 import io.natrium.http.wire.Problem;
@@ -32,6 +33,10 @@ public final class Mailbox implements MessageSink {
   // guarded by this
   private final ArrayDeque<Message> messages = new ArrayDeque<>();
   private long bytes;
+
+  /** Bytes of the last batch, which count until its reader asks for the next one. */
+  private long taken;
+
   private @Nullable CompletableFuture<List<Message>> taking;
   private @Nullable Problem ended;
 
@@ -57,19 +62,27 @@ public final class Mailbox implements MessageSink {
       exchange.loop().execute(() -> onOverflow.accept(this));
       return;
     }
-    Message copy = message.copy();
-    messages.add(copy);
-    hold(size(copy));
+    if (!exchange.admit(size(message))) {
+      ended = BufferBudget.full();
+      return;
+    }
+    messages.add(message.copy());
+    bytes += size(message);
     wake();
   }
 
   private static int size(Message message) {
-    return message.buffer().length + MESSAGE_OVERHEAD;
+    return message.subjectLength()
+        + message.replyLength()
+        + message.headerLength()
+        + message.payloadLength()
+        + MESSAGE_OVERHEAD;
   }
 
-  private void hold(long more) {
-    bytes += more;
-    exchange.hold(more);
+  /** Says that the reader is done with the last batch. */
+  public synchronized void free() {
+    exchange.hold(-taken);
+    taken = 0;
   }
 
   /**
@@ -78,6 +91,7 @@ public final class Mailbox implements MessageSink {
    */
   public synchronized CompletableFuture<List<Message>> take(Duration wait) {
     CompletableFuture<List<Message>> result = new CompletableFuture<>();
+    free();
     taking = result;
     if (messages.isEmpty() && ended == null) {
       deadline.set(wait);
@@ -99,12 +113,11 @@ public final class Mailbox implements MessageSink {
       throw ended;
     }
     List<Message> batch = new ArrayList<>();
-    long taken = 0;
     while (taken < BATCH_BYTES && !messages.isEmpty()) {
       taken += size(messages.element());
       batch.add(messages.remove());
     }
-    hold(-taken);
+    bytes -= taken;
     return batch;
   }
 
@@ -112,7 +125,9 @@ public final class Mailbox implements MessageSink {
   synchronized void close(Problem why) {
     ended = why;
     messages.clear();
-    hold(-bytes);
+    exchange.hold(-bytes);
+    bytes = 0;
+    free();
     deadline.cancel();
     wake();
   }

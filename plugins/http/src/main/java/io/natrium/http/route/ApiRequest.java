@@ -91,6 +91,6 @@ record ApiRequest(
             status,
             HeaderMapping.toResponse(
                 HeaderMapping.byName(HeaderBlock.of(message)), response().headers()),
-            message.payload());
+            Response.payloadOf(message));
   }
 }

@@ -59,6 +59,9 @@ public record HeaderMapping(List<String> forwarded, List<String> idempotency) {
   private static final Pattern CODINGS =
       Pattern.compile("(?i)((x-)?(gzip|compress|deflate|br|zstd|snappy|identity)( ?, ?|$)){1,4}");
 
+  /** Bytes of headers that are parsed, which takes many times as much heap. */
+  private static final int MAX_BLOCK = 1 << 20;
+
   /** By default, nginx refuses a response whose head exceeds 4 KiB. */
   private static final int MAX_RETURNED_BYTES = 2048;
 
@@ -164,6 +167,9 @@ public record HeaderMapping(List<String> forwarded, List<String> idempotency) {
 
   /** In one pass, because a message may have a megabyte of headers. */
   static Map<String, List<String>> byName(String block) {
+    if (block.length() > MAX_BLOCK) {
+      throw new Problem(502, "the message has more than 1 MiB of headers");
+    }
     Map<String, List<String>> headers = new LinkedHashMap<>();
     String[] lines = block.split("\r\n", -1);
     for (int i = 1; i < lines.length; i++) {

@@ -1,17 +1,20 @@
 package io.natrium.http.wire;
 
 import io.natrium.spi.memory.HeapMeter;
+import io.natrium.spi.memory.HeapSemaphore;
 import io.natrium.spi.memory.MemoryBudget;
 import java.util.Comparator;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 
 /**
  * Bounds the bytes that all connections hold. Beyond the bound it evicts those that have held the
  * most for the longest time, so that stalled clients cannot keep the memory from the others.
- * Thread: any.
+ * Readers of large messages take {@linkplain Reservation turns} within half of the bound. Thread:
+ * any.
  */
 public final class BufferBudget {
   /** A connection that frees less than this at a time makes no progress. */
@@ -21,6 +24,11 @@ public final class BufferBudget {
   private final long usual;
   private final HeapMeter meter;
   private final Set<Share> shares = ConcurrentHashMap.newKeySet();
+
+  private final HeapSemaphore turns = new HeapSemaphore(() -> max() / 2);
+
+  /** Bytes of evicted connections that their loops have not freed yet. */
+  private final AtomicLong leaving = new AtomicLong();
 
   /** Makes a budget whose bound is configured, or else a quarter of the heap. */
   public BufferBudget(MemoryBudget memory, Supplier<OptionalLong> configured) {
@@ -44,6 +52,15 @@ public final class BufferBudget {
     return used() > max() / 2;
   }
 
+  HeapSemaphore turns() {
+    return turns;
+  }
+
+  /** Why a connection is evicted. */
+  public static Problem full() {
+    return new Problem(503, "the buffers of http_api are full (max_pending)");
+  }
+
   Share open(Runnable evict) {
     Share share = new Share(evict);
     shares.add(share);
@@ -58,8 +75,7 @@ public final class BufferBudget {
       if (worst == null || worst.cost(now) == 0) {
         return;
       }
-      worst.close();
-      worst.evict.run();
+      worst.evict();
     }
   }
 
@@ -70,6 +86,9 @@ public final class BufferBudget {
     private final Runnable evict;
     private long bytes;
     private long since;
+
+    /** Its part of {@link #leaving}. */
+    private long unfreed;
 
     private Share(Runnable evict) {
       this.evict = evict;
@@ -91,6 +110,38 @@ public final class BufferBudget {
       if (more > 0 && total > max()) {
         shed();
       }
+    }
+
+    /**
+     * Counts a copy that is about to be made; false if it must not be. The share is evicted then.
+     * One publisher can fill many connections before their loops free the evicted ones.
+     */
+    boolean admit(long more) {
+      if (more > Response.SLICE && leaving.get() > max()) {
+        evict();
+      }
+      add(more);
+      synchronized (this) {
+        return bytes != CLOSED;
+      }
+    }
+
+    private void evict() {
+      synchronized (this) {
+        if (bytes == CLOSED) {
+          return;
+        }
+        unfreed = bytes;
+        leaving.addAndGet(unfreed);
+        close();
+      }
+      evict.run();
+    }
+
+    /** Says that the loop has freed what the share had when it was evicted. */
+    synchronized void freed() {
+      leaving.addAndGet(-unfreed);
+      unfreed = 0;
     }
 
     private synchronized double cost(long now) {

@@ -87,21 +87,17 @@ public final class Connection extends ChannelInboundHandlerAdapter {
     this.loop = loop;
     this.peer = peer;
     this.service = service;
-    share =
-        service
-            .budget()
-            .open(
-                () ->
-                    loop.execute(
-                        () ->
-                            abort(
-                                new Problem(
-                                    503, "the buffers of http_api are full (max_pending)"))));
+    share = service.budget().open(() -> loop.execute(this::evicted));
     inbound = new Inbound(channel, share, this::advance);
     deadline = new Deadline(loop, this::timedOut);
     channel.config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
     channel.pipeline().addLast(inbound, new StrictDecoder(), new HttpResponseEncoder(), this);
     channel.closeFuture().addListener(closed -> loop.execute(this::closed));
+  }
+
+  private void evicted() {
+    abort(BufferBudget.full());
+    share.freed();
   }
 
   /** Begins to serve, after the TLS handshake if there is one. */

@@ -16,6 +16,7 @@ public final class Exchange {
   private final HttpRequest request;
   private final RequestBody body;
   private final Response response;
+  private final Reservation reservation;
   private final AtomicLong held = new AtomicLong();
   private Consumer<Problem> onAbort = problem -> {};
   private @Nullable Problem aborted;
@@ -26,6 +27,7 @@ public final class Exchange {
     this.request = request;
     body = new RequestBody(connection, this, request);
     response = new Response(connection, this, request);
+    reservation = new Reservation(this);
     long size = request.uri().length();
     for (var headers = request.headers().iteratorCharSequence(); headers.hasNext(); ) {
       var header = headers.next();
@@ -72,6 +74,19 @@ public final class Exchange {
     connection.share().add(bytes);
   }
 
+  /**
+   * Like {@link #hold}, before a copy is made; false if the connection is evicted, and the copy
+   * must not be made. Thread: any.
+   */
+  public boolean admit(long bytes) {
+    held.addAndGet(bytes);
+    return connection.share().admit(bytes);
+  }
+
+  public Reservation reservation() {
+    return reservation;
+  }
+
   /** Says that the response never ends by itself, so nobody waits for that. */
   public void markEndless() {
     isEndless = true;
@@ -95,6 +110,7 @@ public final class Exchange {
       if (response.isAwaited()) {
         connection.cut();
       }
+      reservation.end();
       onAbort.accept(problem);
       body.fail(problem);
     }
@@ -108,6 +124,12 @@ public final class Exchange {
 
   /** Completes the response, and frees what is held. */
   CompletableFuture<Void> end(@Nullable Problem problem) {
-    return response.end(problem).whenComplete((sent, failure) -> hold(-held.get()));
+    return response
+        .end(problem)
+        .whenComplete(
+            (sent, failure) -> {
+              reservation.end();
+              hold(-held.get());
+            });
   }
 }

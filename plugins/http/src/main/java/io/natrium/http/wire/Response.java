@@ -3,6 +3,7 @@ package io.natrium.http.wire;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.natrium.spi.json.JsonOut;
+import io.natrium.spi.session.Message;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
@@ -32,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Response {
   /** Netty copies what it is given to direct memory, so it gets one slice at a time. */
-  private static final int SLICE = 64 << 10;
+  public static final int SLICE = 64 << 10;
 
   /** Whatever a body contains, no browser runs it or lends it to another page. */
   private static final Map<AsciiString, AsciiString> SAFEGUARDS =
@@ -84,14 +85,26 @@ public final class Response {
   }
 
   public CompletableFuture<Void> send(int status, String contentType, byte[] body) {
-    if (body.length > SLICE && !isHead()) {
-      begin(status, contentType, body.length);
+    exchange.hold(body.length); // until the exchange ends
+    return send(status, contentType, Unpooled.wrappedBuffer(body));
+  }
+
+  /** Answers with bytes that the caller has counted, if they are more than a {@link #SLICE}. */
+  public CompletableFuture<Void> send(int status, String contentType, ByteBuf body) {
+    if (body.readableBytes() > SLICE && !isHead()) {
+      begin(status, contentType, body.readableBytes());
       return write(body);
     }
     headers
         .set(HttpHeaderNames.CONTENT_TYPE, contentType)
-        .setInt(HttpHeaderNames.CONTENT_LENGTH, body.length);
-    return sendWhole(status, isHead() ? Unpooled.EMPTY_BUFFER : Unpooled.wrappedBuffer(body));
+        .setInt(HttpHeaderNames.CONTENT_LENGTH, body.readableBytes());
+    return sendWhole(status, isHead() ? Unpooled.EMPTY_BUFFER : body);
+  }
+
+  /** A view of the payload of a message that nobody changes. */
+  public static ByteBuf payloadOf(Message message) {
+    return Unpooled.wrappedBuffer(
+        message.buffer(), message.payloadOffset(), message.payloadLength());
   }
 
   private static byte[] line(JsonOut json) {
@@ -146,23 +159,27 @@ public final class Response {
 
   /** Sends more of a streamed body; completes when the socket has taken it. */
   public CompletableFuture<Void> write(byte[] bytes) {
-    move(State.STREAMING, State.STREAMING);
-    ByteBuf rest = Unpooled.wrappedBuffer(bytes);
     exchange.hold(bytes.length);
+    return write(Unpooled.wrappedBuffer(bytes)).thenRun(() -> exchange.hold(-bytes.length));
+  }
+
+  /** Likewise for bytes on the heap that the caller has counted. */
+  public CompletableFuture<Void> write(ByteBuf rest) {
+    move(State.STREAMING, State.STREAMING);
     return Stages.repeat(
-            exchange.loop(),
-            () -> {
-              int size = Math.min(SLICE, rest.readableBytes());
-              return flush(new DefaultHttpContent(rest.readRetainedSlice(size)), size)
-                  .thenApply(sent -> rest.isReadable());
-            })
-        .thenRun(() -> exchange.hold(-bytes.length));
+        exchange.loop(),
+        () -> {
+          int size = Math.min(SLICE, rest.readableBytes());
+          return flush(new DefaultHttpContent(rest.readRetainedSlice(size)), size)
+              .thenApply(sent -> rest.isReadable());
+        });
   }
 
   private CompletableFuture<Void> flush(HttpObject part, int size) {
     CompletableFuture<Void> result = new CompletableFuture<>();
     written = result;
     connection.progressed();
+    exchange.reservation().progressed();
     exchange.hold(size);
     connection
         .channel()

@@ -1,6 +1,7 @@
 package io.natrium.http.wire;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.natrium.spi.memory.HeapMeter;
 import io.natrium.spi.memory.MemoryBudget;
@@ -32,5 +33,24 @@ class BufferBudgetTest {
     holder.add(1);
     assertEquals(List.of("holder"), evicted);
     assertEquals(0, budget.used());
+  }
+
+  @Test
+  void shouldAdmitNoLargeCopyWhileEvictedConnectionsStillHoldTheirs() {
+    int size = 1 << 20;
+    BufferBudget budget = new BufferBudget(MemoryBudget.of(HEAP), () -> OptionalLong.of(2 * size));
+    List<BufferBudget.Share> evicted = new ArrayList<>();
+    List<BufferBudget.Share> shares = new ArrayList<>();
+    int copies = 0;
+    for (int i = 0; i < 20; i++) {
+      int number = i;
+      shares.add(budget.open(() -> evicted.add(shares.get(number))));
+      copies += shares.get(i).admit(size) ? 1 : 0;
+    }
+    assertTrue(copies <= 5, copies + " copies");
+
+    evicted.forEach(BufferBudget.Share::freed);
+    shares.forEach(BufferBudget.Share::close);
+    assertTrue(budget.open(() -> {}).admit(size));
   }
 }
