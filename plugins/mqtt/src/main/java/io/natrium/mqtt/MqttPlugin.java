@@ -16,6 +16,7 @@ import io.natrium.spi.plugin.PluginReloads;
 import io.natrium.spi.plugin.ServerPlugin;
 import io.natrium.spi.plugin.ServerReady;
 import io.natrium.spi.session.JetStreamSandbox;
+import io.natrium.spi.session.StreamCounts;
 import io.natrium.spi.transport.TlsPolicy;
 import io.natrium.spi.transport.TransportProvider;
 import java.io.IOException;
@@ -50,6 +51,7 @@ public final class MqttPlugin implements ServerPlugin {
     // This service of jetstream only orders the start and the stop. A dependency in the manifest
     // would close all devices whenever jetstream is reloaded.
     declaration.uses(LeaderHandover.class, false).uses(PluginReloads.class, false);
+    declaration.uses(StreamCounts.class, false);
     declaration.uses(JetStreamSandbox.class, false).uses(ServerReady.class, false);
   }
 

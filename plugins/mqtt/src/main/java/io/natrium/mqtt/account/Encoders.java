@@ -39,6 +39,13 @@ public final class Encoders {
       return packets;
     }
 
+    /** Lets go of the array of a large packet, which no budget counts. Call it before unlocking. */
+    public void release() {
+      if (packets != null) {
+        packets.packet().begin();
+      }
+    }
+
     private synchronized void trim() {
       if (!isUsed) {
         packets = null;

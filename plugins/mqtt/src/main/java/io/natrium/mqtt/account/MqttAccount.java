@@ -51,7 +51,11 @@ public final class MqttAccount {
 
   /** The ways to the JetStream of the account. */
   record Clients(
-      InternalClient own, InternalClient onBehalf, InterestWatcher watcher, boolean isSandbox) {}
+      InternalClient own,
+      InternalClient onBehalf,
+      InterestWatcher watcher,
+      RetainedMessages.LocalCount retainedCount,
+      boolean isSandbox) {}
 
   private final String name;
   private final boolean isSandbox;
@@ -101,7 +105,9 @@ public final class MqttAccount {
     String domain = options.get().sessions().domain();
     requests = new Requests(client, newInbox(), thread);
     api = new StreamApi(requests, domain, this::timeout);
-    retained = new RetainedMessages(onBehalf, api, server, heap.retained(), thread);
+    retained =
+        new RetainedMessages(
+            onBehalf, api, server, heap.retained(), clients.retainedCount(), thread);
     applicationStreams = new ApplicationStreams(api, clients.watcher(), thread);
     rejects = new RejectedPublishes(api);
     groups = new SharedGroups(name, client, api, options, thread);

@@ -1,6 +1,7 @@
 package io.natrium.mqtt.account;
 
 import io.natrium.mqtt.options.MqttOptions;
+import io.natrium.mqtt.stream.MqttStreams;
 import io.natrium.mqtt.time.MessageAges;
 import io.natrium.spi.account.Accounts;
 import io.natrium.spi.account.UserDirectory;
@@ -11,12 +12,15 @@ import io.natrium.spi.memory.MemoryBudget;
 import io.natrium.spi.plugin.PluginContext;
 import io.natrium.spi.plugin.PluginReloads;
 import io.natrium.spi.session.Sessions;
+import io.natrium.spi.session.StreamCounts;
 import io.natrium.spi.subject.AccountHash;
 import io.natrium.spi.transport.IoLoop;
 import io.natrium.spi.transport.TlsPolicy;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -49,6 +53,7 @@ public final class MqttAccounts {
   private final Encoders encoders = new Encoders();
   private final WaitingPackets waiting;
   private final AccountHeap shares;
+  private final long heap;
   private final HeapMeter clients;
   private final HeapMeter accountHeap;
   private final AccountDiscovery discovery;
@@ -57,6 +62,7 @@ public final class MqttAccounts {
   private final Map<String, MqttAccount> byName = new ConcurrentHashMap<>();
   private volatile Optional<UserDirectory> directory = Optional.empty();
   private volatile boolean allowsNonTls;
+  private volatile Optional<StreamCounts> counts = Optional.empty();
   private volatile Optional<PluginReloads> reloads = Optional.empty();
 
   /** The users at the last tick, null before the first. Owned by the plugin's thread. */
@@ -66,7 +72,7 @@ public final class MqttAccounts {
   public MqttAccounts(PluginContext context, Supplier<MqttOptions> options) {
     this.options = options;
     MemoryBudget memory = context.executors().memory();
-    long heap = memory.total();
+    heap = memory.total();
     waiting = new WaitingPackets(memory.meter("mqtt_packets", HeapMeter.Kind.LASTING, heap / 8));
     clients = memory.meter("mqtt_clients", HeapMeter.Kind.LASTING, heap / 4);
     accountHeap = memory.meter("mqtt_accounts", HeapMeter.Kind.LASTING, heap / 8);
@@ -87,6 +93,7 @@ public final class MqttAccounts {
         });
     context.whenAvailable(
         TlsPolicy.class, found -> allowsNonTls = found.filter(TlsPolicy::allowsNonTls).isPresent());
+    context.whenAvailable(StreamCounts.class, found -> counts = found);
     context.whenAvailable(PluginReloads.class, found -> reloads = found);
     thread.scheduleWithFixedDelay(this::tick, 0, TICK_MILLIS, TimeUnit.MILLISECONDS);
   }
@@ -100,6 +107,22 @@ public final class MqttAccounts {
   /** The heap for packets that wait for clients. */
   public WaitingPackets waiting() {
     return waiting;
+  }
+
+  /** Bytes of the largest payload whose copies fit: each stream that takes it needs its own. */
+  public long largestPublish(boolean isStored, boolean isRetained) {
+    return heap / (4 + (isStored ? 4 : 0) + (isRetained ? 4 : 0));
+  }
+
+  /** See {@link Sessions#hasRoomToSend}. */
+  public boolean hasRoomToSend(long bytes) {
+    return sessions.hasRoomToSend(bytes);
+  }
+
+  private OptionalLong retainedCount(String account, Instant created) {
+    return counts
+        .map(local -> local.messages(account, MqttStreams.RETAINED, created))
+        .orElse(OptionalLong.empty());
   }
 
   /** Counts what connected clients have left with the server: wills and topic aliases. */
@@ -265,6 +288,7 @@ public final class MqttAccounts {
                 sessions.internal(name, "mqtt"),
                 sessions.onBehalf(name, "mqtt"),
                 (subject, listener) -> known.watch(name, subject, null, Runnable::run, listener),
+                created -> retainedCount(name, created),
                 false),
             options,
             this::isPatient,

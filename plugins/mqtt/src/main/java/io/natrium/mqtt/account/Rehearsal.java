@@ -1,6 +1,7 @@
 package io.natrium.mqtt.account;
 
 import io.natrium.mqtt.options.MqttOptions;
+import io.natrium.mqtt.retained.RetainedMessages;
 import io.natrium.spi.memory.MemoryBudget;
 import io.natrium.spi.session.InternalClient;
 import io.natrium.spi.session.JetStreamSandbox;
@@ -75,7 +76,12 @@ public final class Rehearsal {
         new MqttAccount(
             NAME,
             NAME,
-            new MqttAccount.Clients(client, client, (subject, listener) -> () -> {}, true),
+            new MqttAccount.Clients(
+                client,
+                client,
+                (subject, listener) -> () -> {},
+                RetainedMessages.LocalCount.NONE,
+                true),
             () -> MqttOptions.NONE,
             () -> false,
             AccountHeap.of(MemoryBudget.of(16 << 20)),

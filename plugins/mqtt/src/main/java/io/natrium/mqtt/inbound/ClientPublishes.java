@@ -147,6 +147,10 @@ public final class ClientPublishes implements LoopPublisher.Listener {
       topic = 0;
       topicLength = name.length;
     }
+    if (in.left() > client.accounts().largestPublish(qos > 0, (first & 1) == 1)) {
+      throw new PacketException(
+          ReasonCode.PACKET_TOO_LARGE, "the heap is too small for the message");
+    }
     PublishedMessage message = memory.message();
     Sender sender = qos > 0 || subscriptions.hasNoLocal() ? client.sender() : null;
     message.compose(first, name, topic, topicLength, properties, sender, in);

@@ -241,7 +241,7 @@ final class StreamPublishes {
         headers = with(headers, "Nats-Expected-Address", to.address());
       }
       String reply = acks.nextReply(isForStreamsOnly);
-      if (session.input().route(Message.of(message.subject(), reply, headers, message.payload()))
+      if (session.input().route(message.copyAs(message.subject(), reply, headers))
           == PublishResult.NO_INTEREST) {
         return false;
       }
@@ -366,7 +366,7 @@ final class StreamPublishes {
       } else if (!isRouted) {
         byte[] headers = with(message.headers(), "Nats-Expected-Stored", stream.stored(sequence));
         String reply = message.replyLength() == 0 ? null : message.reply();
-        session.input().route(Message.of(message.subject(), reply, headers, message.payload()));
+        session.input().route(message.copyAs(message.subject(), reply, headers));
       }
       outcome.routed(message);
     }

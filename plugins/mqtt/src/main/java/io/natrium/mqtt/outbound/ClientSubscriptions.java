@@ -164,7 +164,8 @@ public final class ClientSubscriptions {
 
   private CompletionStage<?> verifyRetained(List<TopicSubscription> replayed) {
     RetainedMessages messages = client.account().retained();
-    return replayed.stream().anyMatch(each -> messages.hasPrefix(each.literalPrefix()))
+    return replayed.stream()
+            .anyMatch(each -> messages.next(RetainedReplay.filterOf(each), "") != null)
         ? messages.verify()
         : CompletableFuture.completedStage(null);
   }
@@ -387,6 +388,9 @@ public final class ClientSubscriptions {
   /** The connection ends: the client gets no more messages. */
   public void stop() {
     deliveries.end();
+    if (retained != null) {
+      retained.release();
+    }
     if (shares != null) {
       shares.end();
     }

@@ -68,12 +68,13 @@ final class CorrelatedReplies {
 
   private void send(String response, String data, Message answer) {
     byte[] headers = HeaderBlock.with(HeaderBlock.of(answer), MessageOrigin.CORRELATION, data);
-    Message shown = Message.of(response, answer.reply(), headers, answer.payload());
+    Message shown = answer.copyAs(response, answer.reply(), headers);
     Encoders.Encoder encoder = client.accounts().encoders().mine();
     synchronized (encoder) {
       if (receives(shown.buffer(), shown.subjectOffset(), shown.subjectLength(), encoder.matched())
           && encoder.write(shown, 0, client.version(), 0, 0)) {
         deliveries.send(encoder.packets());
+        encoder.release();
       }
     }
     client.wire().flush();

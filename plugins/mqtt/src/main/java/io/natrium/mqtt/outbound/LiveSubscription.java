@@ -132,6 +132,7 @@ final class LiveSubscription implements MessageSink, StreamSources.Subscriber {
       }
       if (encoder.write(message, 0, client.version(), qos, 0)) {
         deliveries.send(encoder.packets());
+        encoder.release();
       }
     }
   }

@@ -5,8 +5,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.natrium.mqtt.account.Encoders;
 import io.natrium.mqtt.client.ClientConnection;
 import io.natrium.mqtt.client.MqttClient;
+import io.natrium.mqtt.retained.RetainedFilter;
 import io.natrium.mqtt.retained.RetainedMessages;
 import io.natrium.mqtt.session.TopicSubscription;
+import io.natrium.spi.memory.HeapSemaphore;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -23,6 +25,12 @@ final class RetainedReplay {
   /** Topics that it looks at before other connections of the loop have their turn. */
   private static final int TURN = 1024;
 
+  /** After so many topics that do not match, it asks for an index that skips such topics. */
+  private static final int MAX_MISSES = 16;
+
+  /** A message of more bytes waits for heap, and for room in the buffers of all connections. */
+  private static final int LARGE = 64 << 10;
+
   private static final long MOST_PENDING_BYTES = 1 << 20;
   private static final long PAUSE_MILLIS = 5;
 
@@ -32,28 +40,33 @@ final class RetainedReplay {
   private final Map<String, Cursor> byFilter = new LinkedHashMap<>();
   private boolean waiting;
 
-  /** Goes through the subjects that begin as those of a subscription do. */
+  /** The heap of the large message that is being sent, null for none. */
+  private HeapSemaphore.Permit permit;
+
+  /** Goes through the subjects that may match a subscription. */
   private final class Cursor {
     private final TopicSubscription subscription;
-    private final String prefix;
-    private String from;
+    private final RetainedFilter filter;
+    private String from = "";
+    private int misses;
 
     Cursor(TopicSubscription subscription) {
       this.subscription = subscription;
-      prefix = subscription.literalPrefix();
-      from = prefix;
+      filter = filterOf(subscription);
     }
 
     /** The next subject, null at the end. */
     String next() {
-      String subject = retained.ceiling(from);
-      if (subject == null
-          || !(subscription.hasWildcard() ? subject.startsWith(prefix) : subject.equals(prefix))) {
-        return null;
+      String subject = retained.next(filter, from);
+      if (subject != null) {
+        from = subject + '\0';
       }
-      from = subject + '\0';
       return subject;
     }
+  }
+
+  static RetainedFilter filterOf(TopicSubscription subscription) {
+    return new RetainedFilter(new String(subscription.subject(), UTF_8));
   }
 
   RetainedReplay(MqttClient client, Deliveries deliveries) {
@@ -74,16 +87,30 @@ final class RetainedReplay {
     byFilter.remove(filter);
   }
 
+  /** Gives back the heap of the large message; the connection calls it when it ends. */
+  void release() {
+    if (permit != null) {
+      permit.close();
+      permit = null;
+    }
+  }
+
+  private void pause(Runnable next) {
+    ClientConnection connection = client.connection();
+    connection.loop().schedule(() -> connection.later(next), PAUSE_MILLIS, TimeUnit.MILLISECONDS);
+  }
+
   private void run() {
     ClientConnection connection = client.connection();
     waiting = true;
     for (int looked = 0; !byFilter.isEmpty(); looked++) {
-      if (looked == TURN
-          || connection.session().outbound().pending() > MOST_PENDING_BYTES
+      if (looked == TURN) {
+        connection.later(this::run);
+        return;
+      }
+      if (connection.session().outbound().pending() > MOST_PENDING_BYTES
           || deliveries.isFullForRetained()) {
-        connection
-            .loop()
-            .schedule(() -> connection.later(this::run), PAUSE_MILLIS, TimeUnit.MILLISECONDS);
+        pause(this::run);
         return;
       }
       if (!step(byFilter.values().iterator().next())) {
@@ -94,7 +121,7 @@ final class RetainedReplay {
     deliveries.endHold();
   }
 
-  /** Looks at one subject; false if its message has to be read from the stream first. */
+  /** Looks at one subject; false if it has to wait, and runs again by itself. */
   private boolean step(Cursor cursor) {
     TopicSubscription subscription = cursor.subscription;
     String subject = cursor.next();
@@ -103,13 +130,41 @@ final class RetainedReplay {
       return true;
     }
     byte[] bytes = subject.getBytes(UTF_8);
-    if (!subscription.matches(bytes, 0, bytes.length)
-        || !client.rights().mayReceive(bytes, 0, bytes.length)) {
+    if (!subscription.matches(bytes, 0, bytes.length)) {
+      if (++cursor.misses != MAX_MISSES) {
+        return true;
+      }
+      client.connection().after(retained.prepare(cursor.filter), prepared -> run());
+      return false;
+    }
+    if (!client.rights().mayReceive(bytes, 0, bytes.length)) {
       return true;
     }
+    int size = retained.sizeOf(subject);
+    if (size <= LARGE) {
+      return fetch(subscription, subject);
+    }
+    permit = retained.reserve(size);
+    client
+        .connection()
+        .after(permit.whenGranted(), heap -> fetchLarge(subscription, subject, size));
+    return false;
+  }
+
+  private void fetchLarge(TopicSubscription subscription, String subject, int size) {
+    if (!client.accounts().hasRoomToSend(size)) {
+      pause(() -> fetchLarge(subscription, subject, size));
+    } else if (fetch(subscription, subject)) {
+      run();
+    }
+  }
+
+  /** Sends the message of a subject; false if it has to be read from the stream first. */
+  private boolean fetch(TopicSubscription subscription, String subject) {
     CompletableFuture<Optional<RetainedMessages.Retained>> read = retained.get(subject);
     if (read.isDone() && !read.isCompletedExceptionally()) {
       read.join().ifPresent(found -> send(subscription, found));
+      release();
       return true;
     }
     client
@@ -118,6 +173,7 @@ final class RetainedReplay {
             read,
             stored -> {
               stored.ifPresent(found -> send(subscription, found));
+              release();
               run();
             });
     return false;
@@ -133,6 +189,7 @@ final class RetainedReplay {
           .write(found.message(), PREFIX, client.version(), qos, true, identifiers, found.time())) {
         deliveries.sendRetained(encoder.packets());
       }
+      encoder.release();
     }
   }
 }

@@ -158,6 +158,7 @@ final class SessionFeed implements MessageSink {
         deliveries.skip(sequence);
         dropped = true;
       }
+      encoder.release();
     }
     last = Math.max(last, sequence);
     return true;

@@ -30,7 +30,9 @@ final class SharedMember implements GroupMember {
     }
     Encoders.Encoder encoder = client.accounts().encoders().mine();
     synchronized (encoder) {
-      return deliver(delivery, stored, encoder);
+      Outcome outcome = deliver(delivery, stored, encoder);
+      encoder.release();
+      return outcome;
     }
   }
 

@@ -37,6 +37,11 @@ final class RecordCount {
 
   long atLeast(long now) {
     sweep(now);
+    return counted();
+  }
+
+  /** The count as of the last sweep, which is no less than {@link #atLeast}. */
+  long counted() {
     return lasting + expiring.size();
   }
 

@@ -13,12 +13,16 @@ import io.natrium.shared.jetstream.PubAck;
 import io.natrium.shared.jetstream.Stored;
 import io.natrium.shared.jetstream.StoredPlace;
 import io.natrium.spi.json.JsonObject;
+import io.natrium.spi.memory.HeapSemaphore;
 import io.natrium.spi.session.InternalClient;
 import io.natrium.spi.session.Message;
+import io.natrium.spi.session.StreamCounts;
+import java.time.Instant;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -55,7 +59,21 @@ public final class RetainedMessages {
     }
   }
 
+  /** The {@link StreamCounts} of the account's stream of retained messages. */
+  @FunctionalInterface
+  public interface LocalCount {
+    /** For an account whose streams only the API can count. */
+    LocalCount NONE = created -> OptionalLong.empty();
+
+    /** Empty unless this server has the only replica of the stream that was created then. */
+    OptionalLong of(Instant created);
+  }
+
+  /** The message as the API answers with it, decoded, and as a packet. */
+  private static final int REPLAY_COPIES = 4;
+
   private final InternalClient client;
+  private final LocalCount localCount;
   private final StreamApi api;
   private final String server;
   private final ScheduledExecutorService thread;
@@ -73,6 +91,12 @@ public final class RetainedMessages {
   /** What the feed fills. It becomes the index when the feed has caught up. */
   private RetainedIndex followed;
 
+  /** What {@link #records} has counted for the index; the max while a feed catches up. */
+  private volatile long expected = Long.MAX_VALUE;
+
+  /** When the stream was created, as of its last info; null before the first one. */
+  private volatile Instant created;
+
   private StreamFeed feed;
   private CompletionStage<Void> loaded;
   private RecordCount records = new RecordCount();
@@ -89,7 +113,9 @@ public final class RetainedMessages {
       StreamApi api,
       String server,
       RetainedHeap heap,
+      LocalCount localCount,
       ScheduledExecutorService thread) {
+    this.localCount = localCount;
     this.heap = heap;
     index = new RetainedIndex(heap);
     followed = index;
@@ -136,6 +162,7 @@ public final class RetainedMessages {
   public void close() {
     StreamFeed former = feed;
     feed = null;
+    expected = Long.MAX_VALUE;
     if (former != null) {
       former.close();
     }
@@ -161,6 +188,7 @@ public final class RetainedMessages {
                 return null;
               });
     }
+    index.dropTokensIfFull();
     long now = MessageAges.SYSTEM.now();
     if (now - sweptAt > SWEEP_MILLIS) {
       sweptAt = now;
@@ -179,7 +207,11 @@ public final class RetainedMessages {
    * while the stream does not answer, the index stays as it is.
    */
   public CompletionStage<Void> verify() {
-    return verifying.ask();
+    Instant known = created;
+    long atLeast = expected;
+    return known != null && localCount.of(known).orElse(-1) >= atLeast
+        ? CompletableFuture.completedStage(null)
+        : verifying.ask();
   }
 
   private CompletionStage<?> verifyInTime() {
@@ -206,20 +238,23 @@ public final class RetainedMessages {
     StreamFeed asked = feed;
     return loaded.thenCompose(
         complete -> {
-          long expected = records.atLeast(MessageAges.SYSTEM.now());
+          long atLeast = records.atLeast(MessageAges.SYSTEM.now());
+          catchUp();
           return api.request("STREAM.INFO." + MqttStreams.RETAINED)
               .thenComposeAsync(
                   info ->
                       feed == asked && !Leadership.isLeaderless(info)
-                          ? reconcile(expected, info.object("state"))
+                          ? reconcile(atLeast, info)
                           : CompletableFuture.completedStage(null),
                   thread);
         });
   }
 
   /** Builds the index again, unless the missing records are just the oldest ones. */
-  private CompletionStage<Void> reconcile(long expected, JsonObject state) {
-    long missing = expected - state.number("messages");
+  private CompletionStage<Void> reconcile(long atLeast, JsonObject info) {
+    created = Instant.parse(info.text("created"));
+    JsonObject state = info.object("state");
+    long missing = atLeast - state.number("messages");
     if (missing <= 0 || dropBefore(state.number("first_seq")) >= missing) {
       return CompletableFuture.completedStage(null);
     }
@@ -256,6 +291,8 @@ public final class RetainedMessages {
   }
 
   private void catchUp() {
+    boolean isFollowing = feed != null && followed == index;
+    expected = isFollowing ? records.counted() : Long.MAX_VALUE;
     while (!removals.isEmpty() && removals.firstKey() <= position) {
       removals.pollFirstEntry().getValue().run();
     }
@@ -277,10 +314,13 @@ public final class RetainedMessages {
     String subject = live.subject();
     Message record = RetainedRecord.of(live, qos, user, server);
     RetainedWrite write = new RetainedWrite(api, new Retained(record, WallClock.millis()));
+    int bytes = record.buffer().length;
+    heap.writes.add(bytes);
     return write
         .begin(ahead.put(subject, write), fence, thread)
         .whenCompleteAsync(
             (ack, failure) -> {
+              heap.writes.add(-bytes);
               Runnable removal = () -> ahead.remove(subject, write);
               if (failure != null
                   || feed == null
@@ -299,7 +339,8 @@ public final class RetainedMessages {
 
   /** Whether a subject has a retained message, or will have one. */
   public boolean has(String subject) {
-    return lookUp(in -> in.get(subject)) != null || ahead.containsKey(subject);
+    // In this order, because a write leaves the one only after it has entered the other.
+    return ahead.containsKey(subject) || lookUp(in -> in.get(subject)) != null;
   }
 
   /** The last sequence of a subject as far as this server knows, for a {@link Fence}. */
@@ -312,17 +353,40 @@ public final class RetainedMessages {
     return entry == null ? 0 : entry.sequence();
   }
 
-  /** Whether a subject that starts with a prefix may have a retained message. */
-  public boolean hasPrefix(String prefix) {
-    String first = ceiling(prefix);
-    return first != null && first.startsWith(prefix);
+  /**
+   * The first subject from a text on that may match a filter and have a retained message; null if
+   * there is none. A search begins with an empty text.
+   */
+  public String next(RetainedFilter filter, String from) {
+    if (filter.matchesPrefix && from.compareTo(filter.prefix) <= 0 && has(filter.prefix)) {
+      return filter.prefix;
+    }
+    if (!filter.hasWildcard) {
+      return null;
+    }
+    String start = from.compareTo(filter.below) < 0 ? filter.below : from;
+    String own = ahead.ceilingKey(start);
+    String stored = lookUp(in -> in.ceiling(filter, start));
+    String first = own == null || (stored != null && stored.compareTo(own) < 0) ? stored : own;
+    return first != null && first.startsWith(filter.below) ? first : null;
   }
 
-  /** The first subject from one on that may have a retained message, null if there is none. */
-  public String ceiling(String subject) {
-    String own = ahead.ceilingKey(subject);
-    String stored = lookUp(in -> in.ceiling(subject));
-    return own == null || (stored != null && stored.compareTo(own) < 0) ? stored : own;
+  /** Has {@link #next} skip the subjects that differ from a filter behind its first wildcard. */
+  public CompletionStage<Void> prepare(RetainedFilter filter) {
+    return CompletableFuture.completedStage(filter)
+        .thenComposeAsync(wanted -> index.prepare(wanted, thread), thread);
+  }
+
+  /** Bytes of the payload that {@link #get} would give; 0 for none. */
+  public int sizeOf(String subject) {
+    RetainedWrite own = ahead.get(subject);
+    RetainedEntry entry = lookUp(in -> in.get(subject));
+    return own != null ? own.size() : entry == null ? 0 : entry.size;
+  }
+
+  /** Asks for the heap in which a large message is read and sent to a subscriber. */
+  public HeapSemaphore.Permit reserve(int size) {
+    return heap.replays.acquire((long) REPLAY_COPIES * size);
   }
 
   /** The retained message of a subject. The future is complete unless the stream must be read. */

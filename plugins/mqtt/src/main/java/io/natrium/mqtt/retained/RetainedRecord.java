@@ -46,11 +46,8 @@ final class RetainedRecord {
         .skip(1)
         .filter(line -> !line.isEmpty() && !line.startsWith("Nmqtt-Pub:"))
         .forEach(headers::add);
-    return Message.of(
-        RetainedMessages.PREFIX + live.subject(),
-        null,
-        headers.toString().getBytes(ISO_8859_1),
-        live.payload());
+    return live.copyAs(
+        RetainedMessages.PREFIX + live.subject(), null, headers.toString().getBytes(ISO_8859_1));
   }
 
   /** When the stream drops a record at the earliest, as a time of {@link MessageAges}. */

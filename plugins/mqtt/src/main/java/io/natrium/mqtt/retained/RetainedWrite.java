@@ -25,10 +25,10 @@ final class RetainedWrite {
   private static final String EXPECTED = "Nats-Expected-Last-Subject-Sequence";
 
   private final StreamApi api;
-  private final boolean isRemoval;
+  private final int size;
   private final long time;
 
-  /** Null once the stream has it. No budget counts it, and the index may lag for long. */
+  /** Null once the stream has it. No budget counts it then, and the index may lag for long. */
   private volatile RetainedMessages.Retained retained;
 
   private final CompletableFuture<Void> sent = new CompletableFuture<>();
@@ -40,12 +40,17 @@ final class RetainedWrite {
   RetainedWrite(StreamApi api, RetainedMessages.Retained retained) {
     this.api = api;
     this.retained = retained;
-    isRemoval = retained.message().payloadLength() == 0;
+    size = retained.message().payloadLength();
     time = retained.time();
   }
 
   boolean isRemoval() {
-    return isRemoval;
+    return size == 0;
+  }
+
+  /** Bytes of the payload. */
+  int size() {
+    return size;
   }
 
   long time() {
@@ -130,7 +135,7 @@ final class RetainedWrite {
         expected == Fence.ANY
             ? headers
             : HeaderBlock.with(new String(headers, ISO_8859_1), EXPECTED, Long.toString(expected)),
-        retained.message().payload());
+        retained.message());
   }
 
   private CompletionStage<Long> lastSequence() {

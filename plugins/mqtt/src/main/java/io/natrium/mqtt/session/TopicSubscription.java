@@ -8,7 +8,6 @@ import io.natrium.mqtt.topic.Topics;
 import io.natrium.spi.subject.Subjects;
 import java.util.Arrays;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 
 /**
  * One subscription of a client. Immutable.
@@ -130,13 +129,6 @@ public record TopicSubscription(
   /** Whether its subject has wildcards. */
   public boolean hasWildcard() {
     return Subjects.hasWildcard(subject, 0, subject.length);
-  }
-
-  /** What all its subjects begin with: the tokens before the first wildcard. */
-  public String literalPrefix() {
-    return Arrays.stream(new String(subject, UTF_8).split("\\."))
-        .takeWhile(token -> !token.equals("*") && !token.equals(">"))
-        .collect(Collectors.joining("."));
   }
 
   /** Whether it shares a subject with a pattern. */

@@ -74,10 +74,20 @@ public final class Requests {
    */
   public CompletionStage<Message> send(
       String subject, byte[] headers, byte[] body, Duration timeout, Predicate<Message> isAnswer) {
+    return send(subject, headers, viewOf(body), timeout, isAnswer);
+  }
+
+  static Message viewOf(byte[] payload) {
+    return new Message().wrap(payload).payload(0, payload.length);
+  }
+
+  /** Likewise with the payload of a message. */
+  CompletionStage<Message> send(
+      String subject, byte[] headers, Message body, Duration timeout, Predicate<Message> isAnswer) {
     String reply = inbox + numbers.incrementAndGet();
     CompletableFuture<Message> answer = new CompletableFuture<>();
     open.put(reply, new Open(subject, Monotonic.nanos() + timeout.toNanos(), isAnswer, answer));
-    if (client.publish(Message.of(subject, reply, headers, body)) != PublishResult.DELIVERED) {
+    if (client.publish(body.copyAs(subject, reply, headers)) != PublishResult.DELIVERED) {
       open.remove(reply);
       answer.completeExceptionally(new NoRespondersException(subject));
     }

@@ -92,9 +92,13 @@ public final class StreamApi {
 
   /** Asks for an operation. */
   public CompletionStage<JsonObject> request(String operation, Consumer<JsonOut> fields) {
+    return ask(prefix.subject(operation), body(fields));
+  }
+
+  private static byte[] body(Consumer<JsonOut> fields) {
     JsonOut body = new JsonOut().beginObject();
     fields.accept(body);
-    return ask(prefix.subject(operation), body.endObject().bytes());
+    return body.endObject().bytes();
   }
 
   /** Asks for an operation that takes no fields. */
@@ -121,7 +125,7 @@ public final class StreamApi {
         .thenAccept(
             answer -> {
               if (new String(answer.payload(), ISO_8859_1).contains("\"error\"")) {
-                checked(prefix.subject(operation), answer);
+                checked(prefix.subject(operation), answer.payload());
               }
             });
   }
@@ -134,6 +138,12 @@ public final class StreamApi {
   /** Stores a message that may be a duplicate. */
   public CompletionStage<PubAck> publish(
       String stream, String subject, byte[] headers, byte[] body) {
+    return publish(stream, subject, headers, Requests.viewOf(body));
+  }
+
+  /** Likewise with the payload of a message, which is borrowed for the call. */
+  public CompletionStage<PubAck> publish(
+      String stream, String subject, byte[] headers, Message body) {
     StreamAcks acks = requests.domain().acksOf(stream);
     return requests
         .send(
@@ -153,11 +163,11 @@ public final class StreamApi {
   private CompletionStage<JsonObject> ask(String subject, byte[] body) {
     return requests
         .send(subject, null, body, timeout.get(), ApiResponse::isIn)
-        .thenApply(answer -> checked(subject, answer));
+        .thenApply(answer -> checked(subject, answer.payload()));
   }
 
-  private static JsonObject checked(String subject, Message answer) {
-    JsonObject fields = JsonObject.read(new String(answer.payload(), UTF_8));
+  private static JsonObject checked(String subject, byte[] answer) {
+    JsonObject fields = JsonObject.read(new String(answer, UTF_8));
     check(subject, ApiError.in(fields));
     return fields;
   }
@@ -170,24 +180,23 @@ public final class StreamApi {
 
   /** Reads the last message of a subject from the leader; a direct get could give an older one. */
   public CompletionStage<Optional<Stored>> last(String stream, String subject) {
-    return unless(
-        ApiError.NO_MESSAGE,
-        request("STREAM.MSG.GET." + stream, out -> out.name("last_by_subj").value(subject))
-            .thenApply(Stored::in));
+    return get(stream, out -> out.name("last_by_subj").value(subject));
   }
 
   /** Reads the first message behind a sequence from the leader. */
   public CompletionStage<Optional<Stored>> next(String stream, long after) {
+    return get(
+        stream,
+        out -> out.name("seq").value(after + 1).name("next_by_subj").value(prefixOf(stream) + '>'));
+  }
+
+  private CompletionStage<Optional<Stored>> get(String stream, Consumer<JsonOut> fields) {
+    String subject = prefix.subject("STREAM.MSG.GET." + stream);
     return unless(
         ApiError.NO_MESSAGE,
-        request(
-                "STREAM.MSG.GET." + stream,
-                out ->
-                    out.name("seq")
-                        .value(after + 1)
-                        .name("next_by_subj")
-                        .value(prefixOf(stream) + '>'))
-            .thenApply(Stored::in));
+        requests
+            .send(subject, null, body(fields), timeout.get(), ApiResponse::isIn)
+            .thenApply(answer -> Stored.in(answer, json -> checked(subject, json))));
   }
 
   /** Deletes a message; fails if it is gone already. */

@@ -72,7 +72,7 @@ final class Publication {
 
   private CompletionStage<Void> publish(boolean live, Fence fence) {
     Message message = will.message();
-    Message mapped = Message.of(will.mapped(), null, message.headers(), message.payload());
+    Message mapped = message.copyAs(will.mapped(), null, message.headers());
     CompletableFuture<?> retained =
         store(
             Target.RETAINED,

@@ -1,5 +1,6 @@
 package io.natrium.mqtt.retained;
 
+import static java.util.stream.Collectors.joining;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
@@ -8,8 +9,18 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.natrium.spi.memory.HeapMeter;
 import io.natrium.spi.memory.MemoryBudget;
 import io.natrium.spi.session.Message;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
 class RetainedIndexTest {
@@ -77,5 +88,92 @@ class RetainedIndexTest {
     assertTrue(small.hasRoom());
     put(large, "stored", STATE);
     assertEquals(topics + 1, large.size());
+  }
+
+  /** The subjects that a search visits. */
+  private static List<String> visited(RetainedIndex index, RetainedFilter filter) {
+    List<String> subjects = new ArrayList<>();
+    for (String next = index.ceiling(filter, filter.below);
+        next != null && next.startsWith(filter.below);
+        next = index.ceiling(filter, next + '\0')) {
+      subjects.add(next);
+    }
+    return subjects;
+  }
+
+  @Test
+  void shouldVisitOnlyWhatMatchesBehindAWildcard() {
+    RetainedIndex index = new RetainedIndex(heap);
+    for (int device = 0; device < 5000; device++) {
+      put(index, "site." + device % 1000 + '.' + device + ".state", STATE);
+    }
+    put(index, "site.7", STATE);
+    Map<String, List<String>> matches =
+        Map.of(
+            "site.*.42.>", List.of("site.42.42.state"),
+            "*.*.4999.state", List.of("site.999.4999.state"),
+            "site.*", List.of("site.7"),
+            "site.*.none.*", List.of());
+    matches.forEach(
+        (subject, wanted) -> {
+          RetainedFilter filter = new RetainedFilter(subject);
+          assertTrue(index.prepare(filter, Runnable::run).isDone());
+          assertEquals(wanted, visited(index, filter), subject);
+        });
+    index.clear();
+    assertEquals(0, heap.topics.used());
+  }
+
+  @Test
+  void shouldMissNoMatchOfSubjectsThatChangeWhileItsIndexesAreBuilt() {
+    Random random = new Random(1);
+    List<String> tokens = List.of("a", "ab", "a-", "b", "/", "é", "1", "10", "*");
+    Function<Integer, String> subjects =
+        kinds ->
+            random
+                .ints(1 + random.nextInt(5), 0, kinds)
+                .mapToObj(tokens::get)
+                .collect(joining("."));
+    RetainedIndex index = new RetainedIndex(heap);
+    Set<String> stored = new TreeSet<>();
+    Deque<Runnable> turns = new ArrayDeque<>();
+    for (int round = 0; round < 60; round++) {
+      for (int i = 0; i < (round == 0 ? 20_000 : 100); i++) {
+        String subject = subjects.apply(tokens.size() - 1);
+        if (stored.add(subject) || round == 0) {
+          put(index, subject, STATE);
+        } else {
+          stored.remove(subject);
+          index.remove(subject);
+        }
+      }
+      String wanted = "*." + subjects.apply(tokens.size()) + (round % 2 == 0 ? ".>" : "");
+      RetainedFilter filter = new RetainedFilter(wanted);
+      index.prepare(filter, turns::add);
+      Optional.ofNullable(turns.poll()).ifPresent(Runnable::run);
+      Predicate<String> matches =
+          Pattern.compile(
+                  wanted.replace(".", "\\.").replace("*", "[^.]+").replace("\\.>", "(\\..+)?"))
+              .asMatchPredicate();
+      assertEquals(
+          stored.stream().filter(matches).toList(),
+          visited(index, filter).stream().filter(matches).toList(),
+          wanted);
+    }
+  }
+
+  @Test
+  void shouldDropTokenIndexesBeforeItRefusesATopic() {
+    List<Integer> capacities = new ArrayList<>();
+    for (String filter : List.of("device.>", "*.a.b")) {
+      RetainedIndex index = new RetainedIndex(heap);
+      index.prepare(new RetainedFilter(filter), Runnable::run);
+      while (index.hasRoom()) {
+        put(index, "device." + "x".repeat(2000) + '.' + index.size(), STATE);
+      }
+      capacities.add(index.size());
+      index.clear();
+    }
+    assertEquals(capacities.get(0), capacities.get(1));
   }
 }

@@ -23,6 +23,7 @@ class MemoryBudgetTest {
   /** A stream stores a common prefix once, so the topics fill their share before it does. */
   private static final String PREFIX = "long".repeat(1000) + '/';
 
+  private static final int PACKET_TOO_LARGE = 0x95;
   private static final int QUOTA_EXCEEDED = 0x97;
 
   private static MqttServer start(Path store) {
@@ -32,6 +33,19 @@ class MemoryBudgetTest {
   private static int retain(MqttPeer device, int topic, String payload) throws IOException {
     MqttPeer.Packet answer = device.publish(PREFIX + topic, payload, 1, true);
     return answer.body().length > 2 ? answer.at(2) : 0;
+  }
+
+  @Test
+  void shouldRefuseForItsSizeAPublishWhoseCopiesCannotFit(@TempDir Path store) throws IOException {
+    try (MqttServer server =
+            MqttServer.start(store, "", "max_payload: 8MB", more -> more.memoryBudget(32 << 20));
+        MqttPeer device = server.connect(5).open("")) {
+      byte[] large = new MqttPeer.Body().text("image").number(9, 2).raw(new byte[3 << 20]).done();
+      device.send(0x32, large);
+      assertEquals(2, device.until(MqttPeer.PUBACK).body().length);
+      device.send(0x33, large);
+      assertEquals(PACKET_TOO_LARGE, device.until(MqttPeer.DISCONNECT).at(0));
+    }
   }
 
   @Test

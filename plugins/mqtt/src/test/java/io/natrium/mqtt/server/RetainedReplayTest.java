@@ -90,6 +90,37 @@ class RetainedReplayTest {
     }
   }
 
+  @Test
+  void shouldFindMatchesBehindWildcardsAndSeeAPurgeAtOnce() throws IOException {
+    try (MqttPeer device = server.connect(4).open("")) {
+      for (int i = 0; i < 60; i++) {
+        device.publish("site/" + i % 20 + '/' + i, "on", 1, true);
+      }
+      device.publish("site/7", "x".repeat(100_000), 1, true);
+      assertEquals(List.of("site/2/42"), topicsOf("site/+/42"));
+      assertEquals(List.of("site/7"), topicsOf("site/+"));
+      assertEquals(List.of("site/7", "site/7/27", "site/7/47", "site/7/7"), topicsOf("+/7/#"));
+      assertEquals(List.of("site/1/1", "site/1/21", "site/1/41"), topicsOf("site/1/#"));
+
+      device.publish("site/9/42", "on", 1, true);
+      assertEquals(List.of("site/2/42", "site/9/42"), topicsOf("site/+/42"));
+      server.ask("$JS.API.STREAM.PURGE.$MQTT_rmsgs", "{'filter':'$MQTT.rmsgs.site.2.42'}");
+      assertEquals(List.of("site/9/42"), topicsOf("site/+/42"));
+    }
+  }
+
+  private static List<String> topicsOf(String filter) throws IOException {
+    try (MqttPeer panel = server.connect(4).open("")) {
+      panel.subscribe(filter, "end");
+      panel.publish("end", "", 0, false);
+      List<String> topics = new ArrayList<>();
+      for (MqttPeer.Received next = panel.receive(); next.retain(); next = panel.receive()) {
+        topics.add(next.topic());
+      }
+      return topics.stream().filter(topic -> topic.startsWith("site/")).toList();
+    }
+  }
+
   private static List<String> retainedOf(String root) throws IOException {
     try (MqttPeer panel = server.connect(4).open("")) {
       panel.subscribe(root + "/#", 0);
