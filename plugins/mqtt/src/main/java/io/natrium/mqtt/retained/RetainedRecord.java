@@ -10,7 +10,6 @@ import io.natrium.mqtt.topic.Topics;
 import io.natrium.shared.jetstream.StoredPlace;
 import io.natrium.spi.session.HeaderBlock;
 import io.natrium.spi.session.Message;
-import java.util.StringJoiner;
 
 /** Retained messages as nats-server stores them, with the properties of MQTT 5 behind. */
 final class RetainedRecord {
@@ -28,26 +27,30 @@ final class RetainedRecord {
     boolean gone = live.payloadLength() == 0;
     long expiry = gone ? 0 : MessageOrigin.expiry(live);
     byte[] topic = Topics.topicOf(live.buffer(), live.subjectOffset(), live.subjectLength());
-    StringJoiner headers = new StringJoiner(LINE_END, "NATS/1.0" + LINE_END, LINE_END + LINE_END);
-    headers.add("Nmqtt-RTopic:" + new String(topic, ISO_8859_1));
-    headers.add(FLAGS + (gone ? ":-" : ":") + (1 + 2 * qos));
-    headers.add(SERVER + ':' + server);
+    StringBuilder headers = new StringBuilder(256).append("NATS/1.0");
+    line(headers, "Nmqtt-RTopic").append(new String(topic, ISO_8859_1));
+    line(headers, FLAGS).append(gone ? "-" : "").append(1 + 2 * qos);
+    line(headers, SERVER).append(server);
     if (!user.isEmpty()) {
-      headers.add(
-          USER
-              + ':'
-              + new String(user.getBytes(UTF_8), ISO_8859_1).replace('\r', ' ').replace('\n', ' '));
+      String name = new String(user.getBytes(UTF_8), ISO_8859_1);
+      line(headers, USER).append(name.replace('\r', ' ').replace('\n', ' '));
     }
     if (expiry != PublishProperties.NEVER) {
-      headers.add("Nats-TTL:" + Math.max(SHORTEST_SECONDS, expiry) + 's');
+      line(headers, "Nats-TTL").append(Math.max(SHORTEST_SECONDS, expiry)).append('s');
     }
-    HeaderBlock.of(live)
-        .lines()
-        .skip(1)
-        .filter(line -> !line.isEmpty() && !line.startsWith("Nmqtt-Pub:"))
-        .forEach(headers::add);
-    return live.copyAs(
-        RetainedMessages.PREFIX + live.subject(), null, headers.toString().getBytes(ISO_8859_1));
+    String block = HeaderBlock.of(live);
+    for (int at = block.indexOf(LINE_END), end; at >= 0; at = end) {
+      end = block.indexOf(LINE_END, at + 2);
+      if (end > at + 2 && !block.startsWith("Nmqtt-Pub:", at + 2)) {
+        headers.append(block, at, end);
+      }
+    }
+    byte[] all = headers.append(LINE_END + LINE_END).toString().getBytes(ISO_8859_1);
+    return live.copyAs(RetainedMessages.PREFIX + live.subject(), null, all);
+  }
+
+  private static StringBuilder line(StringBuilder headers, String name) {
+    return headers.append(LINE_END).append(name).append(':');
   }
 
   /** When the stream drops a record at the earliest, as a time of {@link MessageAges}. */
