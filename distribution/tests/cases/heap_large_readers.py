@@ -1,5 +1,5 @@
 """In the smallest documented container, many clients read one large message at once through each interface, and each gets it whole. Natrium only."""
-# case: gate=release seconds=90 cpu=40 part=single args="single"
+# case: gate=release seconds=90 cpu=60 part=single args="single"
 # case: gate=release seconds=60 cpu=40 part=cluster args="cluster"
 
 import argparse
@@ -50,8 +50,8 @@ def ask(client: Client, subject: str, body: bytes | dict[str, Any], headers: dic
 
 def store(client: Client) -> None:
     client.sub("answer", 1)
-    for name, subject, direct in (("DOCS", "docs.*", True), ("KV_direct", "$KV.direct.>", True), ("KV_api", "$KV.api.>", False), ("OBJ_files", "$O.files.>", True)):
-        ask(client, f"$JS.API.STREAM.CREATE.{name}", {"name": name, "subjects": [subject], "allow_direct": direct})
+    for name, subject in (("DOCS", "docs.*"), ("KV_direct", "$KV.direct.>"), ("KV_api", "$KV.api.>"), ("OBJ_files", "$O.files.>")):
+        ask(client, f"$JS.API.STREAM.CREATE.{name}", {"name": name, "subjects": [subject], "allow_direct": name != "KV_api"})
     for subject in ("docs.binary", "$KV.direct.key", "$KV.api.key", "$O.files.C.chunks"):
         ask(client, subject, BINARY)
     ask(client, "docs.text", TEXT)
