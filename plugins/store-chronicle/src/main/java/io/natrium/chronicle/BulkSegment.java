@@ -83,13 +83,10 @@ final class BulkSegment {
   }
 
   /**
-   * Waits until the ring has room for a batch. Returns false if the batch has to go elsewhere,
-   * because its write could fail for lack of space.
+   * Waits until the ring has room for a batch that is a block shorter than it at least. Returns
+   * false if the batch has to go elsewhere, because its write could fail for lack of space.
    */
   boolean makeRoom(int length) throws IOException {
-    if (length > ring.capacity() - WriteRing.BLOCK) {
-      return false;
-    }
     flush(end + length + WriteRing.BLOCK - ring.capacity());
     return ring.hasReserve();
   }

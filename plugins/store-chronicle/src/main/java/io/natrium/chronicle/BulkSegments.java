@@ -10,8 +10,6 @@ import java.util.Objects;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Decides which batches of a journal go to {@link BulkSegment}s, and keeps the one that is open.
@@ -19,8 +17,6 @@ import org.slf4j.LoggerFactory;
  */
 @NullMarked
 final class BulkSegments implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(BulkSegments.class);
-
   private static final int MAX_RING = 8 << 20;
 
   /** The ring is outside the heap. A server whose heap is small has little memory there too. */
@@ -41,10 +37,12 @@ final class BulkSegments implements AutoCloseable {
   private final Path directory;
   private final File disk;
   private final SegmentFiles files;
+  private final Executor background;
   private final Executor worker;
   private final int capacity;
 
   private @Nullable WriteRing ring;
+  private @Nullable BackgroundTask<WriteRing> nextRing;
 
   /** One that has failed stays, so that each later fsync fails too. */
   private volatile @Nullable BulkSegment last;
@@ -59,9 +57,11 @@ final class BulkSegments implements AutoCloseable {
   /** Whether the batches go elsewhere until the store ends a segment. */
   private boolean isSuspended;
 
-  BulkSegments(Path directory, long segmentSize, SegmentFiles files, Executor worker) {
+  BulkSegments(
+      Path directory, long segmentSize, SegmentFiles files, Executor background, Executor worker) {
     this.directory = directory;
     this.files = files;
+    this.background = background;
     this.worker = worker;
     disk = directory.toFile();
     long memory = Math.min(MAX_RING, Runtime.getRuntime().maxMemory() / HEAP_PER_RING);
@@ -78,7 +78,11 @@ final class BulkSegments implements AutoCloseable {
     if (writtenThrough == MAX_WRITTEN_THROUGH || isSuspended || capacity < MIN_RING) {
       return false;
     }
-    isSuspended = !hasAmpleSpace(length) || !hasRoomFor(length);
+    boolean hasSpace = hasAmpleSpace(length);
+    if (hasSpace && !isOpen && awaitsRing()) {
+      return false;
+    }
+    isSuspended = !hasSpace || !hasRoomFor(length);
     return !isSuspended;
   }
 
@@ -91,21 +95,31 @@ final class BulkSegments implements AutoCloseable {
     return disk.getUsableSpace() >= AMPLE_SPACE;
   }
 
-  private boolean hasRoomFor(int length) throws IOException {
-    BulkSegment segment = last;
-    if (isOpen && segment != null) {
-      return segment.makeRoom(length);
-    }
+  /** Has a ring made unless there is one, and returns whether that is still under way. */
+  private boolean awaitsRing() throws IOException {
     if (ring != null && !ring.hasReserve()) {
       close();
     }
-    try {
-      ring = ring == null ? new WriteRing(directory, capacity) : ring;
-      return length <= capacity - WriteRing.BLOCK;
-    } catch (IOException e) {
-      LOG.debug("This segment is written through the page cache", e);
-      return false;
+    if (ring == null && nextRing == null) {
+      nextRing = new BackgroundTask<>(background, () -> new WriteRing(directory, capacity));
     }
+    if (nextRing != null && nextRing.isDone()) {
+      takeNextRing();
+    }
+    return nextRing != null;
+  }
+
+  private void takeNextRing() {
+    BackgroundTask<WriteRing> task = nextRing;
+    nextRing = null;
+    ring = task == null ? ring : task.finish();
+  }
+
+  private boolean hasRoomFor(int length) throws IOException {
+    BulkSegment segment = last;
+    return ring != null
+        && length <= capacity - WriteRing.BLOCK
+        && (!isOpen || segment == null || segment.makeRoom(length));
   }
 
   boolean isOpen() {
@@ -175,6 +189,7 @@ final class BulkSegments implements AutoCloseable {
   /** Frees the ring. No segment is open. */
   @Override
   public void close() throws IOException {
+    takeNextRing();
     try (WriteRing unused = ring) {
       ring = null;
     }

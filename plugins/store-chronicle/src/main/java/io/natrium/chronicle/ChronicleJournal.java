@@ -48,7 +48,7 @@ final class ChronicleJournal implements Journal {
       throw e;
     }
     number = files.last();
-    bulk = new BulkSegments(directory, segmentSize, files, writers);
+    bulk = new BulkSegments(directory, segmentSize, files, worker, writers);
   }
 
   @Override

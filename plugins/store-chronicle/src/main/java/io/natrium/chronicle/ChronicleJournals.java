@@ -35,7 +35,7 @@ public final class ChronicleJournals implements JournalProvider {
   /**
    * Makes the provider.
    *
-   * @param background builds and closes the queues of segments
+   * @param background builds and closes the queues of segments, and prepares bulk segments
    * @param loading loads the library
    * @param writers write bulk segments, with a thread for each journal
    * @param beginsPlain whether journals write plain segments until the library is loaded

@@ -2,11 +2,7 @@ package io.natrium.chronicle;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.concurrent.Callable;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
-import java.util.concurrent.FutureTask;
-import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -25,8 +21,8 @@ final class Queues {
 
   private final Path directory;
   private final Executor worker;
-  private @Nullable FutureTask<ChronicleSegment> next;
-  private @Nullable FutureTask<?> closing;
+  private @Nullable BackgroundTask<ChronicleSegment> next;
+  private @Nullable BackgroundTask<?> closing;
   private long begun;
 
   /** Deletes what an earlier process has left in a directory, and uses it for its queues. */
@@ -44,7 +40,7 @@ final class Queues {
   void buildAhead() {
     if (next == null) {
       Path folder = nextFolder();
-      next = start(() -> ChronicleSegment.build(folder, 0));
+      next = new BackgroundTask<>(worker, () -> ChronicleSegment.build(folder, 0));
     }
   }
 
@@ -69,9 +65,9 @@ final class Queues {
   }
 
   private @Nullable ChronicleSegment takeNext() {
-    FutureTask<ChronicleSegment> task = next;
+    BackgroundTask<ChronicleSegment> task = next;
     next = null;
-    return task == null ? null : finish(task);
+    return task == null ? null : task.finish();
   }
 
   /** Closes the queue of a segment that is complete. */
@@ -79,7 +75,8 @@ final class Queues {
     finishClosing();
     if (full.hasAmpleSpace()) {
       closing =
-          start(
+          new BackgroundTask<>(
+              worker,
               () -> {
                 discard(full);
                 return full;
@@ -90,10 +87,10 @@ final class Queues {
   }
 
   private void finishClosing() {
-    FutureTask<?> task = closing;
+    BackgroundTask<?> task = closing;
     closing = null;
     if (task != null) {
-      finish(task);
+      task.finish();
     }
   }
 
@@ -103,41 +100,6 @@ final class Queues {
       segment.close();
     } catch (IOException | RuntimeException e) {
       LOG.warn("Cannot close the queue of a segment: {}", e.toString());
-    }
-  }
-
-  private <T> FutureTask<T> start(Callable<T> work) {
-    FutureTask<T> task = new FutureTask<>(work);
-    try {
-      worker.execute(task);
-    } catch (RejectedExecutionException stopping) {
-      task.run();
-    }
-    return task;
-  }
-
-  /** Runs a task here unless the worker has begun it, and waits for it. Null if it has failed. */
-  private static <T> @Nullable T finish(FutureTask<T> task) {
-    boolean isInterrupted = Thread.interrupted();
-    try {
-      task.run();
-      while (true) {
-        try {
-          return task.get();
-        } catch (InterruptedException e) {
-          isInterrupted = true; // the folder is not free before the task has ended
-        }
-      }
-    } catch (ExecutionException e) {
-      if (e.getCause() instanceof Error error) {
-        throw error;
-      }
-      LOG.debug("A queue was not built ahead, so the journal tries itself", e);
-      return null;
-    } finally {
-      if (isInterrupted) {
-        Thread.currentThread().interrupt();
-      }
     }
   }
 

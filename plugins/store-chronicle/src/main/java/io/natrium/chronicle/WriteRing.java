@@ -46,7 +46,7 @@ final class WriteRing implements AutoCloseable {
     Path file = directory.resolve(".reserve");
     FileChannel opened = null;
     try {
-      ring = arena.allocate(capacity, BLOCK).asByteBuffer();
+      ring = HugePages.allocate(arena, capacity, BLOCK).asByteBuffer();
       lastBlock = arena.allocate(BLOCK, BLOCK).asByteBuffer();
       opened =
           PrivateFiles.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE, direct());
