@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 final class BulkSegments implements AutoCloseable {
-  private static final int MAX_RING = 8 << 20;
+  private static final int MAX_RING = 4 << 20;
 
   /** The ring is outside the heap. A server whose heap is small has little memory there too. */
   private static final int HEAP_PER_RING = 128;

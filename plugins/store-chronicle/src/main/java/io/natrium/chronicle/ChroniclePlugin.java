@@ -66,7 +66,7 @@ public final class ChroniclePlugin implements ServerPlugin {
         task ->
             ready.thenRun(
                 () -> background.schedule(task, HEAD_START_MILLIS, TimeUnit.MILLISECONDS));
-    Executor writers = context.executors().elastic("bulk", MAX_WRITERS);
+    Executor writers = context.executors().pool("bulk", MAX_WRITERS);
     JournalProvider journals =
         KeptClasses.journals(background, isStarting ? later : background, writers, isStarting);
     context.publish(JournalProvider.class, journals);

@@ -12,7 +12,7 @@ public record PartLimit(long maxBytes) {
   public static final PartLimit NONE = new PartLimit(Integer.MAX_VALUE);
 
   public static PartLimit forHeap(long heap) {
-    return new PartLimit(CappedHeap.STREAM_MESSAGE.of(heap));
+    return new PartLimit(CappedHeap.BACKUP_FILE.of(heap));
   }
 
   /** Returns a size, unless it is too large. */

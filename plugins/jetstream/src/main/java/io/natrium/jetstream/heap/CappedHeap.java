@@ -4,8 +4,10 @@ package io.natrium.jetstream.heap;
 public enum CappedHeap {
   /** The memory streams within {@link CountedHeap#STREAMS}. */
   MEMORY_STREAMS(2),
-  /** One message on its way to a stream, or one file of a backup. */
-  STREAM_MESSAGE(8, 1024),
+  /** One message on its way to a stream. Its readers need room for several copies at once. */
+  STREAM_MESSAGE(12, 1024),
+  /** One file of a backup. */
+  BACKUP_FILE(8, 1024),
   /** Reply subjects of publishers who will be told that too much waits. */
   REFUSALS(64, 4),
   /** Records that are not applied yet. */

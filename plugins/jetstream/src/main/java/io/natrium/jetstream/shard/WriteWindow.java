@@ -70,7 +70,7 @@ final class WriteWindow {
    * The least window while a replicated stream writes. Each commit is then a round on several
    * servers, whose CPU time delays the next commit, for which the window would shrink further.
    */
-  private static final long MIN_REPLICATING = Long.getLong("x.window", 512) << 10;
+  private static final long MIN_REPLICATING = 512 << 10;
 
   /** Two streams compete if they write within so many ns. */
   private static final long OVERLAP_NANOS = 100_000_000;

@@ -109,9 +109,9 @@ public final class MqttAccounts {
     return waiting;
   }
 
-  /** Bytes of the largest payload whose copies fit: each stream that takes it needs its own. */
-  public long largestPublish(boolean isStored, boolean isRetained) {
-    return heap / (4 + (isStored ? 4 : 0) + (isRetained ? 4 : 0));
+  /** Bytes of the largest payload whose copies fit. One that a stream takes has more of them. */
+  public long largestPublish(boolean isStored) {
+    return heap / (isStored ? 12 : 4);
   }
 
   /** See {@link Sessions#hasRoomToSend}. */

@@ -147,7 +147,7 @@ public final class ClientPublishes implements LoopPublisher.Listener {
       topic = 0;
       topicLength = name.length;
     }
-    if (in.left() > client.accounts().largestPublish(qos > 0, (first & 1) == 1)) {
+    if (in.left() > client.accounts().largestPublish(qos > 0 || (first & 1) == 1)) {
       throw new PacketException(
           ReasonCode.PACKET_TOO_LARGE, "the heap is too small for the message");
     }

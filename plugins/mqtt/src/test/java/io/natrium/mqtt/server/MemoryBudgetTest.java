@@ -40,10 +40,11 @@ class MemoryBudgetTest {
     try (MqttServer server =
             MqttServer.start(store, "", "max_payload: 8MB", more -> more.memoryBudget(32 << 20));
         MqttPeer device = server.connect(5).open("")) {
-      byte[] large = new MqttPeer.Body().text("image").number(9, 2).raw(new byte[3 << 20]).done();
-      device.send(0x32, large);
+      device.send(
+          0x33, new MqttPeer.Body().text("image").number(9, 2).raw(new byte[2 << 20]).done());
       assertEquals(2, device.until(MqttPeer.PUBACK).body().length);
-      device.send(0x33, large);
+      device.send(
+          0x32, new MqttPeer.Body().text("image").number(9, 2).raw(new byte[3 << 20]).done());
       assertEquals(PACKET_TOO_LARGE, device.until(MqttPeer.DISCONNECT).at(0));
     }
   }

@@ -13,7 +13,7 @@ final class Proposals {
   /** The bounds of {@link #full}. */
   private static final int MIN_FULL = 64 << 10;
 
-  private static final int MAX_FULL = Integer.getInteger("x.full", 256) << 10;
+  private static final int MAX_FULL = 256 << 10;
 
   /** So many entries fit into the window of each link, so that other groups get their turns. */
   private static final int ENTRIES_PER_WINDOW = 16;

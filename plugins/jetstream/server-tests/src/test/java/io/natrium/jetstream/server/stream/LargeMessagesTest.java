@@ -58,8 +58,9 @@ class LargeMessagesTest {
   void shouldRefuseForItsSizeWhatCanNeverFitAndStoreWhatCan() throws IOException {
     try (RawClient client = withStream("SIZES")) {
       assertEquals(
-          10054, ask(client, "SIZES", "x".repeat(HEAP / 8 + 1)).object("error").number("err_code"));
-      assertEquals(1, ask(client, "SIZES", "x".repeat(HEAP / 8 - 100)).number("seq"));
+          10054,
+          ask(client, "SIZES", "x".repeat(HEAP / 12 + 1)).object("error").number("err_code"));
+      assertEquals(1, ask(client, "SIZES", "x".repeat(HEAP / 12 - 100)).number("seq"));
     }
   }
 
