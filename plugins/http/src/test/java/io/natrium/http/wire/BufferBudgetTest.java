@@ -38,7 +38,7 @@ class BufferBudgetTest {
   @Test
   void shouldAdmitNoLargeCopyWhileEvictedConnectionsStillHoldTheirs() {
     int size = 1 << 20;
-    BufferBudget budget = new BufferBudget(MemoryBudget.of(HEAP), () -> OptionalLong.of(2 * size));
+    BufferBudget budget = new BufferBudget(MemoryBudget.of(HEAP), () -> OptionalLong.of(2L * size));
     List<BufferBudget.Share> evicted = new ArrayList<>();
     List<BufferBudget.Share> shares = new ArrayList<>();
     int copies = 0;

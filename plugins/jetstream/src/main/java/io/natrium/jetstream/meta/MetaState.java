@@ -14,8 +14,8 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
@@ -44,7 +44,7 @@ public final class MetaState {
     }
   }
 
-  private final Map<String, SortedMap<String, Assignment>> accounts = new TreeMap<>();
+  private final Map<String, NavigableMap<String, Assignment>> accounts = new TreeMap<>();
   private final Map<String, StreamsBySubject> subjects = new HashMap<>();
   private final Map<String, KnownServer> servers = new TreeMap<>();
   private final Map<Tombstone, Burial> tombstones = new LinkedHashMap<>();
