@@ -57,15 +57,20 @@ final class BulkSegments implements AutoCloseable {
   /** Whether the batches go elsewhere until the store ends a segment. */
   private boolean isSuspended;
 
+  /** The bytes of the ring for segments of a size, in a server with so many bytes of heap. */
+  static int capacity(long segmentSize, long heap) {
+    long memory = Math.min(MAX_RING, heap / HEAP_PER_RING);
+    return (int) Math.min(memory, segmentSize / RINGS_PER_SEGMENT) & -WriteRing.BLOCK;
+  }
+
   BulkSegments(
-      Path directory, long segmentSize, SegmentFiles files, Executor background, Executor worker) {
+      Path directory, int capacity, SegmentFiles files, Executor background, Executor worker) {
     this.directory = directory;
     this.files = files;
     this.background = background;
     this.worker = worker;
     disk = directory.toFile();
-    long memory = Math.min(MAX_RING, Runtime.getRuntime().maxMemory() / HEAP_PER_RING);
-    capacity = (int) Math.min(memory, segmentSize / RINGS_PER_SEGMENT) & -WriteRing.BLOCK;
+    this.capacity = capacity;
   }
 
   void allowWriteBehind(boolean isAllowed) {

@@ -35,7 +35,7 @@ final class ChronicleJournal implements Journal {
   private long buildAheadAt = BUSY_BYTES;
 
   ChronicleJournal(
-      Path directory, long segmentSize, LibraryState library, Executor worker, Executor writers)
+      Path directory, int ringBytes, LibraryState library, Executor worker, Executor writers)
       throws IOException {
     this.library = library;
     this.directory = directory;
@@ -48,7 +48,7 @@ final class ChronicleJournal implements Journal {
       throw e;
     }
     number = files.last();
-    bulk = new BulkSegments(directory, segmentSize, files, worker, writers);
+    bulk = new BulkSegments(directory, ringBytes, files, worker, writers);
   }
 
   @Override

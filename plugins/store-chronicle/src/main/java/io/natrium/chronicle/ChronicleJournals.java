@@ -14,6 +14,7 @@ public final class ChronicleJournals implements JournalProvider {
   private final Executor background;
   private final Executor loading;
   private final Executor writers;
+  private final long heap;
   private final AtomicBoolean isPrepared = new AtomicBoolean();
   private final LibraryState library;
 
@@ -27,9 +28,11 @@ public final class ChronicleJournals implements JournalProvider {
     this(background, false);
   }
 
-  /** Makes a provider with one executor for all work in the background. */
+  /**
+   * Makes a provider with one executor for all work in the background, and without bulk segments.
+   */
   public ChronicleJournals(Executor background, boolean beginsPlain) {
-    this(background, background, background, beginsPlain);
+    this(background, background, background, 0, beginsPlain);
   }
 
   /**
@@ -38,13 +41,15 @@ public final class ChronicleJournals implements JournalProvider {
    * @param background builds and closes the queues of segments, and prepares bulk segments
    * @param loading loads the library
    * @param writers write bulk segments, with a thread for each journal
+   * @param heap the server's memory budget, from which the buffers of bulk segments follow
    * @param beginsPlain whether journals write plain segments until the library is loaded
    */
   public ChronicleJournals(
-      Executor background, Executor loading, Executor writers, boolean beginsPlain) {
+      Executor background, Executor loading, Executor writers, long heap, boolean beginsPlain) {
     this.background = background;
     this.loading = loading;
     this.writers = writers;
+    this.heap = heap;
     library = new LibraryState(beginsPlain);
   }
 
@@ -61,7 +66,8 @@ public final class ChronicleJournals implements JournalProvider {
   @Override
   public Journal open(Path directory, long segmentSize) throws IOException {
     ChronicleJournal journal =
-        new ChronicleJournal(directory, segmentSize, library, background, writers);
+        new ChronicleJournal(
+            directory, BulkSegments.capacity(segmentSize, heap), library, background, writers);
     prepare();
     return journal;
   }

@@ -68,7 +68,12 @@ public final class ChroniclePlugin implements ServerPlugin {
                 () -> background.schedule(task, HEAD_START_MILLIS, TimeUnit.MILLISECONDS));
     Executor writers = context.executors().pool("bulk", MAX_WRITERS);
     JournalProvider journals =
-        KeptClasses.journals(background, isStarting ? later : background, writers, isStarting);
+        KeptClasses.journals(
+            background,
+            isStarting ? later : background,
+            writers,
+            context.executors().memory().total(),
+            isStarting);
     context.publish(JournalProvider.class, journals);
     synchronized (this) {
       copiers = KeptClasses.copiers(journals, context);

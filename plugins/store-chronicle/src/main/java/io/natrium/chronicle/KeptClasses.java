@@ -33,23 +33,25 @@ final class KeptClasses {
    * @param background runs a task at once on another thread
    * @param loading loads the library
    * @param writers write bulk segments
+   * @param heap the server's memory budget
    * @param beginsPlain whether journals write plain segments until the library is loaded
    */
   static JournalProvider journals(
-      Executor background, Executor loading, Executor writers, boolean beginsPlain)
+      Executor background, Executor loading, Executor writers, long heap, boolean beginsPlain)
       throws IOException {
     ClassLoader own = KeptClasses.class.getClassLoader();
     if (own == JournalProvider.class.getClassLoader()) {
       // on the class path of an application
-      return new ChronicleJournals(background, loading, writers, beginsPlain);
+      return new ChronicleJournals(background, loading, writers, heap, beginsPlain);
     }
     URL jar = KeptClasses.class.getProtectionDomain().getCodeSource().getLocation();
     try {
       ClassLoader kept = kept(jar, own.getParent());
       return (JournalProvider)
           kept.loadClass(ChronicleJournals.class.getName())
-              .getConstructor(Executor.class, Executor.class, Executor.class, boolean.class)
-              .newInstance(background, loading, writers, beginsPlain);
+              .getConstructor(
+                  Executor.class, Executor.class, Executor.class, long.class, boolean.class)
+              .newInstance(background, loading, writers, heap, beginsPlain);
     } catch (ReflectiveOperationException e) {
       throw new IOException("Cannot load " + jar, e);
     }

@@ -55,7 +55,8 @@ public class BulkSegmentsTest {
   void open() throws IOException {
     assumeDirectIo(folder);
     journal =
-        new ChronicleJournals(Runnable::run, Runnable::run, task -> writers.execute(task), false)
+        new ChronicleJournals(
+                Runnable::run, Runnable::run, task -> writers.execute(task), 1 << 30, false)
             .open(folder, 4 * RING);
     journal.allowWriteBehind(true);
   }
@@ -177,6 +178,17 @@ public class BulkSegmentsTest {
   @Test
   void usesChronicleQueueIfTheRingCannotBeHad() throws IOException {
     Files.createDirectories(folder.resolve(".reserve/in-the-way"));
+    append(200_000);
+    assertEquals(List.of("cq4"), kinds());
+  }
+
+  @Test
+  void usesChronicleQueueWithASmallHeap() throws IOException {
+    journal.close();
+    journal =
+        new ChronicleJournals(Runnable::run, Runnable::run, writers, 100 << 20, false)
+            .open(folder, 16 << 20);
+    journal.allowWriteBehind(true);
     append(200_000);
     assertEquals(List.of("cq4"), kinds());
   }

@@ -170,7 +170,8 @@ class ChronicleJournalTest extends JournalContract {
     Queue<Runnable> work = new ArrayDeque<>();
     Map<Long, ByteBuffer> written = new HashMap<>();
     try (Journal journal =
-        new ChronicleJournals(work::add, any -> {}, work::add, false).open(folder, 1 << 20)) {
+        new ChronicleJournals(work::add, any -> {}, work::add, 1 << 30, false)
+            .open(folder, 1 << 20)) {
       append(journal, 1 << 20, written);
       CompletableFuture.runAsync(work.remove()).join();
       assertEquals(List.of("0000000001.cq4"), segments(folder));

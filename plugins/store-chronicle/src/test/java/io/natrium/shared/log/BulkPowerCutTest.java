@@ -38,7 +38,7 @@ class BulkPowerCutTest implements JournalProvider {
 
   private final Queue<Runnable> writes = new ArrayDeque<>();
   private final JournalProvider journals =
-      new ChronicleJournals(Runnable::run, Runnable::run, writes::add, false);
+      new ChronicleJournals(Runnable::run, Runnable::run, writes::add, 1 << 30, false);
 
   /** The bytes of each segment that an fsync has covered, by the name of its file. */
   private final Map<String, Long> forced = new HashMap<>();

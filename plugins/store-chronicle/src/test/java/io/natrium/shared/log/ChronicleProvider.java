@@ -12,7 +12,7 @@ public final class ChronicleProvider implements JournalProvider {
 
   private final JournalProvider journals =
       new ChronicleJournals(
-          ForkJoinPool.commonPool(), Runnable::run, ForkJoinPool.commonPool(), false);
+          ForkJoinPool.commonPool(), Runnable::run, ForkJoinPool.commonPool(), 1 << 30, false);
 
   @Override
   public String kind() {
