@@ -299,10 +299,10 @@ class ProgramTest {
     training.awaitEndOfLog();
     assertEquals(0, training.awaitEnd(), () -> "" + training.log());
     List<String> log = training.log();
-    // plain, configured, two of a cluster, a new, a used and a sealed store, a hub and its leaf
-    // node, two with TLS, two replicas
+    // plain, configured, two of a cluster, a new and a used store, a sealed one twice, a hub and its
+    // leaf node, two with TLS, two replicas
     assertEquals(
-        13, log.stream().filter(line -> line.contains("Server is ready")).count(), "" + log);
+        14, log.stream().filter(line -> line.contains("Server is ready")).count(), "" + log);
     assertTrue(log.stream().noneMatch(line -> line.contains("will be incomplete")), "" + log);
     assertTrue(log.stream().noneMatch(line -> line.contains("training fails")), "" + log);
     assertEquals(4, log.stream().filter(line -> line.contains("Created MQTT stream")).count());
