@@ -299,7 +299,8 @@ class ProgramTest {
     training.awaitEndOfLog();
     assertEquals(0, training.awaitEnd(), () -> "" + training.log());
     List<String> log = training.log();
-    // plain, configured, two of a cluster, a new and a used store, a sealed one twice, a hub and its
+    // plain, configured, two of a cluster, a new and a used store, a sealed one twice, a hub and
+    // its
     // leaf node, two with TLS, two replicas
     assertEquals(
         14, log.stream().filter(line -> line.contains("Server is ready")).count(), "" + log);

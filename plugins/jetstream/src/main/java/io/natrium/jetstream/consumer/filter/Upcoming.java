@@ -346,7 +346,7 @@ public final class Upcoming {
       return Lookup.PENDING;
     }
     if (counting == null) {
-      counting = messages.count(skips ? state.resume() + 1 : state.next(), group.filter());
+      counting = messages.count(needsAllFrom(), group.filter());
     }
     if (counting.advance(maxSteps, waiter) == Lookup.PENDING) {
       return Lookup.PENDING;
