@@ -32,6 +32,9 @@ final class ChunkReads {
 
   private static final int READ_AHEAD_BYTES = 256 << 10;
 
+  /** Large messages were written past the page cache, so their readers wait for the disk. */
+  private static final int MAX_READ_AHEAD_BYTES = 2 << 20;
+
   /** A guess at a block once it is decoded, which only limits how many are read at once. */
   private static final int BLOCK_BYTES = 64 << 10;
 
@@ -152,17 +155,21 @@ final class ChunkReads {
     }
     cached.blocks[current].isInOrder = true;
     BlockTable table = cached.table;
+    long window =
+        table.length(current) < BLOCK_BYTES
+            ? READ_AHEAD_BYTES
+            : Math.clamp(cache.capacity() / 32, READ_AHEAD_BYTES, MAX_READ_AHEAD_BYTES);
     int first = current + 1;
     for (long ahead = 0; first < table.size() && isComing(cached, first); first++) {
       ahead += table.length(first);
-      if (ahead > READ_AHEAD_BYTES / 2) {
+      if (ahead > window / 2) {
         return;
       }
     }
     int end = first;
     long bytes = 0;
     long blockBytes = former.messages.bytes().length;
-    while (end < table.size() && bytes < READ_AHEAD_BYTES && !isComing(cached, end)) {
+    while (end < table.size() && bytes < window && !isComing(cached, end)) {
       bytes += Math.max(blockBytes, table.length(end++));
     }
     int from = first;
