@@ -496,6 +496,11 @@ final class Login implements Occupant {
     connection.later(() -> connection.requirePinned(keys));
   }
 
+  /** Stops defending the identifier before the client hears of its end, and someone acts on it. */
+  void onClosing() {
+    ended = true;
+  }
+
   /** The connection ends. */
   void ended(String reason) {
     ended = true;

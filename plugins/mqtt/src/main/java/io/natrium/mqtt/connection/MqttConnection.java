@@ -395,6 +395,9 @@ public final class MqttConnection implements StreamHandler, PacketFramer.Packets
 
   /** Tells the client why its connection ends, in a CONNACK or a DISCONNECT, if its version can. */
   void tell(int reason, String text) {
+    if (login != null) {
+      login.onClosing();
+    }
     PacketWriter packet = new PacketWriter(64);
     if (client == null) {
       packet.writeByte(0);

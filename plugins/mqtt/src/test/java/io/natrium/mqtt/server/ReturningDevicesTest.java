@@ -99,6 +99,23 @@ class ReturningDevicesTest {
   }
 
   @Test
+  void shouldAdmitTheOwnerRightAfterAnotherUserWasRefused() throws Exception {
+    try (MqttServer server = MqttServer.start(store, "", users("ann", "bob"))) {
+      for (int round = 0; round < 100; round++) {
+        String id = "pump" + round;
+        leaveWithAMessage(as(server, "ann").keep(1).open(id));
+        try (MqttPeer bob = as(server, "bob").open(id)) {
+          assertEquals(NOT_AUTHORIZED, bob.connack().last(), id);
+          try (MqttPeer ann = as(server, "ann").keep(1).open(id)) {
+            assertEquals(0, ann.connack().last(), id);
+            assertTrue(ann.hasSession(), id);
+          }
+        }
+      }
+    }
+  }
+
+  @Test
   void shouldDrainTheSessionThatHasFilledItsAccount() throws Exception {
     String limited =
         "accounts { A { jetstream { max_file: 20KB }, users: [{user: ann, password: p}] } }";
