@@ -53,6 +53,9 @@ public final class BlockPool {
   /** Since when large messages have waited without an admission. */
   private volatile long waitStart;
 
+  /** The largest of them. Smaller ones that pass it do not end its wait. */
+  private volatile long waitingBytes;
+
   /** When the last one was told to wait. Guarded by this. */
   private long lastRefusal = System.nanoTime() - ADMISSION_NANOS;
 
@@ -105,15 +108,18 @@ public final class BlockPool {
    * @param now as of {@link System#nanoTime}
    */
   public Admission admit(long bytes, long now) {
-    return lent.get() <= Math.max(budget / 8, budget / 4 * 3 - bytes)
-        ? send(now)
-        : admitWithoutRoom(bytes, now);
+    if (lent.get() > Math.max(budget / 8, budget / 4 * 3 - bytes)) {
+      return admitWithoutRoom(bytes, now);
+    }
+    return bytes < waitingBytes ? Admission.SEND : send(now);
   }
 
   private synchronized Admission admitWithoutRoom(long bytes, long now) {
     if (now - lastRefusal >= ADMISSION_NANOS) {
       waitStart = now; // nobody has been waiting
+      waitingBytes = 0;
     }
+    waitingBytes = Math.max(waitingBytes, bytes);
     lastRefusal = now;
     long waited = now - waitStart;
     if (waited < ADMISSION_NANOS) {
@@ -124,6 +130,7 @@ public final class BlockPool {
 
   private Admission send(long now) {
     waitStart = now;
+    waitingBytes = 0;
     return Admission.SEND;
   }
 

@@ -220,4 +220,18 @@ class BlockPoolTest {
         List.of(Admission.SHED, Admission.SHED, Admission.SEND, Admission.WAIT),
         LongStream.range(4, 8).mapToObj(i -> pool.admit(BUDGET, later + i * step)).toList());
   }
+
+  @Test
+  void shouldAdmitALargeMessageWhileSmallerOnesKeepPassingIt() {
+    long start = System.nanoTime();
+    long step = 500_000_000;
+    while (pool.lent() < BUDGET / 2) {
+      pool.take(0, 64 * KIB, 0);
+    }
+    for (int i = 0; i < 2; i++) {
+      assertEquals(Admission.WAIT, pool.admit(BUDGET / 2, start + i * step));
+      assertEquals(Admission.SEND, pool.admit(BUDGET / 8, start + i * step + step / 2));
+    }
+    assertEquals(Admission.SEND, pool.admit(BUDGET / 2, start + 2 * step));
+  }
 }

@@ -87,13 +87,11 @@ public final class JetStreamApi {
   /** For about so long a get waits for a stalled archive, with its time in the queue. */
   private static final long MAX_STALL_MILLIS = 60_000;
 
-  /** How often a large answer looks whether the connections have room for it. */
-  private static final long ROOM_CHECK_MILLIS = 5;
-
   private final ServerIdentity server;
   private final Sessions sessions;
   private final ScheduledExecutorService executor;
   private final LargeAnswers large;
+  private final SendAdmission admission;
   private final ExecutorService sorter;
   private final BackupWorkers backups;
 
@@ -154,6 +152,7 @@ public final class JetStreamApi {
     audit = new ApiAudit(server.name(), accounts, maxPayload);
     cluster.ifPresent(all -> all.usage().countRequestsWith(accounts::counts));
     large = new LargeAnswers(CountedHeap.API_ANSWERS, memory, executor);
+    admission = new SendAdmission(sessions::hasRoomToSend, executor);
     this.queue = new ApiQueue<>(executor, memory);
     // A timer keeps its thread, for whose start the loop of a request must not wait.
     executor.schedule(() -> {}, Long.MAX_VALUE, TimeUnit.DAYS);
@@ -419,6 +418,7 @@ public final class JetStreamApi {
         .exceptionally(
             failure -> {
               LOG.warn("JetStream API cannot answer {}", request.subject(), failure);
+              refuse(via, List.of(new Queued(this, account, request, found, via)), failure);
               return null;
             });
   }
@@ -431,31 +431,14 @@ public final class JetStreamApi {
           .thenApply(
               taken -> accounts.limited(account, taken, !taken.mayBeRelayedRead(found.endpoint())))
           .thenCompose(taken -> responder.answer(account, taken, found))
-          .thenApply(result::complete)
-          .exceptionally(result::completeExceptionally);
+          .thenAccept(reply -> admission.complete(result, reply, reply.encodedLength()))
+          .handle((admitted, failure) -> failure != null && result.completeExceptionally(failure));
     }
     return result
         .thenApply(Optional::of)
         .exceptionally(failure -> requeueOrReject(account, request, found, via, failure))
-        .thenCompose(
-            reply -> roomToSend(reply.map(Reply::encodedLength).orElse(0)).thenApply(room -> reply))
         .thenAcceptAsync(
             reply -> reply.ifPresent(known -> send(account, request, found, known, via)), executor);
-  }
-
-  /** Completes when an answer would not have the clients of earlier ones closed as too slow. */
-  private CompletionStage<Void> roomToSend(int bytes) {
-    CompletableFuture<Void> room = new CompletableFuture<>();
-    lookForRoom(bytes, room);
-    return room;
-  }
-
-  private void lookForRoom(int bytes, CompletableFuture<Void> room) {
-    if (bytes <= LargeAnswers.SMALL || sessions.hasRoomToSend(bytes)) {
-      room.complete(null);
-    } else {
-      executor.schedule(() -> lookForRoom(bytes, room), ROOM_CHECK_MILLIS, TimeUnit.MILLISECONDS);
-    }
   }
 
   /** The answer after a failure; empty for a get that goes on in the queue of a stalled archive. */
@@ -497,7 +480,11 @@ public final class JetStreamApi {
     if (request.reply() != null) {
       via.client().publish(reply.to(request.reply()));
     }
-    audit.tell(account, request, found.endpoint(), reply);
-    reply.extras().sent();
+    try {
+      audit.tell(account, request, found.endpoint(), reply);
+      reply.extras().sent();
+    } catch (RuntimeException failure) { // the client must not get a second answer
+      LOG.warn("JetStream API cannot finish {}", request.subject(), failure);
+    }
   }
 }

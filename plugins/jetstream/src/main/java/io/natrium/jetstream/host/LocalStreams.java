@@ -573,24 +573,21 @@ final class LocalStreams implements AccountStreams {
   OptionalLong messages(String name, Instant created) {
     StreamPlace place = place(name);
     long count =
-        place != null
-                && place.stream().lifecycle().servesClients()
-                && place.offline().isEmpty()
-                && place.stream().created() == Timestamp.nanos(created)
+        servesClients(place) && place.stream().created() == Timestamp.nanos(created)
             ? place.stream().countedMessages()
             : -1;
     return count < 0 ? OptionalLong.empty() : OptionalLong.of(count);
+  }
+
+  private static boolean servesClients(StreamPlace place) {
+    return place != null && place.stream().lifecycle().servesClients() && place.offline().isEmpty();
   }
 
   /** Has a stream answer a direct get; false unless its only replica is here and allows that. */
   boolean directGet(String name, Message request) {
     StreamPlace place = place(name);
     boolean answers =
-        place != null
-            && place.stream().lifecycle().servesClients()
-            && place.offline().isEmpty()
-            && place.config().allowDirect()
-            && place.config().numReplicas() <= 1;
+        servesClients(place) && place.config().allowDirect() && place.config().numReplicas() <= 1;
     if (answers) {
       place.gets().onMessage(request);
       place.gets().onBatchEnd();
