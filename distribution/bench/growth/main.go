@@ -54,10 +54,12 @@ func main() {
 		os.Exit(2)
 	}
 	registerStreams()
+	registerAdministration()
 	registerProtocols()
 	registerEncryption()
 	registerArchives()
 	registerReplicas()
+	registerClusterAdministration()
 	registerAccounts()
 	registerTLS()
 	if !compare(flag.Args()) {

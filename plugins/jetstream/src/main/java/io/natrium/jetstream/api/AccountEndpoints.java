@@ -17,7 +17,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
-import java.util.function.ToLongFunction;
 
 /** Requests about the account, and those that make sense in a cluster only. Thread: any. */
 final class AccountEndpoints {
@@ -63,7 +62,8 @@ final class AccountEndpoints {
     ApiCounts requests = call.account().counts().plus(elsewhere);
     AccountLimits limits = call.served().limits();
     return out -> {
-      usage(call.served(), usage, tier -> true, out);
+      List<StreamConfig> configs = call.served().streams().configs();
+      usage(configs, usage, tier -> true, out);
       limits(limits.tiers().isEmpty() ? limits : AccountLimits.UNSET, out.name("limits"));
       out.optional("domain", call.options().domain());
       out.name("api").beginObject().name("level").value(Versions.LEVEL);
@@ -71,8 +71,10 @@ final class AccountEndpoints {
       out.name("errors").value(requests.errors()).endObject();
       if (!limits.tiers().isEmpty()) {
         out.name("tiers").beginObject();
-        for (String tier : tiers(call.served(), limits)) {
-          usage(call.served(), usage, tier::equals, out.name(tier).beginObject());
+        for (String tier : tiers(configs, limits)) {
+          List<StreamConfig> ofTier =
+              configs.stream().filter(one -> tier(one).equals(tier)).toList();
+          usage(ofTier, usage, tier::equals, out.name(tier).beginObject());
           limits(limits.tiers().getOrDefault(tier, AccountLimits.UNSET), out.name("limits"));
           out.endObject();
         }
@@ -82,20 +84,19 @@ final class AccountEndpoints {
   }
 
   /** The tiers with limits, and those that were taken away and still have streams. */
-  private static Set<String> tiers(JetStreamAccount account, AccountLimits limits) {
+  private static Set<String> tiers(List<StreamConfig> configs, AccountLimits limits) {
     Set<String> tiers = new TreeSet<>(limits.tiers().keySet());
-    for (String name : account.streams().names()) {
-      account
-          .streams()
-          .config(name)
-          .ifPresent(config -> tiers.add(AccountLimits.tierName(config.numReplicas())));
-    }
+    configs.forEach(config -> tiers.add(tier(config)));
     return tiers;
+  }
+
+  private static String tier(StreamConfig config) {
+    return AccountLimits.tierName(config.numReplicas());
   }
 
   /** Writes what the streams of some tiers take, into an open object. */
   private static void usage(
-      JetStreamAccount account,
+      List<StreamConfig> configs,
       Map<String, AccountStreams.Usage> usage,
       Predicate<String> tiers,
       JsonOut out) {
@@ -104,21 +105,14 @@ final class AccountEndpoints {
             .filter(tiers)
             .map(usage::get)
             .reduce(AccountStreams.Usage.NONE, AccountStreams.Usage::plus);
-    List<StreamConfig> streams =
-        account.streams().names().stream()
-            .flatMap(name -> account.streams().config(name).stream())
-            .filter(config -> tiers.test(AccountLimits.tierName(config.numReplicas())))
-            .toList();
-    ToLongFunction<Storage> reserved =
-        kind ->
-            streams.stream()
-                .filter(config -> config.storage() == kind)
-                .mapToLong(config -> Math.max(0, ArchivePolicy.reservedBytes(config)))
-                .sum();
+    long[] reserved = new long[Storage.values().length];
+    for (StreamConfig config : configs) {
+      reserved[config.storage().ordinal()] += Math.max(0, ArchivePolicy.reservedBytes(config));
+    }
     out.name("memory").value(sum.memory()).name("storage").value(sum.storage());
-    out.name("reserved_memory").value(reserved.applyAsLong(Storage.MEMORY));
-    out.name("reserved_storage").value(reserved.applyAsLong(Storage.FILE));
-    out.name("streams").value(streams.size()).name("consumers").value(sum.consumers());
+    out.name("reserved_memory").value(reserved[Storage.MEMORY.ordinal()]);
+    out.name("reserved_storage").value(reserved[Storage.FILE.ordinal()]);
+    out.name("streams").value(configs.size()).name("consumers").value(sum.consumers());
   }
 
   private static void limits(AccountLimits limits, JsonOut out) {

@@ -78,6 +78,14 @@ record ClusterStreams(
   }
 
   @Override
+  public List<StreamConfig> configs() {
+    return node.state().streams(account).stream()
+        .filter(this::exists)
+        .map(Assignment::config)
+        .toList();
+  }
+
+  @Override
   public List<String> namesOverlapping(String subject) {
     return names(node.state().streamsOverlapping(account, subject));
   }

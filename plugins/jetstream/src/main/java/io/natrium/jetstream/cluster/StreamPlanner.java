@@ -253,6 +253,13 @@ final class StreamPlanner {
     }
 
     @Override
+    public List<String> namesOverlapping(String subject) {
+      return state.streamsOverlapping(account, subject).stream()
+          .map(stream -> stream.id().name())
+          .toList();
+    }
+
+    @Override
     public Optional<StreamConfig> config(String name) {
       return state.stream(new StreamId(account, name)).map(Assignment::config);
     }

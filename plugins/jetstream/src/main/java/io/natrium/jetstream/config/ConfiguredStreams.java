@@ -12,6 +12,15 @@ public interface ConfiguredStreams {
   /** The configuration of a stream. */
   Optional<StreamConfig> config(String name);
 
+  /** The sorted names of the streams with a subject that overlaps this one. */
+  default List<String> namesOverlapping(String subject) {
+    return configs().stream()
+        .filter(config -> config.overlaps(subject))
+        .map(StreamConfig::name)
+        .sorted()
+        .toList();
+  }
+
   /** The configurations of all streams. */
   default List<StreamConfig> configs() {
     return names().stream().flatMap(name -> config(name).stream()).toList();

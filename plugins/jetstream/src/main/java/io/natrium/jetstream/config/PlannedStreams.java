@@ -27,6 +27,17 @@ public record PlannedStreams(ConfiguredStreams stored, Map<String, StreamConfig>
   }
 
   @Override
+  public List<String> namesOverlapping(String subject) {
+    return Stream.concat(
+            stored.namesOverlapping(subject).stream().filter(name -> !planned.containsKey(name)),
+            planned.values().stream()
+                .filter(config -> config.overlaps(subject))
+                .map(StreamConfig::name))
+        .sorted()
+        .toList();
+  }
+
+  @Override
   public List<StreamConfig> configs() {
     return Stream.concat(
             stored.configs().stream().filter(config -> !planned.containsKey(config.name())),

@@ -1,5 +1,6 @@
 package io.natrium.jetstream.config;
 
+import io.natrium.spi.subject.Subjects;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -146,6 +147,11 @@ public record StreamConfig(
    */
   public boolean dropsUnwanted() {
     return retention == Retention.INTEREST && !isBeingFilled();
+  }
+
+  /** Whether it takes a message that a subject matches. */
+  boolean overlaps(String subject) {
+    return subjects.stream().anyMatch(own -> Subjects.overlap(subject, own));
   }
 
   /** The same stream, sealed. */

@@ -2,12 +2,12 @@ package io.natrium.jetstream.config;
 
 import static io.natrium.jetstream.config.ErrorCode.STREAM_INVALID_CONFIG;
 
-import io.natrium.spi.subject.Subjects;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
 
 /**
  * Which streams an account may have. Rejections are {@link ApiException}s. Immutable; any thread,
@@ -25,7 +25,7 @@ public record StreamRules(
     ConfiguredStreams streams,
     Optional<ToLongFunction<Storage>> reserved) {
 
-  /** For so few subjects, comparing each pair is faster than sorting. */
+  /** So many subjects are looked up one by one, although each lookup may visit all streams. */
   private static final int FEW_SUBJECTS = 16;
 
   /**
@@ -84,10 +84,9 @@ public record StreamRules(
       ErrorCode.STREAM_NAME_IN_USE.when(!Incomplete.isSame(existing.get(), config));
       return existing.get();
     }
-    List<StreamConfig> others = streams.configs();
-    enterTier(config, others);
-    resources(config, 0, others);
-    overlap(config, others);
+    enterTier(config);
+    resources(config, 0);
+    requireFree(config);
     return config;
   }
 
@@ -95,14 +94,12 @@ public record StreamRules(
   public StreamConfig replace(StreamConfig wanted) {
     StreamConfig config = check(wanted, false, true);
     ErrorCode.STREAM_REPLICAS_NOT_SUPPORTED.when(config.numReplicas() > 1 && reserved.isPresent());
-    List<StreamConfig> others = others(config);
-    enterTier(config, others);
+    enterTier(config);
     resources(
         config,
-        Math.max(0, streams.config(config.name()).map(ArchivePolicy::reservedBytes).orElse(0L)),
-        others);
+        Math.max(0, streams.config(config.name()).map(ArchivePolicy::reservedBytes).orElse(0L)));
     // Other copies may have subjects that their origins have given up since.
-    overlap(config, others.stream().filter(other -> !other.isStandby()).toList());
+    requireFree(config, other -> !other.isStandby());
     return config;
   }
 
@@ -127,12 +124,11 @@ public record StreamRules(
       StreamSchema.check(changed, Optional.of(current));
     }
     checkKeys(changed, current.metadata());
-    List<StreamConfig> others = others(changed);
     if (changed.numReplicas() != current.numReplicas()) {
-      enterTier(changed, others);
+      enterTier(changed);
     }
-    resources(changed, Math.max(0, ArchivePolicy.reservedBytes(current)), others);
-    overlap(changed, others);
+    resources(changed, Math.max(0, ArchivePolicy.reservedBytes(current)));
+    requireFree(changed);
     return changed;
   }
 
@@ -191,11 +187,11 @@ public record StreamRules(
     return account.tiers().isEmpty() || one.numReplicas() == other.numReplicas();
   }
 
-  private void enterTier(StreamConfig config, List<StreamConfig> others) {
+  private void enterTier(StreamConfig config) {
     int most =
         account.tier(config.numReplicas()).orElseThrow(ErrorCode.NO_LIMITS::exception).maxStreams();
     ErrorCode.MAXIMUM_STREAMS_LIMIT.when(
-        most > 0 && others.stream().filter(other -> shareTier(config, other)).count() >= most);
+        most > 0 && others(config).filter(other -> shareTier(config, other)).count() >= most);
   }
 
   private void bytes(StreamConfig config) {
@@ -205,8 +201,8 @@ public record StreamRules(
     ErrorCode.STREAM_MAX_BYTES_EXCEEDED.when(limit > 0 && config.maxBytes() > limit);
   }
 
-  private List<StreamConfig> others(StreamConfig config) {
-    return streams.configs().stream().filter(other -> !other.name().equals(config.name())).toList();
+  private Stream<StreamConfig> others(StreamConfig config) {
+    return streams.configs().stream().filter(other -> !other.name().equals(config.name()));
   }
 
   /**
@@ -214,7 +210,7 @@ public record StreamRules(
    *
    * @param before bytes that are reserved for it already
    */
-  private void resources(StreamConfig config, long before, List<StreamConfig> others) {
+  private void resources(StreamConfig config, long before) {
     AccountLimits tier = tier(config);
     ErrorCode.MAXIMUM_CONSUMERS_LIMIT.when(
         tier.maxConsumers() > 0 && config.maxConsumers() > tier.maxConsumers());
@@ -227,7 +223,7 @@ public record StreamRules(
     long bytes = Math.max(1, account.reservation(config));
     if (tier.max(storage) >= 0) {
       long ofOthers =
-          others.stream()
+          others(config)
               .filter(other -> other.storage() == storage && shareTier(config, other))
               .mapToLong(account::reservation)
               .sum();
@@ -243,38 +239,21 @@ public record StreamRules(
 
   /** Rejects subjects that another stream takes. */
   public void requireFree(StreamConfig config) {
-    overlap(config, others(config));
+    requireFree(config, other -> true);
   }
 
-  private static void overlap(StreamConfig config, List<StreamConfig> others) {
+  private void requireFree(StreamConfig config, Predicate<StreamConfig> counts) {
     if (config.subjects().size() > FEW_SUBJECTS) {
-      List<String> all = new ArrayList<>();
-      others.forEach(other -> all.addAll(other.subjects()));
-      ErrorCode.STREAM_SUBJECT_OVERLAP.when(Overlaps.between(config.subjects(), all));
+      List<String> taken =
+          others(config).filter(counts).flatMap(other -> other.subjects().stream()).toList();
+      ErrorCode.STREAM_SUBJECT_OVERLAP.when(Overlaps.between(config.subjects(), taken));
       return;
     }
-    for (StreamConfig other : others) {
-      for (String taken : other.subjects()) {
-        for (String subject : config.subjects()) {
-          ErrorCode.STREAM_SUBJECT_OVERLAP.when(
-              !beginDifferently(subject, taken) && Subjects.overlap(subject, taken));
-        }
+    for (String subject : config.subjects()) {
+      for (String name : streams.namesOverlapping(subject)) {
+        ErrorCode.STREAM_SUBJECT_OVERLAP.when(
+            !name.equals(config.name()) && streams.config(name).filter(counts).isPresent());
       }
     }
-  }
-
-  /** Whether two subjects differ before their first wildcard, as most do. Does not allocate. */
-  private static boolean beginDifferently(String one, String other) {
-    for (int at = 0; at < Math.min(one.length(), other.length()); at++) {
-      char own = one.charAt(at);
-      char theirs = other.charAt(at);
-      if (own == '*' || own == '>' || theirs == '*' || theirs == '>') {
-        return false;
-      }
-      if (own != theirs) {
-        return true;
-      }
-    }
-    return false;
   }
 }

@@ -224,7 +224,13 @@ final class LocalStreams implements AccountStreams {
 
   @Override
   public List<StreamConfig> configs() {
-    return places.values().stream().filter(this::exists).map(StreamPlace::config).toList();
+    List<StreamConfig> configs = new ArrayList<>();
+    for (StreamPlace place : places.values()) {
+      if (exists(place)) {
+        configs.add(place.config());
+      }
+    }
+    return configs;
   }
 
   @Override

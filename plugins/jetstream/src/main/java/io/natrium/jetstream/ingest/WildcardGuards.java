@@ -19,6 +19,12 @@ final class WildcardGuards {
   /** In place of a sequence that is not known yet. */
   static final long PENDING = -1;
 
+  /** So many messages in flight are compared before the subject index is asked. */
+  private static final int NEWEST = 16;
+
+  /** The scan of the subject index is due anyway, unless a message in flight matches. */
+  private static final int SUBJECTS_PER_MESSAGE = 16;
+
   private static final class Guard {
     final LastMessage stored;
 
@@ -77,14 +83,27 @@ final class WildcardGuards {
 
   private long latest(Guard guard) {
     if (guard.checkedAt != inFlight.next()) {
-      guard.inFlight =
-          Math.max(guard.inFlight, inFlight.last(guard.stored::chooses, guard.checkedAt));
+      guard.inFlight = Math.max(guard.inFlight, lastInFlight(guard));
       guard.checkedAt = inFlight.next();
     }
     if (guard.inFlight > messages.lastSequence()) {
       return guard.inFlight;
     }
     return guard.stored.advance(waiter) == Lookup.PENDING ? PENDING : guard.stored.result();
+  }
+
+  /** The last match in flight that a guard has not seen; else 0 or one that is stored. */
+  private long lastInFlight(Guard guard) {
+    if (guard.checkedAt == 0 && inFlight.count() > NEWEST) {
+      long found = inFlight.last(guard.stored::chooses, inFlight.next() - NEWEST);
+      if (found == 0) {
+        found = guard.stored.scanWithin((long) SUBJECTS_PER_MESSAGE * inFlight.count());
+      }
+      if (found >= 0) {
+        return found;
+      }
+    }
+    return inFlight.last(guard.stored::chooses, guard.checkedAt);
   }
 
   /** The publish is decided, or what was in flight is rejected. */

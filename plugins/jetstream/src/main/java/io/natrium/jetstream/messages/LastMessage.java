@@ -67,6 +67,31 @@ public final class LastMessage implements Query<Long>, OpenSearches.Follower {
     return result;
   }
 
+  /**
+   * Does the whole scan of a new search now, if it visits so many subjects at most.
+   *
+   * @return the last chosen message, also of those in flight; 0 for none, -1 without a scan
+   */
+  public long scanWithin(long maxSubjects) {
+    if (search.isRemoving()
+        || filter.cost() > Math.min(maxSubjects, MessageSearch.SLICE_SUBJECTS)) {
+      return -1;
+    }
+    long[] latest = {0};
+    epoch = search.epoch();
+    scan = filter.scan();
+    while (!scan.isDone()) {
+      search.advance(
+          scan,
+          Long.MAX_VALUE,
+          subject -> {
+            visit(subject);
+            latest[0] = Math.max(latest[0], subjects.latest(subject));
+          });
+    }
+    return latest[0];
+  }
+
   /** Keeps the result up to date until {@link #close}. */
   public void follow() {
     if (!isFollowing) {

@@ -23,9 +23,6 @@ import java.util.function.Function;
  */
 public interface AccountStreams extends ConfiguredStreams {
 
-  /** The sorted names of the streams with a subject that overlaps this one. */
-  List<String> namesOverlapping(String subject);
-
   /**
    * What to purge.
    *

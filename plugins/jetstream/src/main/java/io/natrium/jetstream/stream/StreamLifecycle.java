@@ -53,13 +53,18 @@ public final class StreamLifecycle {
   }
 
   private volatile State state;
+
+  /** The state that follows from the configuration, also during a deletion. */
+  private volatile State living;
+
   private volatile String offlineReason;
   private volatile StreamConfig config;
 
   StreamLifecycle(StreamConfig config, String offlineReason) {
     this.config = config;
     this.offlineReason = offlineReason;
-    state = living();
+    living = findLiving();
+    state = living;
   }
 
   public State state() {
@@ -92,7 +97,7 @@ public final class StreamLifecycle {
 
   /** Whether clients reach it. They do until its deletion is stored, because that may fail. */
   public boolean servesClients() {
-    return state != State.DELETED && living() == State.OPEN;
+    return state != State.DELETED && living == State.OPEN;
   }
 
   /** Whether its deletion is in flight or in effect. */
@@ -103,7 +108,7 @@ public final class StreamLifecycle {
 
   /** Whether a lookup of its name finds it. */
   public boolean existsFor(Access access) {
-    return state != State.DELETED && (access == Access.SERVER || living() != State.RESTORING);
+    return state != State.DELETED && (access == Access.SERVER || living != State.RESTORING);
   }
 
   /** What a client is told unless the stream is open. */
@@ -125,8 +130,9 @@ public final class StreamLifecycle {
     require(state != State.DELETED, "be configured");
     config = changed;
     offlineReason = reason;
+    living = findLiving();
     if (state != State.DELETING) {
-      state = living();
+      state = living;
     }
   }
 
@@ -137,7 +143,7 @@ public final class StreamLifecycle {
 
   void deletionFailed() {
     require(state == State.DELETING, "undo its deletion");
-    state = living();
+    state = living;
   }
 
   void deleted() {
@@ -145,7 +151,7 @@ public final class StreamLifecycle {
     state = State.DELETED;
   }
 
-  private State living() {
+  private State findLiving() {
     if (!offlineReason.isEmpty()) {
       return State.OFFLINE;
     }

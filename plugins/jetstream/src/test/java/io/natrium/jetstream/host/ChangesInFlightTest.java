@@ -27,8 +27,10 @@ import io.natrium.spi.session.HeaderBlock;
 import io.natrium.spi.session.Message;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -542,6 +544,31 @@ class ChangesInFlightTest {
     send("s.b", guard + 40_002);
     assertEquals(
         List.of("error 10071", "seq 40002", "seq 40003", "error 10071", "seq 40004"), release());
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 3})
+  void shouldCheckWildcardGuardsAgainstManyMessagesInFlight(int replicas) {
+    found(replicas, SimulatedCluster.stream().subjects(List.of("s.>")));
+    fill("s.%d.created", 30);
+    long[] last = new long[40];
+    Arrays.setAll(last, entity -> entity < 30 ? entity + 1 : 0);
+    long next = 31;
+    Random random = new Random(7);
+    List<String> expected = new ArrayList<>();
+    hang(true);
+    for (int i = 0; i < 200; i++) {
+      int entity = random.nextInt(last.length);
+      boolean isStale = random.nextInt(4) == 0;
+      send(
+          "s." + entity + ".e" + random.nextInt(3),
+          "Nats-Expected-Last-Subject-Sequence-Subject: s.%d.*\r\n".formatted(entity)
+              + "Nats-Expected-Last-Subject-Sequence: "
+              + (isStale ? Math.abs(last[entity] - 1) : last[entity]));
+      expected.add(isStale ? "error 10071" : "seq " + next);
+      last[entity] = isStale ? last[entity] : next++;
+    }
+    assertEquals(expected, release());
   }
 
   @ParameterizedTest
