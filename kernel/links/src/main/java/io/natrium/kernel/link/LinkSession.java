@@ -440,7 +440,9 @@ final class LinkSession implements LinkPort, SubscriptionOwner, WriteDeadline.Pe
   @Override
   public void onOverflow(OutboundBuffer ignored) {
     countSlow();
-    LOG.warn("{} - Slow Consumer Detected: the link is closed", label());
+    LOG.warn(
+        "{} - Slow Consumer Detected: the link is closed, because its backlog exceeds max_pending or the buffers",
+        label());
     channel.close(false);
   }
 

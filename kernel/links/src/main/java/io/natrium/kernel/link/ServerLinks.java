@@ -92,7 +92,16 @@ public final class ServerLinks {
   public LinkPort open(LinkSpec spec, StreamChannel channel, Runnable onEnd) {
     OutboundBuffer outbound =
         new OutboundBuffer(environment.blocks(), environment.limits().get().maxPending());
-    return open(spec, channel, environment.connections().nextId(), outbound, onEnd);
+    Registration protection = environment.blocks().protect(outbound);
+    return open(
+        spec,
+        channel,
+        environment.connections().nextId(),
+        outbound,
+        () -> {
+          protection.close();
+          onEnd.run();
+        });
   }
 
   private LinkSession open(

@@ -1,6 +1,9 @@
 package io.natrium.kernel.outbound;
 
+import io.natrium.spi.Registration;
 import java.nio.ByteBuffer;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntFunction;
 
@@ -42,6 +45,8 @@ public final class BlockPool {
   private final AtomicLong lent = new AtomicLong();
 
   private final AtomicLong held = new AtomicLong();
+
+  private final Set<OutboundBuffer> links = ConcurrentHashMap.newKeySet();
 
   private final long budget;
   private final long comfortable;
@@ -92,6 +97,12 @@ public final class BlockPool {
     return lent.get() > budget;
   }
 
+  /** Has large messages leave room in the buffer of a route or gateway, which all clients share. */
+  public Registration protect(OutboundBuffer link) {
+    links.add(link);
+    return () -> links.remove(link);
+  }
+
   /** What becomes of a large message whose sender can wait. */
   public enum Admission {
     SEND,
@@ -101,14 +112,24 @@ public final class BlockPool {
   }
 
   /**
-   * Decides on a large message. It leaves a quarter of the budget to senders that cannot wait. When
-   * none was admitted for a second, one may have that quarter, or the place of a slow consumer.
-   * After another second, one is admitted in any case.
+   * Decides on a large message. It leaves a quarter of the budget, and half of the limit of each
+   * {@linkplain #protect link}, to senders that cannot wait. When none was admitted for a second,
+   * one may have that quarter, or the place of a slow consumer. After another second, one is
+   * admitted in any case, unless a link is about to overflow.
    *
    * @param now as of {@link System#nanoTime}
    */
   public Admission admit(long bytes, long now) {
-    if (lent.get() > Math.max(budget / 8, budget / 4 * 3 - bytes)) {
+    boolean isCrowded = lent.get() > Math.max(budget / 8, budget / 4 * 3 - bytes);
+    for (OutboundBuffer link : links) {
+      if (link.isHalfFullWith(bytes)) {
+        if (link.stalled()) {
+          return Admission.WAIT;
+        }
+        isCrowded = true;
+      }
+    }
+    if (isCrowded) {
       return admitWithoutRoom(bytes, now);
     }
     return bytes < waitingBytes ? Admission.SEND : send(now);

@@ -399,6 +399,11 @@ public final class OutboundBuffer implements Outbound, Backlog {
     return pending;
   }
 
+  /** Whether more bytes would pass half of its limit, behind a backlog. Thread: any. */
+  boolean isHalfFullWith(long more) {
+    return pendingLately() > Math.max(maxPending / 8, maxPending / 2 - more);
+  }
+
   /** The number of blocks with pending bytes. Thread: any. */
   public synchronized int chunks() {
     int count = 0;

@@ -27,7 +27,7 @@ import java.util.function.Supplier;
  * A free place goes to the account with the fewest, and an account with few needs no free one.
  * Within an account, requests that do something come before questions. One stream gets at most half
  * of the places that the others leave, so requests that wait for it hold up no other stream. Gets
- * that have met a stalled archive wait in a queue of that archive, which has places of its own.
+ * that wait for a stalled archive or for heap do so in a side queue, which has places of its own.
  * Thread: any.
  *
  * @param <T> what answers a request
@@ -69,7 +69,7 @@ final class ApiQueue<T extends Supplier<CompletionStage<?>>> {
     }
   }
 
-  /** The gets that wait for one archive. */
+  /** The gets that wait for one archive, or for heap. */
   private static final class Stalled {
     final Deque<Runnable> waiting = new ArrayDeque<>();
     long bytes;
@@ -154,12 +154,12 @@ final class ApiQueue<T extends Supplier<CompletionStage<?>>> {
     return dropped;
   }
 
-  /** Adds a get that has met a stalled archive; false if too many wait for that. */
-  boolean addStalled(String archive, int length, Supplier<CompletionStage<?>> answer) {
+  /** Adds a get to a side queue; false if too many wait there. */
+  boolean addStalled(String name, int length, Supplier<CompletionStage<?>> answer) {
     long size = 2L * length + OVERHEAD;
     Stalled gets;
     synchronized (accounts) {
-      gets = stalled.computeIfAbsent(archive, any -> new Stalled());
+      gets = stalled.computeIfAbsent(name, any -> new Stalled());
       if (gets.bytes + size > heap.free() / 2) {
         return false;
       }

@@ -66,6 +66,7 @@ final class ClusterResponder implements Responder {
   private final LocalResponder system;
   private final Set<String> anywhere;
   private final LargeAnswers large;
+  private final SendAdmission admission;
 
   /**
    * Makes the responder.
@@ -78,7 +79,9 @@ final class ClusterResponder implements Responder {
       LocalResponder alone,
       StreamInfoJson json,
       Archiving archiving,
-      MemoryBudget memory) {
+      MemoryBudget memory,
+      SendAdmission admission) {
+    this.admission = admission;
     large = new LargeAnswers(CountedHeap.LEADER_ANSWERS, memory, alone.executor());
     this.cluster = cluster;
     this.accounts = accounts;
@@ -331,6 +334,12 @@ final class ClusterResponder implements Responder {
                   : responder.answer(account, limited, found);
             },
             local.executor())
+        .thenCompose(
+            reply -> {
+              CompletableFuture<Reply> admitted = new CompletableFuture<>();
+              admission.complete(admitted, reply, reply.extras().data().length);
+              return admitted;
+            })
         .thenApply(
             reply -> {
               reply.extras().sent();

@@ -5,7 +5,6 @@ import io.natrium.jetstream.archive.Archiving;
 import io.natrium.jetstream.backup.BackupWorkers;
 import io.natrium.jetstream.cluster.GroupJson;
 import io.natrium.jetstream.cluster.JetStreamCluster;
-import io.natrium.jetstream.config.ApiError;
 import io.natrium.jetstream.config.ErrorCode;
 import io.natrium.jetstream.config.StreamConfig;
 import io.natrium.jetstream.consumer.ConsumerDirectory.Address;
@@ -32,8 +31,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
@@ -78,7 +77,11 @@ public final class JetStreamApi {
 
     @Override
     public CompletionStage<?> get() {
-      return api.answer(account, request, found, via);
+      return api.answer(this);
+    }
+
+    Queued with(ApiRequest changed) {
+      return new Queued(api, account, changed, found, via);
     }
   }
 
@@ -86,6 +89,9 @@ public final class JetStreamApi {
 
   /** For about so long a get waits for a stalled archive, with its time in the queue. */
   private static final long MAX_STALL_MILLIS = 60_000;
+
+  /** The side queue of requests that wait for heap. No archive has this name. */
+  private static final String LARGE_ANSWERS = "large answers";
 
   private final ServerIdentity server;
   private final Sessions sessions;
@@ -180,7 +186,7 @@ public final class JetStreamApi {
         cluster.isEmpty()
             ? new StandaloneResponder(accounts, hosted::stored, alone)
             : new ClusterResponder(
-                cluster.get(), accounts, alone, streams, hosted.archiving(), memory);
+                cluster.get(), accounts, alone, streams, hosted.archiving(), memory, admission);
   }
 
   private Responder responder() {
@@ -411,74 +417,84 @@ public final class JetStreamApi {
                         }));
   }
 
-  private CompletionStage<?> answer(
-      ApiAccount account, ApiRequest request, Endpoints.Match found, ApiAccount via) {
+  private CompletionStage<?> answer(Queued queued) {
     return large
-        .run(request, sized -> attempt(account, sized, found, via))
+        .once(queued.request(), sized -> attempt(queued))
         .exceptionally(
             failure -> {
-              LOG.warn("JetStream API cannot answer {}", request.subject(), failure);
-              refuse(via, List.of(new Queued(this, account, request, found, via)), failure);
+              LOG.warn("JetStream API cannot answer {}", queued.request().subject(), failure);
+              refuse(queued.via(), List.of(queued), failure);
               return null;
             });
   }
 
-  private CompletionStage<Void> attempt(
-      ApiAccount account, ApiRequest request, Endpoints.Match found, ApiAccount via) {
+  /** On the executor. An answer is sent in the task that admits it, so the next one counts it. */
+  private CompletionStage<Void> attempt(Queued queued) {
+    ApiAccount account = queued.account();
+    Endpoints.Match found = queued.found();
     CompletableFuture<Reply> result = replies.add();
     if (!result.isDone()) {
-      CompletableFuture.completedStage(request)
+      CompletableFuture.completedStage(queued.request())
           .thenApply(
               taken -> accounts.limited(account, taken, !taken.mayBeRelayedRead(found.endpoint())))
           .thenCompose(taken -> responder.answer(account, taken, found))
-          .thenAccept(reply -> admission.complete(result, reply, reply.encodedLength()))
-          .handle((admitted, failure) -> failure != null && result.completeExceptionally(failure));
+          .whenCompleteAsync(
+              (reply, failure) -> {
+                if (failure == null) {
+                  admission.complete(result, reply, reply.encodedLength());
+                } else {
+                  result.completeExceptionally(failure);
+                }
+              },
+              executor);
     }
     return result
         .thenApply(Optional::of)
-        .exceptionally(failure -> requeueOrReject(account, request, found, via, failure))
-        .thenAcceptAsync(
-            reply -> reply.ifPresent(known -> send(account, request, found, known, via)), executor);
+        .exceptionally(failure -> requeueOrReject(queued, failure))
+        .thenAccept(reply -> reply.ifPresent(known -> send(queued, known)));
   }
 
-  /** The answer after a failure; empty for a get that goes on in the queue of a stalled archive. */
-  private Optional<Reply> requeueOrReject(
-      ApiAccount account,
-      ApiRequest request,
-      Endpoints.Match found,
-      ApiAccount via,
-      Throwable failure) {
-    if (LargeAnswers.sizeIn(failure).isPresent()) {
-      throw new CompletionException(ApiError.cause(failure)); // it is made again with that room
-    }
-    Endpoint endpoint = found.endpoint();
+  /**
+   * The answer after a failure. It is empty for a request that has to wait for heap or for a
+   * stalled archive, which it does in a side queue, so that it holds up no others of its stream.
+   */
+  private Optional<Reply> requeueOrReject(Queued queued, Throwable failure) {
+    ApiRequest request = queued.request();
+    Endpoint endpoint = queued.found().endpoint();
+    OptionalLong size = LargeAnswers.sizeIn(failure);
     Optional<String> archive = StallError.archiveOf(failure);
-    if (archive.isEmpty()
-        || request.maxStallMillis() > 0
-        || !endpoint.type().equals(MessageEndpoints.GET_TYPE)) {
+    boolean waits;
+    if (size.isPresent()) {
+      waits =
+          queue.addStalled(
+              LARGE_ANSWERS, request.length(), queued.with(request.withRoom(size.getAsLong())));
+    } else if (archive.isPresent()
+        && request.maxStallMillis() == 0
+        && endpoint.type().equals(MessageEndpoints.GET_TYPE)) {
+      long start = Monotonic.nanos();
+      Supplier<CompletionStage<?>> again =
+          () -> {
+            long left = MAX_STALL_MILLIS - TimeUnit.NANOSECONDS.toMillis(Monotonic.nanos() - start);
+            return answer(
+                queued.with(request.withRoom(LargeAnswers.SMALL).withMaxStall(Math.max(1, left))));
+          };
+      waits = queue.addStalled(archive.get(), request.length(), again);
+    } else {
       return Optional.of(Reply.error(endpoint, failure));
     }
-    long start = Monotonic.nanos();
-    Supplier<CompletionStage<?>> again =
-        () -> {
-          long left = MAX_STALL_MILLIS - TimeUnit.NANOSECONDS.toMillis(Monotonic.nanos() - start);
-          return answer(
-              account,
-              request.withRoom(LargeAnswers.SMALL).withMaxStall(Math.max(1, left)),
-              found,
-              via);
-        };
-    return queue.addStalled(archive.get(), request.length(), again)
+    return waits
         ? Optional.empty()
         : Optional.of(Reply.error(endpoint, ErrorCode.STREAM_TOO_MANY_REQUESTS.exception()));
   }
 
-  private void send(
-      ApiAccount account, ApiRequest request, Endpoints.Match found, Reply reply, ApiAccount via) {
+  private void send(Queued queued, Reply reply) {
+    ApiAccount account = queued.account();
+    ApiRequest request = queued.request();
+    Endpoints.Match found = queued.found();
     changes.answered(account.name(), request, found, reply);
     account.answered(reply.isError());
     if (request.reply() != null) {
-      via.client().publish(reply.to(request.reply()));
+      queued.via().client().publish(reply.to(request.reply()));
     }
     try {
       audit.tell(account, request, found.endpoint(), reply);

@@ -22,10 +22,14 @@ record SendAdmission(LongPredicate hasRoomToSend, ScheduledExecutorService timer
     if (result.isDone()) {
       return;
     }
-    if (bytes <= LargeAnswers.SMALL || hasRoomToSend.test(bytes)) {
-      result.complete(answer);
-    } else {
-      timer.schedule(() -> complete(result, answer, bytes), POLL_MILLIS, TimeUnit.MILLISECONDS);
+    try {
+      if (bytes <= LargeAnswers.SMALL || hasRoomToSend.test(bytes)) {
+        result.complete(answer);
+      } else {
+        timer.schedule(() -> complete(result, answer, bytes), POLL_MILLIS, TimeUnit.MILLISECONDS);
+      }
+    } catch (RuntimeException failure) {
+      result.completeExceptionally(failure);
     }
   }
 }

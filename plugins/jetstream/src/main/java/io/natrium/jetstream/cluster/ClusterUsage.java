@@ -6,13 +6,13 @@ import io.natrium.jetstream.meta.StreamId;
 import io.natrium.jetstream.peer.Deadline;
 import io.natrium.jetstream.peer.PeerTable;
 import io.natrium.jetstream.stream.AccountStreams;
+import io.natrium.jetstream.work.Coalescer;
 import io.natrium.spi.json.JsonObject;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -28,13 +28,20 @@ public final class ClusterUsage {
   private static final Duration INTERVAL = Duration.ofMillis(1_500);
   private static final Duration PATIENCE = Duration.ofSeconds(1);
 
+  /** For so long a request waits for the survey of an earlier one. */
+  private static final long MAX_DELAY_MILLIS = 50;
+
   private final Node node;
   private final PeerTable<String, ApiCounts> requests;
+  private final Coalescer<String, Map<String, AccountStreams.Usage>> surveys;
   private volatile Supplier<Map<String, ApiCounts>> ownRequests = Map::of;
   private Deadline nextRefresh = Deadline.PAST;
 
   ClusterUsage(Node node) {
     this.node = node;
+    surveys =
+        new Coalescer<>(
+            this::ask, node.control(), task -> node.control().after(MAX_DELAY_MILLIS, task));
     node.calls().serve(USAGE, arguments -> here(arguments.text("account")));
     requests =
         new PeerTable<>(
@@ -78,7 +85,8 @@ public final class ClusterUsage {
     AccountStreams streams = node.local().streams(account);
     return Stages.successes(
             streams.names().stream()
-                .map(name -> streams.info(name).thenCompose(_ -> consumers(account, name)))
+                .filter(name -> node.leads(new StreamId(account, name)))
+                .map(name -> node.local().consumers(account).countByReplicas(name))
                 .toList())
         .thenApply(
             parts -> {
@@ -91,16 +99,9 @@ public final class ClusterUsage {
             });
   }
 
-  /** By number of replicas. */
-  private CompletionStage<Map<Integer, Integer>> consumers(String account, String stream) {
-    return node.leads(new StreamId(account, stream))
-        ? node.local().consumers(account).countByReplicas(stream)
-        : CompletableFuture.completedStage(Map.of());
-  }
-
   /** The usage by the name of the tier. Consumers count on the servers that answer in time. */
   public CompletionStage<Map<String, AccountStreams.Usage>> of(String account) {
-    return node.control().begin(() -> ask(account));
+    return node.control().begin(() -> surveys.get(account));
   }
 
   private CompletionStage<Map<String, AccountStreams.Usage>> ask(String account) {

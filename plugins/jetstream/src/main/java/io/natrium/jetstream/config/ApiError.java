@@ -43,6 +43,11 @@ public record ApiError(int code, int errCode, String description) {
     return new ApiError(400, INVALID_PAYLOAD, summary + ": " + detail);
   }
 
+  /** The same error with a detail behind its description. */
+  public ApiError withDetail(String detail) {
+    return new ApiError(code, errCode, description + ": " + detail);
+  }
+
   /** Whether this is an {@link #invalidPayload}, which no retry mends. */
   public boolean isInvalidPayload() {
     return errCode == INVALID_PAYLOAD;

@@ -21,8 +21,8 @@ public enum CountedHeap {
   API_REQUESTS(Kind.TRANSIENT, heap -> heap / 32),
   /** Answers of the API that have a large stored message. */
   API_ANSWERS(Kind.TRANSIENT, heap -> heap / 8),
-  /** The same, while a leader makes them for the server of the client. */
-  LEADER_ANSWERS(Kind.TRANSIENT, heap -> heap / 8),
+  /** The same, while a leader makes them for the server of the client. A route takes them all. */
+  LEADER_ANSWERS(Kind.TRANSIENT, heap -> Math.min(48 << 20, heap / 8)),
   /** Parts of backups that wait to be restored. */
   RESTORES(Kind.TRANSIENT, heap -> Math.min(256 << 20, heap / 8));
 

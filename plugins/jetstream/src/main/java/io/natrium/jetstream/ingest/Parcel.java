@@ -16,6 +16,9 @@ public final class Parcel {
   /** Likewise, for a message that can never be taken. */
   private static final int TOO_LARGE = -2;
 
+  private static final ApiError LARGER_THAN_HEAP_ALLOWS =
+      ErrorCode.STREAM_MESSAGE_EXCEEDS_MAXIMUM.with().withDetail("a twelfth of the server's heap");
+
   private final byte[] bytes;
   private int[] heads = new int[2 * HEAD];
   private Receiver[] receivers = new Receiver[2];
@@ -78,7 +81,7 @@ public final class Parcel {
     if (heads[number * HEAD + 4] == REFUSED) {
       receivers[number].refuse(message);
     } else if (heads[number * HEAD + 4] == TOO_LARGE) {
-      receivers[number].fail(message, ErrorCode.STREAM_MESSAGE_EXCEEDS_MAXIMUM.with());
+      receivers[number].fail(message, LARGER_THAN_HEAP_ALLOWS);
     } else {
       receivers[number].receive(message, now);
     }

@@ -11,7 +11,9 @@ import io.natrium.testkit.RawClient;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Base64;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -57,9 +59,9 @@ class LargeMessagesTest {
   @Test
   void shouldRefuseForItsSizeWhatCanNeverFitAndStoreWhatCan() throws IOException {
     try (RawClient client = withStream("SIZES")) {
-      assertEquals(
-          10054,
-          ask(client, "SIZES", "x".repeat(HEAP / 12 + 1)).object("error").number("err_code"));
+      JsonObject error = ask(client, "SIZES", "x".repeat(HEAP / 12 + 1)).object("error");
+      assertEquals(10054, error.number("err_code"));
+      assertTrue(error.text("description").endsWith("a twelfth of the server's heap"));
       assertEquals(1, ask(client, "SIZES", "x".repeat(HEAP / 12 - 100)).number("seq"));
     }
   }
@@ -80,6 +82,23 @@ class LargeMessagesTest {
         assertTrue(encoded.equals(JsonObject.read(answer.text()).object("message").text("data")));
       }
       assertEquals(List.of(), client.flush());
+    }
+  }
+
+  @Test
+  void shouldAnswerOtherRequestsForTheStreamWhileGetsWaitForHeap() throws IOException {
+    int gets = 60;
+    try (RawClient client = withStream("QUEUE")) {
+      assertEquals(1, ask(client, "QUEUE", "x".repeat(1_000_000)).number("seq"));
+      client.send(
+          "PUB $JS.API.STREAM.MSG.GET.QUEUE r.get 9\r\n{\"seq\":1}\r\n".repeat(gets)
+              + "PUB $JS.API.STREAM.INFO.QUEUE r.info 0\r\n\r\n");
+      List<String> order = new ArrayList<>();
+      while (order.size() <= gets) {
+        order.add(client.message().subject());
+      }
+      assertEquals(gets, Collections.frequency(order, "r.get"));
+      assertTrue(order.indexOf("r.info") < gets * 2 / 3, order::toString);
     }
   }
 }
