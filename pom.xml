@@ -115,9 +115,9 @@
     <bouncycastle.version>1.87</bouncycastle.version>
     <commons-cli.version>1.11.0</commons-cli.version>
     <snakeyaml-engine.version>3.2</snakeyaml-engine.version>
-    <nimbus.version>10.11.1</nimbus.version>
+    <nimbus.version>10.11.2</nimbus.version>
     <json-schema-validator.version>3.0.9</json-schema-validator.version>
-    <re2j.version>1.8</re2j.version>
+    <re2j.version>1.9</re2j.version>
     <slf4j.version>2.0.20</slf4j.version>
     <jackson.version>3.3.1</jackson.version>
     <prometheus.version>1.10.0</prometheus.version>
@@ -574,7 +574,7 @@
             <dependency>
               <groupId>org.codehaus.mojo</groupId>
               <artifactId>extra-enforcer-rules</artifactId>
-              <version>1.14.0</version>
+              <version>1.15.0</version>
             </dependency>
           </dependencies>
         </plugin>

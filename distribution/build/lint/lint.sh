@@ -7,7 +7,7 @@ here=$(cd "$(dirname "$0")" && pwd)
 cd "$here/../../.."
 tools=${NATRIUM_LINT_TOOLS:-${XDG_CACHE_HOME:-$HOME/.cache}/natrium-lint}
 
-python_packages=(ruff==0.17.8 mypy==2.5.0)
+python_packages=(ruff==0.17.9 mypy==2.5.0)
 node_packages=(eslint@10.17.0 @eslint/js@10.0.1 globals@17.16.0)
 shellcheck_version=0.11.0
 
