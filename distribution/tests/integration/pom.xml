@@ -293,8 +293,7 @@
             </configuration>
           </execution>
           <execution>
-            <!-- Counts what the server allocates once it is fully compiled. With -Xbatch that is after
-                 the same number of messages, however busy the machine is. -->
+            <!-- Without escape analysis, what the server allocates does not depend on what is compiled. -->
             <id>allocation</id>
             <phase>test</phase>
             <goals>
@@ -302,7 +301,7 @@
             </goals>
             <configuration>
               <forkCount>1</forkCount>
-              <argLine>-XX:TieredStopAtLevel=4 -Xbatch</argLine>
+              <argLine>-XX:TieredStopAtLevel=1</argLine>
               <includes>
                 <include>**/allocation/**/*Test.java</include>
               </includes>

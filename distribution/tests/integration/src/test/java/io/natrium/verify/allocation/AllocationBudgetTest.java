@@ -4,17 +4,23 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.sun.management.HotSpotDiagnosticMXBean;
 import io.natrium.cluster.ClusterPlugin;
 import io.natrium.jetstream.JetStreamPlugin;
 import io.natrium.junit.ClusterUnderTest;
+import io.natrium.kernel.NatsServer;
+import io.natrium.spi.json.JsonObject;
 import io.natrium.spi.session.InternalClient;
 import io.natrium.testkit.Await;
 import io.natrium.testkit.EmbeddedServer;
 import io.natrium.testkit.RawClient;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -23,22 +29,44 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * The budget of the whole path, from the publisher's socket to the receivers': half a byte for a
- * delivery where messages come in batches, 64 B for a read and 64 B for a flush where they do not.
- * All threads of the server are counted. What the compiler has not yet got to is no part of the
- * budget, so the best of several rounds counts.
+ * delivery where messages come in batches, and 128 B for a read with its flush where they do not.
+ * All threads of the server are counted.
+ *
+ * <p>The JVM runs without the optimizing compiler, so the same path allocates the same bytes
+ * whether it is compiled or not. A message or batch is sent only when the one before has arrived,
+ * so timing does not decide the number of reads and flushes. The median of a fixed number of rounds
+ * leaves out timers, and the classes that they load.
  */
 @Tag("slow")
 class AllocationBudgetTest {
 
-  private static final int BATCH = 64;
-  private static final int BATCHES = 800;
-  private static final int ROUNDS = 12;
+  private static final int BATCH = 4096;
+  private static final int BATCHES = 12;
+  private static final int SUBJECTS = 64;
+  private static final int ROUNDS_OF_BATCHES = 9;
   private static final double PER_DELIVERY = 0.5;
+
+  /** Without escape analysis, Netty takes 72 B of these to find the address of a buffer. */
   private static final double PER_READ_AND_FLUSH = 128;
+
+  private static final double PER_REQUEST_OVER_A_ROUTE = 448;
   private static final double PER_NEW_SUBJECT = 512;
   private static final String INBOX = "_INBOX.alloc.";
-  private static final int SINGLES = 4000;
+
+  /** Rounds of single messages are short, so that a timer fires in few of them. */
+  private static final int SINGLES = 200;
+
+  private static final int ROUNDS_OF_SINGLES = 51;
   private static final String PAYLOAD = "0123456789abcdef";
+
+  @BeforeAll
+  static void requireNoEscapeAnalysis() {
+    String level =
+        ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class)
+            .getVMOption("TieredStopAtLevel")
+            .getValue();
+    assertEquals("1", level, "the budgets are for -XX:TieredStopAtLevel=1");
+  }
 
   @Test
   void shouldStayInTheBudgetWhereNobodyListens() throws Exception {
@@ -123,7 +151,7 @@ class AllocationBudgetTest {
       flow.subscribe("alloc.many.> 1");
       StringBuilder batch = new StringBuilder();
       for (int i = 0; i < BATCH; i++) {
-        batch.append(publish("alloc.many." + i, ""));
+        batch.append(publish("alloc.many." + i % SUBJECTS, ""));
       }
       flow.assertPerMessage(batch.toString(), 1, PER_DELIVERY);
     }
@@ -164,55 +192,82 @@ class AllocationBudgetTest {
   void shouldStayInTheBudgetWithANewInboxForEachReplyOverARoute() throws Exception {
     try (EmbeddedServer near = member("");
         EmbeddedServer far = member('"' + near.server().ports().of("cluster").get(0) + '"')) {
-      assertRequests(near, far, INBOX, true, 2 * PER_READ_AND_FLUSH);
+      assertRequests(near, far, INBOX, true, PER_REQUEST_OVER_A_ROUTE);
     }
   }
 
   /**
-   * No server allocates room for a stored payload. Messages go one at a time, so that each is one
-   * commit and one entry whatever the timing. A copy would show in every sample, so the lowest
-   * tenth counts, which has no pool that grows and no timer.
+   * No server allocates room for a stored payload, and a batch shares the cost of its commit. The
+   * shard is idle when a write arrives, so one read is one commit and one entry. A cost of the path
+   * shows in every sample, so the lowest tenth counts, which has no pool that grows and no timer.
+   *
+   * <p>With two replicas, a PubAck needs the follower. A third could lag, and would then be fed
+   * through the cache of the log.
    */
   @Nested
   class Streams {
+    private static final int SERVERS = 3;
     private static final int SAMPLES = 201;
 
     @ParameterizedTest
-    @CsvSource({"1, 4096, 512", "1, 131072, 4096", "3, 32768, 8192", "3, 131072, 16384"})
+    @CsvSource({"1, 4096, 512", "1, 131072, 4096", "2, 32768, 8192", "2, 131072, 16384"})
     void shouldStayInTheBudgetOfEachReplica(int replicas, int size, int budget) throws Exception {
-      try (ClusterUnderTest cluster = ClusterUnderTest.of(3, "jetstream {}")) {
-        for (int i = 0; i < 3; i++) {
+      assertStored(replicas, 1, size, budget);
+    }
+
+    /** A batch fits the least that a shard admits to a round: 64 messages and 32 KiB. */
+    @ParameterizedTest
+    @CsvSource({"1, 64, 128, 12", "2, 64, 128, 128", "1, 7, 4096, 128", "2, 7, 4096, 768"})
+    void shouldStayInTheBudgetOfEachReplicaInBatches(int replicas, int batch, int size, int budget)
+        throws Exception {
+      assertStored(replicas, batch, size, budget);
+    }
+
+    private static void assertStored(int replicas, int batch, int size, int budget)
+        throws IOException {
+      try (ClusterUnderTest cluster = ClusterUnderTest.of(SERVERS, "jetstream {}")) {
+        for (int i = 0; i < SERVERS; i++) {
           cluster.server(i).plugin("jetstream", JetStreamPlugin::new);
         }
-        try (RawClient client = RawClient.greeted(cluster.start().server(0).server())) {
+        try (RawClient client = RawClient.greeted(create(cluster.start(), replicas))) {
           client.subscribe("ack", "1");
-          String config = "{\"name\":\"S\",\"num_replicas\":" + replicas + "}";
-          client.send(
-              "PUB $JS.API.STREAM.CREATE.S ack " + config.length() + "\r\n" + config + "\r\n");
-          assertReply(client, "created");
-          long bytes = perMessage(client, size) / replicas;
+          long bytes = perBatch(client, batch, size) / batch / replicas;
           assertTrue(bytes <= budget, () -> bytes + " B per message and replica");
         }
       }
     }
 
-    private static long perMessage(RawClient client, int size) throws IOException {
-      byte[] message =
-          ("PUB S ack " + size + "\r\n" + "x".repeat(size) + "\r\n").getBytes(ISO_8859_1);
-      for (int i = 0; i < SAMPLES; i++) {
-        client.send(message);
-        assertReply(client, "seq");
+    /** Creates the stream, and returns its leader. */
+    private static NatsServer create(ClusterUnderTest cluster, int replicas) throws IOException {
+      try (RawClient client = RawClient.greeted(cluster.server(0).server())) {
+        client.subscribe("created", "1");
+        String config = "{\"name\":\"S\",\"num_replicas\":" + replicas + "}";
+        client.send(
+            "PUB $JS.API.STREAM.CREATE.S created " + config.length() + "\r\n" + config + "\r\n");
+        String leader =
+            JsonObject.read(assertReply(client, "created")).object("cluster").text("leader");
+        return IntStream.range(0, SERVERS)
+            .mapToObj(i -> cluster.server(i).server())
+            .filter(server -> server.identity().name().equals(leader))
+            .findFirst()
+            .orElseThrow();
       }
-      ServerAllocation allocation = new ServerAllocation(); // pools start threads when needed
-      long[] samples = new long[SAMPLES];
+    }
+
+    private static long perBatch(RawClient client, int batch, int size) throws IOException {
+      String message = "PUB S ack " + size + "\r\n" + "x".repeat(size) + "\r\n";
+      byte[] bytes = message.repeat(batch).getBytes(ISO_8859_1);
+      Round stored =
+          round -> {
+            client.send(bytes);
+            for (int i = 0; i < batch; i++) {
+              assertReply(client, "seq");
+            }
+          };
       for (int i = 0; i < SAMPLES; i++) {
-        long before = allocation.bytes();
-        client.send(message);
-        assertReply(client, "seq");
-        samples[i] = allocation.bytes() - before;
+        stored.run(i); // pools start threads when needed
       }
-      Arrays.sort(samples);
-      return samples[SAMPLES / 10];
+      return sorted(stored, SAMPLES)[SAMPLES / 10];
     }
 
     private static String assertReply(RawClient client, String field) throws IOException {
@@ -250,22 +305,42 @@ class AllocationBudgetTest {
       responder.flush();
       Await.until("the service is known", () -> probe.hasInterest("alloc.service"));
       Await.until("the inboxes are known", () -> farProbe.hasInterest(inboxes + 0));
-      ServerAllocation allocation = new ServerAllocation();
-      double least = Double.MAX_VALUE;
-      for (int round = 0; round < ROUNDS && least > budget; round++) {
-        long before = allocation.bytes();
-        for (int i = 0; i < SINGLES; i++) {
-          String inbox = inboxes + (newSubjects ? round * SINGLES + i : 0);
-          requester.send(publish("alloc.service", inbox + ' '));
-          responder.message();
-          responder.publish(inbox, PAYLOAD);
-          requester.message();
-        }
-        least = Math.min(least, (double) (allocation.bytes() - before) / SINGLES);
-      }
-      double bytes = least;
-      assertTrue(bytes <= budget, () -> bytes + " B per request with its reply");
+      Round requests =
+          round -> {
+            for (int i = 0; i < SINGLES; i++) {
+              String inbox = inboxes + (newSubjects ? round * SINGLES + i : 0);
+              requester.send(publish("alloc.service", inbox + ' '));
+              responder.message();
+              responder.publish(inbox, PAYLOAD);
+              requester.message();
+            }
+          };
+      assertBudget(requests, ROUNDS_OF_SINGLES, SINGLES, budget, "request with its reply");
     }
+  }
+
+  private interface Round {
+    void run(int number) throws IOException;
+  }
+
+  private static void assertBudget(Round round, int rounds, long count, double budget, String unit)
+      throws IOException {
+    double[] bytes =
+        Arrays.stream(sorted(round, rounds)).mapToDouble(all -> (double) all / count).toArray();
+    assertTrue(bytes[rounds / 2] <= budget, () -> Arrays.toString(bytes) + " B per " + unit);
+  }
+
+  /** What each round allocates, in ascending order. */
+  private static long[] sorted(Round round, int rounds) throws IOException {
+    ServerAllocation allocation = new ServerAllocation();
+    long[] bytes = new long[rounds];
+    for (int i = 0; i < rounds; i++) {
+      long before = allocation.bytes();
+      round.run(i);
+      bytes[i] = allocation.bytes() - before;
+    }
+    Arrays.sort(bytes);
+    return bytes;
   }
 
   private static String publish(String subject, String reply) {
@@ -314,22 +389,17 @@ class AllocationBudgetTest {
     void assertPerMessage(String batch, int fan, double budget) throws Exception {
       byte[] bytes = batch.getBytes(ISO_8859_1);
       long each = BATCH * (long) BATCHES;
-      double least = Double.MAX_VALUE;
-      ServerAllocation allocation = new ServerAllocation();
-      for (int round = 0; round < ROUNDS && least > budget; round++) {
-        long messages = server.statistics().messagesOut();
-        long before = allocation.bytes();
-        for (int i = 0; i < BATCHES; i++) {
-          publisher.send(bytes);
-        }
-        assertEquals(List.of(), publisher.flush());
-        awaitQuiet();
-        long allocated = allocation.bytes() - before;
-        assertEquals(each * fan, server.statistics().messagesOut() - messages);
-        least = Math.min(least, (double) allocated / (each * Math.max(fan, 1)));
-      }
-      double bytesEach = least;
-      assertTrue(bytesEach <= budget, () -> bytesEach + " B per delivery");
+      Round batches =
+          round -> {
+            long messages = server.statistics().messagesOut();
+            for (int i = 0; i < BATCHES; i++) {
+              publisher.send(bytes);
+              assertEquals(List.of(), publisher.flush());
+              awaitQuiet();
+            }
+            assertEquals(each * fan, server.statistics().messagesOut() - messages);
+          };
+      assertBudget(batches, ROUNDS_OF_BATCHES, each * Math.max(fan, 1), budget, "delivery");
     }
 
     /** Everything that was routed has gone to the sockets. */
@@ -340,22 +410,18 @@ class AllocationBudgetTest {
     void assertOneByOne(String subject, double budget) throws Exception {
       byte[] bytes = publish(subject, "").getBytes(ISO_8859_1);
       int frame = ("MSG " + subject + " 1 16\r\n" + PAYLOAD + "\r\n").length();
-      long wanted = readers.get(0).received();
-      double least = Double.MAX_VALUE;
-      ServerAllocation allocation = new ServerAllocation();
-      for (int round = 0; round < ROUNDS && least > budget; round++) {
-        long before = allocation.bytes();
-        for (int i = 0; i < SINGLES; i++) {
-          wanted += frame;
-          publisher.send(bytes);
-          while (readers.get(0).received() < wanted) {
-            Thread.onSpinWait();
-          }
-        }
-        least = Math.min(least, (double) (allocation.bytes() - before) / SINGLES);
-      }
-      double bytesEach = least;
-      assertTrue(bytesEach <= budget, () -> bytesEach + " B per message");
+      Reader reader = readers.getFirst();
+      Round singles =
+          round -> {
+            for (int i = 0; i < SINGLES; i++) {
+              long wanted = reader.received() + frame;
+              publisher.send(bytes);
+              while (reader.received() < wanted) {
+                Thread.onSpinWait();
+              }
+            }
+          };
+      assertBudget(singles, ROUNDS_OF_SINGLES, SINGLES, budget, "message");
     }
 
     @Override
