@@ -69,6 +69,11 @@ final class AccountOutlet implements Outlet {
   }
 
   @Override
+  public boolean hasRoomToSend(long bytes) {
+    return shard.hasRoomToSend(bytes);
+  }
+
+  @Override
   public boolean hasInterest(byte[] subject) {
     return outbox().hasInterest(subject);
   }

@@ -40,6 +40,14 @@ public final class Dispatcher {
   /** The ns after which a consumer that lacks heap looks again. */
   private static final long HEAP_RETRY = 250_000_000;
 
+  /**
+   * A message of more bytes waits for room in the connections. Many consumers that send one at once
+   * would close a route, or their clients.
+   */
+  private static final int LARGE_MESSAGE = 1 << 20;
+
+  private static final long ROOM_RETRY = 5_000_000;
+
   /** Bytes after which a run ends. */
   private static final int TURN_BYTES = 1 << 20;
 
@@ -69,8 +77,14 @@ public final class Dispatcher {
   private @Nullable MqttFeed feed;
   private long sentBytes;
 
-  /** When it looks again for heap to deliver more; never unless it lacks some. */
+  /** When it looks again for memory to deliver more; never unless it lacks some. */
   private long heapDue = NEVER;
+
+  /** Bytes of the large message that waits for room, 0 for none. It is not read meanwhile. */
+  private int awaitedRoom;
+
+  /** Whether this delivery has got that room. */
+  private boolean isAdmitted;
 
   Dispatcher(
       ConsumerParts parts,
@@ -246,6 +260,10 @@ public final class Dispatcher {
     if (context.messages().awaitsRepair() || reader.holds(now) || waiter.isWaiting()) {
       return DeliveryResult.HELD;
     }
+    isAdmitted = awaitedRoom > 0;
+    if (isAdmitted && !hasRoom(awaitedRoom, now)) {
+      return DeliveryResult.HELD;
+    }
     long again = redeliveries.first();
     if (again == 0 && isFull()) {
       return DeliveryResult.FULL;
@@ -375,7 +393,8 @@ public final class Dispatcher {
       message = context.added().add(message, size, false);
     }
     int bytes = message.subjectLength() + message.headerLength() + message.payloadLength();
-    if (!pacing.allows(sequence, storedAt, bytes, now)) {
+    if (!pacing.allows(sequence, storedAt, bytes, now)
+        || (bytes > LARGE_MESSAGE && !isAdmitted && !hasRoom(bytes, now))) {
       return -1;
     }
     ackSubject.write(deliveries, sequence, state.deliveredNumber() + 1, record.time(), left);
@@ -386,6 +405,13 @@ public final class Dispatcher {
     }
     pacing.delivered(storedAt, bytes, now);
     return bytes + reply;
+  }
+
+  private boolean hasRoom(int bytes, long now) {
+    boolean hasRoom = context.outlet().hasRoomToSend(bytes);
+    awaitedRoom = hasRoom ? 0 : bytes;
+    heapDue = hasRoom ? NEVER : now + ROOM_RETRY;
+    return hasRoom;
   }
 
   private void sent(long sequence, int deliveries, int bytes, long now) {
@@ -431,7 +457,9 @@ public final class Dispatcher {
       return "the disk, a message is being read";
     }
     if (heapDue != NEVER) {
-      return "acknowledgements, the heap has no room for more unacknowledged messages";
+      return awaitedRoom > 0
+          ? "the buffers, other connections have to take their large messages first"
+          : "acknowledgements, the heap has no room for more unacknowledged messages";
     }
     String keys = order == null ? "" : order.obstacle();
     String receiver = keys.isEmpty() ? receivers.waitsFor() : keys;

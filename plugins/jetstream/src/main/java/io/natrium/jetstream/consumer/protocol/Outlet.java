@@ -33,6 +33,11 @@ public interface Outlet {
     Status.send(this, request.reply().getBytes(UTF_8), status);
   }
 
+  /** Whether the connections have room for a large message. */
+  default boolean hasRoomToSend(long bytes) {
+    return true;
+  }
+
   /** Whether anybody is subscribed to a subject. */
   boolean hasInterest(byte[] subject);
 

@@ -3,6 +3,7 @@ package io.natrium.jetstream.consumer.delivery;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -47,5 +48,20 @@ class ConsumerHeapTest {
 
     assertTrue(on.consumer.requests().size() >= 512);
     assertTrue(on.inboxes.take(inbox).toString().contains("Exceeded MaxWaiting"));
+  }
+
+  @Test
+  void shouldHoldALargeMessageUntilTheConnectionsHaveRoom() {
+    Fixture large = new Fixture().consumer(config -> config);
+    large.publish("a", "small", "x".repeat(2 << 20), "behind");
+    large.inboxes.hasRoom = false;
+    String inbox = large.pull("{\"batch\":3}");
+    large.pass(100);
+    assertEquals(1, large.inboxes.take(inbox).size());
+
+    large.inboxes.hasRoom = true;
+    large.pass(5);
+    assertEquals(
+        List.of(2L, 3L), large.inboxes.take(inbox).stream().map(got -> got.numbers()[1]).toList());
   }
 }

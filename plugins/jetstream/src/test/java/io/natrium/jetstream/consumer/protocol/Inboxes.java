@@ -90,6 +90,14 @@ public final class Inboxes implements Outlet {
     return inbox != null;
   }
 
+  /** Whether large messages may be sent. */
+  public boolean hasRoom = true;
+
+  @Override
+  public boolean hasRoomToSend(long bytes) {
+    return hasRoom;
+  }
+
   @Override
   public boolean hasInterest(byte[] subject) {
     return inboxes.containsKey(new String(subject, UTF_8));
