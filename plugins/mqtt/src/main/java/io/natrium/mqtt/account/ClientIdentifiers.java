@@ -21,6 +21,7 @@ import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -124,10 +125,11 @@ public final class ClientIdentifiers {
   }
 
   /**
-   * Gives an identifier to a connection of this server.
+   * Gives an identifier to a connection of this server. It waits for the outcome of another user's
+   * login.
    *
    * @return completes when the former connection is gone; fails with a SecurityException if that is
-   *     one of another user, and still connected
+   *     one of another user, and admitted
    */
   public CompletionStage<Void> occupy(String clientId, Occupant newcomer) {
     return occupy(clientId, newcomer, ReasonCode.SESSION_TAKEN_OVER);
@@ -140,8 +142,10 @@ public final class ClientIdentifiers {
         return CompletableFuture.completedStage(null);
       }
       if (reason == ReasonCode.SESSION_TAKEN_OVER && !yields(former, newcomer.user())) {
-        return CompletableFuture.failedStage(
-            new SecurityException("the client identifier is in use by another user"));
+        return former.isAdmitted()
+            ? CompletableFuture.failedStage(
+                new SecurityException("the client identifier is in use by another user"))
+            : former.whenDecided().thenCompose(decided -> occupyIfConnected(clientId, newcomer));
       }
       if (waiting.getOrDefault(clientId, 0) >= MAX_WAITING) {
         return CompletableFuture.failedStage(
@@ -154,6 +158,13 @@ public final class ClientIdentifiers {
             .thenRun(() -> waiting.compute(clientId, (id, count) -> count == 1 ? null : count - 1));
       }
     }
+  }
+
+  /** An attempt that its device has given up must not evict the next one. */
+  private CompletionStage<Void> occupyIfConnected(String clientId, Occupant newcomer) {
+    return newcomer.isConnected()
+        ? occupy(clientId, newcomer)
+        : CompletableFuture.failedStage(new CancellationException("the connection has ended"));
   }
 
   /** Who has an identifier at this server, null for nobody. */

@@ -3,6 +3,7 @@ package io.natrium.mqtt.account;
 import io.natrium.mqtt.will.Claim;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** The connection that uses a client identifier. Thread: any. */
@@ -16,6 +17,11 @@ public interface Occupant {
   /** Whether it has its CONNACK, and has not ended. */
   default boolean isAdmitted() {
     return false;
+  }
+
+  /** Completes when it is admitted, or is not connected any more. */
+  default CompletionStage<Void> whenDecided() {
+    return CompletableFuture.completedStage(null);
   }
 
   /** Its hold on the record of the session, if it has one. */

@@ -70,6 +70,7 @@ final class Login implements Occupant {
   private final ConnectPacket connect;
   private final String id;
   private final String hash;
+  private final CompletableFuture<Void> decided = new CompletableFuture<>();
   private final CompletableFuture<Void> gone = new CompletableFuture<>();
   private volatile ConnectOrder.Ticket ticket = ConnectOrder.Ticket.NONE;
   private volatile boolean ended;
@@ -415,6 +416,7 @@ final class Login implements Occupant {
     connection.send(connack.end(PacketType.CONNACK));
     connection.connected(connected, keepAlive);
     connected.open(position);
+    decided.complete(null);
   }
 
   private PacketWriter properties(int keepAlive) {
@@ -450,6 +452,11 @@ final class Login implements Occupant {
   @Override
   public boolean isAdmitted() {
     return connected != null && !ended;
+  }
+
+  @Override
+  public CompletionStage<Void> whenDecided() {
+    return decided;
   }
 
   @Override
@@ -499,11 +506,12 @@ final class Login implements Occupant {
   /** Stops defending the identifier before the client hears of its end, and someone acts on it. */
   void onClosing() {
     ended = true;
+    decided.complete(null);
   }
 
   /** The connection ends. */
   void ended(String reason) {
-    ended = true;
+    onClosing();
     CompletionStage<?> left = connected == null ? step : connected.leave();
     if (claim != null) {
       Optional<AllowedWill> will = connected == null ? formerWill : lastWill();

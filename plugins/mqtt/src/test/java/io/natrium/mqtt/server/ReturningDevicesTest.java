@@ -10,6 +10,9 @@ import io.natrium.testkit.MqttPeer;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -110,6 +113,39 @@ class ReturningDevicesTest {
             assertEquals(0, ann.connack().last(), id);
             assertTrue(ann.hasSession(), id);
           }
+        }
+      }
+    }
+  }
+
+  @Test
+  void shouldAdmitTheOwnerWhileAnotherUserIsChecked() throws Exception {
+    try (MqttServer server = MqttServer.start(store, "", users("ann", "bob"));
+        ExecutorService thread = Executors.newSingleThreadExecutor()) {
+      for (int round = 0; round < 100; round++) {
+        String id = "pump" + round;
+        leaveWithAMessage(as(server, "ann").keep(1).open(id));
+        Future<MqttPeer> other = thread.submit(() -> as(server, "bob").open(id));
+        try (MqttPeer ann = as(server, "ann").keep(1).open(id);
+            MqttPeer bob = other.get()) {
+          assertEquals(0, ann.connack().last(), id);
+          assertEquals("on", ann.look().payload(), id);
+          assertEquals(NOT_AUTHORIZED, bob.connack().last(), id);
+        }
+      }
+    }
+  }
+
+  @Test
+  void shouldAdmitOneOfTwoUsersWhoAskForAFreeIdentifierAtOnce() throws Exception {
+    try (MqttServer server = MqttServer.start(store, "", users("ann", "bob"));
+        ExecutorService thread = Executors.newSingleThreadExecutor()) {
+      for (int round = 0; round < 100; round++) {
+        String id = "pump" + round;
+        Future<MqttPeer> other = thread.submit(() -> as(server, "bob").open(id));
+        try (MqttPeer ann = as(server, "ann").open(id);
+            MqttPeer bob = other.get()) {
+          assertEquals(NOT_AUTHORIZED, ann.connack().last() + bob.connack().last(), id);
         }
       }
     }
