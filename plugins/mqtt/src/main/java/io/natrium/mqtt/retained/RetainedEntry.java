@@ -9,7 +9,7 @@ final class RetainedEntry {
   private final long expires;
   private final String user;
 
-  /** Bytes of the message's payload. Set before the index shows the entry. */
+  /** Bytes of the message's headers and payload. Set before the index shows the entry. */
   int size;
 
   /** Null unless the {@link RetainedCache} has it, which alone sets it. */

@@ -7,6 +7,9 @@ import org.jspecify.annotations.NullMarked;
 /** The subject of a subscription, prepared for a search among retained subjects. Immutable. */
 @NullMarked
 public final class RetainedFilter {
+  /** Deeper tokens get no index, since each index costs a scan and slows every new topic. */
+  private static final int MAX_LEVELS = 16;
+
   final String subject;
 
   /** The tokens before the first wildcard. */
@@ -35,7 +38,7 @@ public final class RetainedFilter {
     below = literal == 0 ? "" : prefix + '.';
     hasWildcard = literal < tokens.size();
     matchesPrefix = !hasWildcard || tokens.get(literal).equals(">");
-    for (int level = literal; level < tokens.size(); level++) {
+    for (int level = literal; level < Math.min(MAX_LEVELS, tokens.size()); level++) {
       if (!isWildcard(tokens.get(level))) {
         levels.add(level);
       }

@@ -41,7 +41,7 @@ final class RetainedIndex {
 
   /** Adds a topic with its message, which is borrowed; gives the former entry, or null. */
   RetainedEntry put(String subject, RetainedEntry entry, Message message) {
-    entry.size = message.payloadLength();
+    entry.size = message.headerLength() + message.payloadLength();
     heap.cache.put(entry, message);
     count(costOf(subject, entry));
     RetainedEntry former = entries.put(subject, entry);

@@ -377,7 +377,7 @@ public final class RetainedMessages {
         .thenComposeAsync(wanted -> index.prepare(wanted, thread), thread);
   }
 
-  /** Bytes of the payload that {@link #get} would give; 0 for none. */
+  /** Bytes of the message that {@link #get} would give; 0 for none. */
   public int sizeOf(String subject) {
     RetainedWrite own = ahead.get(subject);
     RetainedEntry entry = lookUp(in -> in.get(subject));

@@ -25,6 +25,7 @@ final class RetainedWrite {
   private static final String EXPECTED = "Nats-Expected-Last-Subject-Sequence";
 
   private final StreamApi api;
+  private final boolean isRemoval;
   private final int size;
   private final long time;
 
@@ -40,15 +41,16 @@ final class RetainedWrite {
   RetainedWrite(StreamApi api, RetainedMessages.Retained retained) {
     this.api = api;
     this.retained = retained;
-    size = retained.message().payloadLength();
+    isRemoval = retained.message().payloadLength() == 0;
+    size = retained.message().headerLength() + retained.message().payloadLength();
     time = retained.time();
   }
 
   boolean isRemoval() {
-    return size == 0;
+    return isRemoval;
   }
 
-  /** Bytes of the payload. */
+  /** Bytes of the headers and the payload. */
   int size() {
     return size;
   }

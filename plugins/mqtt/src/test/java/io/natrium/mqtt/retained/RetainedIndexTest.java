@@ -163,6 +163,25 @@ class RetainedIndexTest {
   }
 
   @Test
+  void shouldBuildFewIndexesForAFilterOfManyLevels() {
+    RetainedIndex index = new RetainedIndex(heap);
+    String deep = ".a".repeat(1000);
+    put(index, "site" + deep, STATE);
+    long before = heap.topics.used();
+    RetainedFilter filter = new RetainedFilter('*' + deep);
+    index.prepare(filter, Runnable::run);
+    assertEquals(List.of("site" + deep), visited(index, filter));
+    long indexes = (heap.topics.used() - before) / TokenIndex.BYTES_PER_SUBJECT;
+    assertTrue(indexes <= 16, indexes + " indexes");
+  }
+
+  @Test
+  void shouldCountThePropertiesInTheSizeOfAMessage() {
+    Message labelled = Message.of("s", null, new byte[200_000], new byte[1]);
+    assertEquals(200_001, put(new RetainedIndex(heap), "s", labelled).size);
+  }
+
+  @Test
   void shouldDropTokenIndexesBeforeItRefusesATopic() {
     List<Integer> capacities = new ArrayList<>();
     for (String filter : List.of("device.>", "*.a.b")) {
