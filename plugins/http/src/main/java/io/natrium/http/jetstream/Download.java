@@ -79,7 +79,9 @@ public final class Download {
                 .map(chunk -> Response.payloadOf(chunk.message()))
                 .toArray(ByteBuf[]::new));
     if (bytes.capacity() == 0) {
-      if (System.nanoTime() - lastWritten > MAX_WAIT_NANOS) {
+      if (exchange.reservation().bytes() > 0) {
+        lastWritten = System.nanoTime(); // it has waited for its turn, not for the chunk
+      } else if (System.nanoTime() - lastWritten > MAX_WAIT_NANOS) {
         throw incomplete();
       }
       return CompletableFuture.completedFuture(true);

@@ -9,6 +9,11 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
+import io.netty.channel.IoHandle;
+import io.netty.channel.epoll.EpollIoEvent;
+import io.netty.channel.epoll.EpollIoOps;
+import io.netty.channel.epoll.EpollSocketChannel;
+import io.netty.channel.nio.AbstractNioChannel;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.handler.codec.DateFormatter;
 import io.netty.handler.codec.DecoderException;
@@ -142,6 +147,16 @@ public final class Connection extends ChannelInboundHandlerAdapter {
 
   Channel channel() {
     return channel;
+  }
+
+  /** Has Netty write what waits, as if the socket had reported room. */
+  void forceFlush() {
+    if (channel.unsafe() instanceof AbstractNioChannel.NioUnsafe nio) {
+      nio.forceFlush();
+    } else if (channel instanceof EpollSocketChannel) {
+      EpollIoEvent writable = () -> EpollIoOps.EPOLLOUT;
+      ((IoHandle) channel.unsafe()).handle(null, writable); // it has its own registration
+    }
   }
 
   Inbound inbound() {

@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
  * closed. Owner: the request's loop, unless a method says otherwise.
  */
 public final class Reservation {
-  private static final Duration MAX_STALL = Duration.ofSeconds(3);
+  /** A link of 256 kbit/s carries more than two {@linkplain Response#SLICE slices} in it. */
+  private static final Duration MAX_STALL = Duration.ofSeconds(5);
 
   /** The answer to a repeated get has another reply subject, and must still fit. */
   private static final int SLACK = 1 << 10;
@@ -115,7 +116,7 @@ public final class Reservation {
   }
 
   private void onStall() {
-    if (exchange.response().isAwaited() && turns.hasWaiters()) {
+    if (turns.hasWaiters() && exchange.response().isStalled()) {
       exchange.abort(BufferBudget.full());
     } else {
       progressed();

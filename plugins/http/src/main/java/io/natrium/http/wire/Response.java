@@ -206,6 +206,18 @@ public final class Response {
   }
 
   /**
+   * Whether the socket has no room for the last write. Linux reports room only when a third of the
+   * buffer is free, which takes a slow link so long that its client would seem to take nothing.
+   */
+  boolean isStalled() {
+    CompletableFuture<Void> last = written;
+    if (!last.isDone()) {
+      connection.forceFlush();
+    }
+    return !last.isDone();
+  }
+
+  /**
    * Ends the response. Fails if the connection has to be cut, so that the client sees that the body
    * is incomplete.
    */
