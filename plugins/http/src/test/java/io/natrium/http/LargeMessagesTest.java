@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.natrium.spi.json.JsonObject;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
@@ -57,6 +58,28 @@ class LargeMessagesTest extends HttpFixture {
               + reader.data().text("data_base64")
               + reader.data().text("data");
         });
+  }
+
+  @Test
+  void shouldRefuseForItsSizeWhatCanNeverFitAndCloseNobodyElse() throws Exception {
+    bucket("direct", "");
+    api("STREAM.CREATE.KV_api", "{'name':'KV_api','subjects':['$KV.api.>']}");
+    reload("max_pending: 4MB", JETSTREAM + "max_payload: 8MB");
+    HttpPeer bystander = events("subscribe/news");
+    for (String bucket : List.of("direct", "api")) {
+      HttpPeer live = events("subscribe/$KV." + bucket + ".key");
+      nats().jetStream().publish("$KV." + bucket + ".key", new byte[5 << 20]);
+      for (JsonObject problem :
+          List.of(
+              live.data(),
+              call("GET kv/" + bucket + "/key", "").json(),
+              events("streams/KV_" + bucket).data())) {
+        assertEquals(502, problem.number("status"), problem::toString);
+        assertTrue(problem.text("detail").contains("too large"), problem::toString);
+      }
+    }
+    call("POST publish/news", "still here").is(204);
+    assertEquals("still here", bystander.data().text("data"));
   }
 
   @Test

@@ -2,6 +2,7 @@ package io.natrium.http.jetstream;
 
 import io.natrium.http.login.Caller;
 import io.natrium.http.login.Mailbox;
+import io.natrium.http.wire.BufferBudget;
 import io.natrium.http.wire.Problem;
 import io.natrium.http.wire.Reservation;
 import io.natrium.http.wire.Stages;
@@ -189,13 +190,17 @@ final class OrderedConsumer {
     return needed == 0 ? sendPull() : reservation().await(needed).thenCompose(turn -> sendPull());
   }
 
+  private BufferBudget budget() {
+    return stream.caller().exchange().connection().budget();
+  }
+
   private Reservation reservation() {
     return stream.caller().exchange().reservation();
   }
 
   /** A turn for which a former consumer has waited until it expired serves this one. */
   private CompletableFuture<Void> sendPull() {
-    long usual = stream.caller().exchange().connection().budget().isTight() ? SMALL_WINDOW : WINDOW;
+    long usual = budget().isTight() ? SMALL_WINDOW : WINDOW;
     isInTurn = reservation().bytes() > 0;
     window = Math.max(usual, Math.min(Integer.MAX_VALUE, reservation().bytes()));
     bytesLeft = window;
@@ -282,13 +287,20 @@ final class OrderedConsumer {
       messagesLeft = 0;
     } else if (status.startsWith("409 Message Size Exceeds")) {
       messagesLeft = 0;
-      // The status does not say how large the message is.
-      long usualMax = (long) stream.caller().maxPayload() + ENVELOPE;
-      neededWindow =
-          delivered > deliveredBeforePull ? 0 : window < usualMax ? usualMax : 2 * window;
+      neededWindow = delivered > deliveredBeforePull ? 0 : largerWindow();
     } else if (!status.isEmpty() && !status.startsWith("409 Batch Completed")) {
       throw new Problem(503, "the consumer has ended: " + status);
     }
+  }
+
+  /** For a message that has exceeded a whole window. No status says how large it is. */
+  private long largerWindow() {
+    long largest = budget().largestMessage();
+    if (window >= largest) {
+      throw budget().tooLarge();
+    }
+    long usualMax = (long) stream.caller().maxPayload() + ENVELOPE;
+    return Math.min(largest, window < usualMax ? usualMax : 2 * window);
   }
 
   /** Without the permission to delete it, the consumer expires after a few seconds. */

@@ -196,7 +196,7 @@ public record StreamClient(
                       .askJetStream(direct, new byte[0], mayAsk ? SHORT_TIMEOUT : TIMEOUT)
                       .thenApply(StreamClient::ofDirectGet),
                   problem -> {
-                    if (problem.status() < 500) {
+                    if (!problem.isTemporary()) {
                       throw problem;
                     }
                     return mayAsk

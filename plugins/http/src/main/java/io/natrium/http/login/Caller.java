@@ -184,16 +184,21 @@ public final class Caller {
   private CompletableFuture<Message> replyTo(Supplier<Call> attempts, boolean isToApi) {
     Call call = attempts.get();
     BooleanSupplier isGet = () -> isToApi && GET.matcher(call.subject).find();
+    BufferBudget budget = exchange.connection().budget();
     call.keepIf(
         size ->
             size <= Response.SLICE
-                || ((!isGet.getAsBoolean() || exchange.reservation().ask(size))
+                || (size <= budget.largestMessage()
+                    && (!isGet.getAsBoolean() || exchange.reservation().ask(size))
                     && exchange.admit(size - replyBytes.getAndSet(size))));
     return replyTo(call)
         .exceptionallyCompose(
             failure -> {
               if (!(failure.getCause() instanceof Call.NoRoomException dropped)) {
                 return CompletableFuture.failedFuture(failure);
+              }
+              if (dropped.size > budget.largestMessage()) {
+                throw budget.tooLarge().with(Problem.Fate.UNKNOWN);
               }
               if (!isGet.getAsBoolean()) {
                 throw BufferBudget.full().with(Problem.Fate.UNKNOWN);

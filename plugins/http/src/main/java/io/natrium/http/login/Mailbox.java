@@ -56,18 +56,24 @@ public final class Mailbox implements MessageSink {
     if (ended != null) {
       return;
     }
-    if (!messages.isEmpty()
-        && bytes - size(messages.element()) > exchange.connection().budget().max() / PART) {
-      ended = new Problem(503, "slow consumer: later messages were dropped");
-      exchange.loop().execute(() -> onOverflow.accept(this));
-      return;
-    }
-    if (!exchange.admit(size(message))) {
+    BufferBudget budget = exchange.connection().budget();
+    int size = size(message);
+    if (!messages.isEmpty() && bytes - size(messages.element()) > budget.max() / PART) {
+      overflow(new Problem(503, "slow consumer: later messages were dropped"));
+    } else if (size > budget.largestMessage()) {
+      overflow(budget.tooLarge());
+    } else if (!exchange.admit(size)) {
       ended = BufferBudget.full();
-      return;
+    } else {
+      messages.add(message.copy());
+      bytes += size;
+      wake();
     }
-    messages.add(message.copy());
-    bytes += size(message);
+  }
+
+  private void overflow(Problem why) {
+    ended = why;
+    exchange.loop().execute(() -> onOverflow.accept(this));
     wake();
   }
 

@@ -21,7 +21,7 @@ public final class BufferBudget {
   private static final int PROGRESS = 16 << 10;
 
   private final Supplier<OptionalLong> configured;
-  private final long usual;
+  private final long heap;
   private final HeapMeter meter;
   private final Set<Share> shares = ConcurrentHashMap.newKeySet();
 
@@ -33,9 +33,9 @@ public final class BufferBudget {
   /** Makes a budget whose bound is configured, or else a quarter of the heap. */
   public BufferBudget(MemoryBudget memory, Supplier<OptionalLong> configured) {
     this.configured = configured;
-    usual = memory.total() / 4;
+    heap = memory.total();
     // The share has no max of its own, since a reload may change the bound.
-    meter = memory.meter("http_buffers", HeapMeter.Kind.TRANSIENT, memory.total());
+    meter = memory.meter("http_buffers", HeapMeter.Kind.TRANSIENT, heap);
   }
 
   public long used() {
@@ -44,7 +44,28 @@ public final class BufferBudget {
 
   /** The bound, which falls while the memory budget is short. */
   public long max() {
-    return Math.min(configured.get().orElse(usual), meter.limit());
+    return Math.min(bound(), meter.limit());
+  }
+
+  private long bound() {
+    return configured.get().orElse(heap / 4);
+  }
+
+  /**
+   * Bytes of the largest message for a client. It fits beside its request and a slice in flight,
+   * and the heap has room for the copies that its sender makes.
+   */
+  public long largestMessage() {
+    return Math.min(bound() - 2 * Response.SLICE, heap / 8);
+  }
+
+  /** Why a larger message is refused. No retry helps. */
+  public Problem tooLarge() {
+    return new Problem(
+        502,
+        "the message is too large: the heap and max_pending of http_api allow "
+            + largestMessage()
+            + " bytes");
   }
 
   /** Whether transfers should keep as little in flight as they can. */

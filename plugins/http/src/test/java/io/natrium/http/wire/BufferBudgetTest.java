@@ -36,6 +36,12 @@ class BufferBudgetTest {
   }
 
   @Test
+  void shouldTakeWhatAStreamTakesAlsoInBase64ButNotMuchMore() {
+    long largest = new BufferBudget(MemoryBudget.of(HEAP), OptionalLong::empty).largestMessage();
+    assertTrue(largest > HEAP / 12 / 3 * 4 + Response.SLICE && largest <= HEAP / 8);
+  }
+
+  @Test
   void shouldAdmitNoLargeCopyWhileEvictedConnectionsStillHoldTheirs() {
     int size = 1 << 20;
     BufferBudget budget = new BufferBudget(MemoryBudget.of(HEAP), () -> OptionalLong.of(2L * size));
