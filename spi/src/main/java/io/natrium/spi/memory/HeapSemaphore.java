@@ -46,6 +46,13 @@ public final class HeapSemaphore {
     return permit;
   }
 
+  /** Bytes of the permits that are granted. */
+  public long held() {
+    synchronized (waiting) {
+      return held;
+    }
+  }
+
   /** Whether a permit waits for those that are held. */
   public boolean hasWaiters() {
     synchronized (waiting) {

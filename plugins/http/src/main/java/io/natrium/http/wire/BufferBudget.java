@@ -88,8 +88,9 @@ public final class BufferBudget {
     return share;
   }
 
+  /** A reader that has its turn stays, although the bound has fallen below its message. */
   private synchronized void shed() {
-    while (used() > max()) {
+    while (used() > Math.max(max(), Math.min(bound(), turns.held() + max() / 2))) {
       long now = System.nanoTime();
       Share worst =
           shares.stream().max(Comparator.comparingDouble(share -> share.cost(now))).orElse(null);

@@ -422,7 +422,6 @@ public final class JetStreamApi {
         .once(queued.request(), sized -> attempt(queued))
         .exceptionally(
             failure -> {
-              LOG.warn("JetStream API cannot answer {}", queued.request().subject(), failure);
               refuse(queued.via(), List.of(queued), failure);
               return null;
             });

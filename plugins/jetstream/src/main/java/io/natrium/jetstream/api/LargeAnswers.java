@@ -1,7 +1,9 @@
 package io.natrium.jetstream.api;
 
 import io.natrium.jetstream.config.ApiError;
+import io.natrium.jetstream.config.ApiException;
 import io.natrium.jetstream.config.ErrorCode;
+import io.natrium.jetstream.heap.CappedHeap;
 import io.natrium.jetstream.heap.CountedHeap;
 import io.natrium.spi.memory.HeapSemaphore;
 import io.natrium.spi.memory.MemoryBudget;
@@ -32,11 +34,18 @@ final class LargeAnswers {
   private static final String NEEDS = "the answer needs room for bytes: ";
   private static final Pattern ERROR = Pattern.compile(NEEDS + "(\\d{1,18})");
 
+  private static final ApiError TOO_LARGE =
+      ErrorCode.STREAM_MESSAGE_EXCEEDS_MAXIMUM
+          .with()
+          .withDetail("a get takes an eighth of the server's heap");
+
   private final HeapSemaphore heap;
+  private final long largest;
   private final Executor executor;
 
   LargeAnswers(CountedHeap share, MemoryBudget memory, Executor executor) {
     heap = new HeapSemaphore(share.meter(memory));
+    largest = CappedHeap.FETCHED_MESSAGE.of(memory.total());
     this.executor = executor;
   }
 
@@ -71,11 +80,14 @@ final class LargeAnswers {
             });
   }
 
-  /** Makes one attempt, once there is heap for the room of its request. */
+  /** Makes one attempt, once there is heap for the room of its request; none if there never is. */
   <T> CompletionStage<T> once(
       ApiRequest request, Function<ApiRequest, CompletionStage<T>> attempt) {
     if (request.room() <= SMALL) {
       return attempt.apply(request);
+    }
+    if (request.room() > largest) {
+      return CompletableFuture.failedStage(new ApiException(TOO_LARGE));
     }
     HeapSemaphore.Permit permit = heap.acquire(COPIES * request.room());
     return permit

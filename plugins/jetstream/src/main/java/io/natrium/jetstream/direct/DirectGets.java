@@ -4,9 +4,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.natrium.jetstream.config.ApiError;
 import io.natrium.jetstream.config.ApiException;
+import io.natrium.jetstream.config.ErrorCode;
 import io.natrium.jetstream.config.Reads;
 import io.natrium.jetstream.config.Versions;
 import io.natrium.jetstream.direct.WaitingGets.Rest;
+import io.natrium.jetstream.heap.CappedHeap;
 import io.natrium.jetstream.index.Cursor;
 import io.natrium.jetstream.index.Lookup;
 import io.natrium.jetstream.index.ReadQueue;
@@ -166,6 +168,8 @@ public final class DirectGets implements Receiver, WaitingGets.Answerer {
     if (size <= LARGE_ANSWER) {
       return true;
     }
+    ErrorCode.STREAM_MESSAGE_EXCEEDS_MAXIMUM.when(
+        size > CappedHeap.FETCHED_MESSAGE.of(shard.heapSize()));
     boolean hasRoom = isAdmitted || shard.hasRoomToSend(size);
     isAdmitted = false;
     return hasRoom;
@@ -282,6 +286,10 @@ public final class DirectGets implements Receiver, WaitingGets.Answerer {
 
   @Override
   public void failed(byte[] reply, Throwable cause) {
+    if (ErrorCode.STREAM_MESSAGE_EXCEEDS_MAXIMUM.isCauseOf(cause)) {
+      reply(answer.status(reply, "500 Message Too Large For The Server's Heap"));
+      return;
+    }
     if (cause instanceof ApiException) { // a read error or the shard's end; both are logged
       reply(answer.status(reply, mayAnswer() ? UNREADABLE : NO_RESPONDERS));
       return;

@@ -8,6 +8,8 @@ public enum CappedHeap {
   STREAM_MESSAGE(12, 1024),
   /** One file of a backup. */
   BACKUP_FILE(8, 1024),
+  /** The message of a get, which may have been stored under a larger heap. */
+  FETCHED_MESSAGE(8, 1024),
   /** Reply subjects of publishers who will be told that too much waits. */
   REFUSALS(64, 4),
   /** Records that are not applied yet. */

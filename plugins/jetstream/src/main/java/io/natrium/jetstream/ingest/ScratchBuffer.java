@@ -13,6 +13,7 @@ public final class ScratchBuffer {
   public static final byte[] NONE = {};
 
   private static final int SMALL = 8 << 10;
+  private static final int MAX_SPARE = 256 << 10;
 
   private final Message message = new Message();
   private byte[] small = NONE;
@@ -37,7 +38,7 @@ public final class ScratchBuffer {
     }
     byte[] bytes = large.get();
     if (bytes == null || bytes.length < length) {
-      bytes = new byte[length + length / 4];
+      bytes = new byte[length + Math.min(length / 4, MAX_SPARE)];
       large = new WeakReference<>(bytes);
     }
     return bytes;

@@ -24,7 +24,7 @@ final class RetainedCache {
 
   /** Keeps a message that has just been stored, in place of the oldest ones. */
   synchronized void put(RetainedEntry entry, Message borrowed) {
-    if (costOf(borrowed) <= meter.limit() / 2) {
+    if (mayKeep(borrowed)) {
       makeRoom(costOf(borrowed));
       offer(entry, borrowed);
     }
@@ -35,10 +35,15 @@ final class RetainedCache {
    * message before the next replay reaches it.
    */
   synchronized void offer(RetainedEntry entry, Message borrowed) {
-    if (entry.cached == null && meter.tryAdd(costOf(borrowed))) {
+    if (entry.cached == null && mayKeep(borrowed) && meter.tryAdd(costOf(borrowed))) {
       entry.cached = borrowed.copy();
       entries.add(entry);
     }
+  }
+
+  /** The readers of a message that is large for the heap need that room for their copies. */
+  private boolean mayKeep(Message message) {
+    return costOf(message) <= meter.limit() / 4;
   }
 
   synchronized void invalidate(RetainedEntry entry) {

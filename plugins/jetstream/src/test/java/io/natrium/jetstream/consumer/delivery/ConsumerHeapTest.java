@@ -1,5 +1,6 @@
 package io.natrium.jetstream.consumer.delivery;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.time.Duration;

@@ -75,7 +75,10 @@ public final class Bytes {
   /** Makes room for more bytes behind the cursor. */
   Bytes reserve(int length) {
     if (array.length - position < length) {
-      array = Arrays.copyOf(array, Math.max(position + length, Math.max(64, array.length * 2)));
+      // Twice the room of a large message may be more than the heap has.
+      int growth = Math.min(array.length, Math.max(1 << 20, array.length / 8));
+      array =
+          Arrays.copyOf(array, Math.max(position + length, Math.max(64, array.length + growth)));
     }
     return this;
   }
