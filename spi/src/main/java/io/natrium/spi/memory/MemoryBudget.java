@@ -58,6 +58,18 @@ public final class MemoryBudget implements Registration {
   }
 
   /**
+   * Bytes of the largest message that a stream takes, in a budget of so many. Its publisher and its
+   * readers need a dozen copies at once, beside the 20 MiB of the server itself.
+   *
+   * @since 1.5
+   */
+  @Preview
+  public static long largestStoredMessage(long total) {
+    long forDefaultPayload = Math.min(total / 12, (1 << 20) + (64 << 10));
+    return Math.clamp((total - (20 << 20)) / 12, forDefaultPayload, 1 << 30);
+  }
+
+  /**
    * The meter of a share; in this scope, the same one for a name each time. What it counts is not
    * available to other shares. For another max, close a {@link #scope} and open a new one.
    *

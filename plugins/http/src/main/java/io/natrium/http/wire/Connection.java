@@ -5,15 +5,11 @@ import io.natrium.spi.transport.IoLoop;
 import io.natrium.spi.transport.PeerInfo;
 import io.natrium.spi.transport.TlsInfo;
 import io.natrium.spi.wire.Quoted;
+import io.natrium.tcp.api.NettyHost;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
-import io.netty.channel.IoHandle;
-import io.netty.channel.epoll.EpollIoEvent;
-import io.netty.channel.epoll.EpollIoOps;
-import io.netty.channel.epoll.EpollSocketChannel;
-import io.netty.channel.nio.AbstractNioChannel;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.handler.codec.DateFormatter;
 import io.netty.handler.codec.DecoderException;
@@ -151,11 +147,8 @@ public final class Connection extends ChannelInboundHandlerAdapter {
 
   /** Has Netty write what waits, as if the socket had reported room. */
   void forceFlush() {
-    if (channel.unsafe() instanceof AbstractNioChannel.NioUnsafe nio) {
-      nio.forceFlush();
-    } else if (channel instanceof EpollSocketChannel) {
-      EpollIoEvent writable = () -> EpollIoOps.EPOLLOUT;
-      ((IoHandle) channel.unsafe()).handle(null, writable); // it has its own registration
+    if (channel instanceof SocketChannel socket) {
+      NettyHost.forceFlush(socket);
     }
   }
 

@@ -36,6 +36,18 @@ class BufferBudgetTest {
   }
 
   @Test
+  void shouldKeepTheReaderThatHasItsTurnWhenTheBoundFalls() {
+    MemoryBudget memory = MemoryBudget.of(HEAP);
+    BufferBudget budget = new BufferBudget(memory, OptionalLong::empty);
+    memory.meter("others", HeapMeter.Kind.TRANSIENT, HEAP).add(HEAP / 8 * 5);
+    assertTrue(budget.max() < HEAP / 12);
+
+    assertTrue(budget.turns().acquire(HEAP / 12).isGranted());
+    assertTrue(budget.open(() -> {}).admit(HEAP / 12));
+    assertEquals(HEAP / 12, budget.used());
+  }
+
+  @Test
   void shouldTakeWhatAStreamTakesAlsoInBase64ButNotMuchMore() {
     long largest = new BufferBudget(MemoryBudget.of(HEAP), OptionalLong::empty).largestMessage();
     assertTrue(largest > HEAP / 12 / 3 * 4 + Response.SLICE && largest <= HEAP / 8);

@@ -37,7 +37,7 @@ final class LargeAnswers {
   private static final ApiError TOO_LARGE =
       ErrorCode.STREAM_MESSAGE_EXCEEDS_MAXIMUM
           .with()
-          .withDetail("a get takes an eighth of the server's heap");
+          .withDetail("the server's heap is too small for it");
 
   private final HeapSemaphore heap;
   private final long largest;

@@ -4,8 +4,6 @@ package io.natrium.jetstream.heap;
 public enum CappedHeap {
   /** The memory streams within {@link CountedHeap#STREAMS}. */
   MEMORY_STREAMS(2),
-  /** One message on its way to a stream. Its readers need room for several copies at once. */
-  STREAM_MESSAGE(12, 1024),
   /** One file of a backup. */
   BACKUP_FILE(8, 1024),
   /** The message of a get, which may have been stored under a larger heap. */

@@ -17,7 +17,9 @@ public final class Parcel {
   private static final int TOO_LARGE = -2;
 
   private static final ApiError LARGER_THAN_HEAP_ALLOWS =
-      ErrorCode.STREAM_MESSAGE_EXCEEDS_MAXIMUM.with().withDetail("a twelfth of the server's heap");
+      ErrorCode.STREAM_MESSAGE_EXCEEDS_MAXIMUM
+          .with()
+          .withDetail("the server's heap is too small for it");
 
   private final byte[] bytes;
   private int[] heads = new int[2 * HEAD];

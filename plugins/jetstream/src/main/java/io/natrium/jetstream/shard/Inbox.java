@@ -115,7 +115,7 @@ final class Inbox {
   private static final String NOT_TAKEN = "an overloaded stream has not stored the message";
   private static final String TOO_FAST = "they came faster than it could store them";
   private static final String STUCK = "it makes no progress; check its disk and its quorum";
-  private static final String TOO_LARGE = "the message is larger than a twelfth of the heap";
+  private static final String TOO_LARGE = "the heap is too small for the message";
   private static final String STOPPED = "it has stopped";
 
   private final ShardLimits limits;

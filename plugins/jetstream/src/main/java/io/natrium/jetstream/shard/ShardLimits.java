@@ -39,7 +39,7 @@ record ShardLimits(long inbox, long message, long refusals, long parking, long i
   static ShardLimits of(long heap, int inboxes, int fileShards, long segmentSize) {
     return new ShardLimits(
         Math.max(MIN_INBOX, CountedHeap.STREAM_QUEUES.of(heap) / inboxes),
-        CappedHeap.STREAM_MESSAGE.of(heap),
+        MemoryBudget.largestStoredMessage(heap),
         CappedHeap.REFUSALS.ofShard(heap, fileShards),
         Math.min(64 << 20, CountedHeap.STREAM_QUEUES.of(heap) / fileShards),
         Math.min(segmentSize / 2, CappedHeap.IN_FLIGHT.ofShard(heap, fileShards)));

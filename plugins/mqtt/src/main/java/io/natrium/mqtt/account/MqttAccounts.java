@@ -111,7 +111,8 @@ public final class MqttAccounts {
 
   /** Bytes of the largest payload whose copies fit. One that a stream takes has more of them. */
   public long largestPublish(boolean isStored) {
-    return heap / (isStored ? 12 : 4);
+    long total = heap;
+    return isStored ? MemoryBudget.largestStoredMessage(total) : total / 4;
   }
 
   /** See {@link Sessions#hasRoomToSend}. */

@@ -14,6 +14,7 @@ import io.natrium.tcp.netty.NettyTransport;
 import io.natrium.tcp.netty.TcpLoop;
 import io.natrium.tcp.netty.TlsContexts;
 import io.netty.channel.ChannelPipeline;
+import io.netty.channel.socket.SocketChannel;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -75,6 +76,14 @@ public final class NettyHost {
    */
   public static void requireHttpCodec(String httpPackage) {
     NettyTransport.requireHttpCodec(httpPackage);
+  }
+
+  /**
+   * Has Netty write what waits for a channel. Linux reports room in a socket only when a third of
+   * its buffer is free, so call this before taking a slow peer for a stalled one. Thread: the loop.
+   */
+  public static void forceFlush(SocketChannel channel) {
+    NettyTransport.forceFlush(channel);
   }
 
   /**

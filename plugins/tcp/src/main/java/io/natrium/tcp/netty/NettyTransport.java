@@ -1,6 +1,7 @@
 package io.natrium.tcp.netty;
 
 import io.natrium.spi.transport.TransportProvider;
+import io.netty.channel.socket.SocketChannel;
 
 /** A transport that lends its loops and TLS contexts to one that builds on it. */
 public interface NettyTransport extends TransportProvider {
@@ -15,6 +16,11 @@ public interface NettyTransport extends TransportProvider {
 
   /** The TLS contexts, made once per spec. Thread: any. */
   TlsContexts tlsContexts();
+
+  /** Has Netty write what waits for a channel, as if its socket had reported room. Thread: loop. */
+  static void forceFlush(SocketChannel channel) {
+    Sockets.forceFlush(channel);
+  }
 
   /**
    * Checks that a plugin which builds on this one finds the same Netty, with its HTTP codec.

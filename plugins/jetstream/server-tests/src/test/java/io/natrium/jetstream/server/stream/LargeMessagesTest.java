@@ -27,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 class LargeMessagesTest {
   private static final int HEAP = 32 << 20;
+  private static final int LARGEST = (1 << 20) + (64 << 10);
 
   private static EmbeddedServer server;
 
@@ -59,10 +60,38 @@ class LargeMessagesTest {
   @Test
   void shouldRefuseForItsSizeWhatCanNeverFitAndStoreWhatCan() throws IOException {
     try (RawClient client = withStream("SIZES")) {
-      JsonObject error = ask(client, "SIZES", "x".repeat(HEAP / 12 + 1)).object("error");
+      JsonObject error = ask(client, "SIZES", "x".repeat(LARGEST + 1)).object("error");
       assertEquals(10054, error.number("err_code"));
-      assertTrue(error.text("description").endsWith("a twelfth of the server's heap"));
-      assertEquals(1, ask(client, "SIZES", "x".repeat(HEAP / 12 - 100)).number("seq"));
+      assertTrue(error.text("description").endsWith("the server's heap is too small for it"));
+      assertEquals(1, ask(client, "SIZES", "x".repeat(LARGEST - 100)).number("seq"));
+    }
+  }
+
+  @Test
+  void shouldRefuseGetsOfWhatWasStoredUnderALargerHeap(@TempDir Path store) throws IOException {
+    String config = "max_payload: 8MB, jetstream { store_dir: '" + store + "' }";
+    for (int heap : new int[] {4 * HEAP, HEAP}) {
+      try (EmbeddedServer own =
+              EmbeddedServer.start(
+                  config,
+                  builder ->
+                      builder.memoryBudget(heap).plugin("jetstream", new JetStreamPlugin()));
+          RawClient client = own.connect()) {
+        client.send("SUB r.* 1\r\n");
+        if (heap > HEAP) {
+          ask(client, "$JS.API.STREAM.CREATE.OLD", "{\"name\":\"OLD\",\"allow_direct\":true}");
+          assertEquals(1, ask(client, "OLD", "x".repeat(HEAP / 8 - 1000)).number("seq"));
+          assertEquals(2, ask(client, "OLD", "x".repeat(HEAP / 8 + 1)).number("seq"));
+          continue;
+        }
+        assertTrue(ask(client, "$JS.API.STREAM.MSG.GET.OLD", "{\"seq\":1}").has("message"));
+        JsonObject refusal = ask(client, "$JS.API.STREAM.MSG.GET.OLD", "{\"seq\":2}");
+        assertEquals(10054, refusal.object("error").number("err_code"));
+        client.send("PUB $JS.API.DIRECT.GET.OLD r.0 9\r\n{\"seq\":1}\r\n");
+        assertTrue(client.message().text().endsWith("\n" + "x".repeat(HEAP / 8 - 1000)));
+        client.send("PUB $JS.API.DIRECT.GET.OLD r.0 9\r\n{\"seq\":2}\r\n");
+        assertTrue(client.message().text().startsWith("NATS/1.0 500 Message Too Large"));
+      }
     }
   }
 
