@@ -133,7 +133,7 @@
     <jmh.version>1.37</jmh.version>
 
     <!-- Quality gates. -->
-    <google-java-format.version>1.30.0</google-java-format.version>
+    <google-java-format.version>1.36.1</google-java-format.version>
     <error-prone.version>2.54.0</error-prone.version>
     <!-- Named lints, not "all": what "all" means changes with the JDK. -->
     <javac.lints>-Xlint:cast,deprecation,divzero,empty,fallthrough,finally,overrides,rawtypes,removal,static,unchecked,varargs,-options,-processing,-classfile</javac.lints>
