@@ -77,7 +77,7 @@ provide() { # tool...
       mkdocs) from_pypi mkdocs -r distribution/build/site/requirements.txt ;;
       reference) distribution/tests/rig/reference.sh >/dev/null ;;
       nats) from_go github.com/nats-io/natscli/nats@v0.5.1 ;;
-      nsc) from_go github.com/nats-io/nsc/v2@v2.15.0 ;;
+      nsc) from_go github.com/nats-io/nsc/v2@v2.16.0 ;;
       nats-surveyor) from_go github.com/nats-io/nats-surveyor@v0.9.11 ;;
       prometheus-nats-exporter) from_go github.com/nats-io/prometheus-nats-exporter@v0.20.2 ;;
       nats-top) from_go github.com/nats-io/nats-top@v0.6.4 ;;

@@ -23,16 +23,16 @@ def nsc(words, store="store", fails=False):
 
 
 def accounts(store):
-    return sorted(os.path.basename(each) for each in glob.glob(f"{home}/{store}/ACME/accounts/*"))
+    return sorted(os.path.basename(each) for each in glob.glob(f"{home}/{store}/stores/ACME/accounts/*"))
 
 
-nsc("add operator -n ACME --sys --generate-signing-key")
+nsc("add operator -n ACME --alg ed25519 --sys --generate-signing-key")
 users = []
 for account, name in (("SHOP", "ann"), ("SHOP", "bob"), ("TRIAL", "eve")):
     if account not in accounts("store"):
         nsc(f"add account -n {account}")
     nsc(f"add user -a {account} -n {name} --bearer")
-    with open(f"{home}/store/ACME/accounts/{account}/users/{name}.jwt") as file:
+    with open(f"{home}/store/stores/ACME/accounts/{account}/users/{name}.jwt") as file:
         users.append(file.read())
 config = LISTEN + nsc("generate config --nats-resolver").replace("./jwt", "@DIR@/jwt").replace("allow_delete: false", "allow_delete: true")
 ports = [port() for _ in range(3)]
@@ -69,7 +69,7 @@ with contextlib.ExitStack() as stack:
     expect("and changes nothing", [True, False, False])
 
     for account in ("SHOP", "TRIAL"):
-        shutil.rmtree(f"{home}/stale/ACME/accounts/{account}")
+        shutil.rmtree(f"{home}/stale/stores/ACME/accounts/{account}")
     nsc("pull -A", "stale")
     peer.check("a pull brings what is left", accounts("stale") == ["SHOP", "SYS"], accounts("stale"))
     peer.check("with the revocation", "revocations" in nsc("describe account -n SHOP --json", "stale"))
