@@ -95,6 +95,14 @@ class MemoryBudgetTest {
   }
 
   @Test
+  void shouldStoreTheDefaultPayloadWithAnyHeapAndLeaveTheServerItsOwn() {
+    assertTrue(MemoryBudget.largestStoredMessage(30 << 20) > (1 << 20) + (4 << 10));
+    assertEquals(3_670_016, MemoryBudget.largestStoredMessage(62 << 20));
+    assertTrue(MemoryBudget.largestStoredMessage(123 << 20) > (8 << 20) + (4 << 10));
+    assertEquals(1 << 30, MemoryBudget.largestStoredMessage(64L << 30));
+  }
+
+  @Test
   void shouldLimitANamedShareByItsKind() {
     HeapMeter rows = budget.scope().meter("rows", Kind.LASTING, 64 * MIB);
     HeapMeter calls = budget.scope().meter("calls", Kind.TRANSIENT, 64 * MIB);
