@@ -13,11 +13,13 @@ import java.net.URI;
 import java.time.Duration;
 import java.util.UUID;
 import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
 
 /** A server in this JVM on a loopback port. Thread: any. */
 public final class EmbeddedServer implements AutoCloseable {
 
-  private static final String LOOPBACK = "host: 127.0.0.1\n";
+  private static final String LOOPBACK = "host: 127.0.0.1";
+  private static final Pattern PORT = Pattern.compile("\\b(port|listen)\\b");
 
   private final NatsServer server;
   private final int port;
@@ -40,11 +42,11 @@ public final class EmbeddedServer implements AutoCloseable {
     return start("port: " + port + '\n', builder -> builder);
   }
 
-  /** A server with more said of it in Java. */
+  /** A server with more said of it in Java. Unless it names a port, the system chooses one. */
   public static EmbeddedServer start(String config, UnaryOperator<NatsServer.Builder> more) {
     NatsServer.Builder builder =
         NatsServer.builder()
-            .configText(LOOPBACK + config)
+            .configText(LOOPBACK + (PORT.matcher(config).find() ? "\n" : ", port: -1\n") + config)
             .overlay(Overlay.none().loopbackByDefault())
             .plugin("tcp", new TcpPlugin())
             .plugin("auth-basic", new BasicAuthPlugin());

@@ -26,6 +26,7 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -33,6 +34,7 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -87,6 +89,13 @@ class LoginTest {
                 "{ match { kind: gated }, permissions { publish: 'a.{{tenant}}' } }",
                 "{ match { scope: [write, 'x y'] }, permissions { publish: 's.{{scope}}' } }",
                 "{ match { kind: plain }, account: APP }"));
+  }
+
+  /** The provider dates its tokens by the real time, while the server's clock stands still. */
+  @BeforeEach
+  void catchUp() {
+    Duration behind = Duration.between(server.clock.instant(), Instant.now());
+    server.clock.advance(behind.isNegative() ? Duration.ZERO : behind);
   }
 
   @AfterAll

@@ -7,6 +7,7 @@ import io.natrium.kernel.NatsServer;
 import io.natrium.spi.json.JsonObject;
 import io.natrium.spi.session.InternalClient;
 import io.natrium.spi.session.Message;
+import io.natrium.testkit.Await;
 import java.time.Duration;
 
 /** A client of an account. In its JSON, single quotes stand for double ones. */
@@ -49,9 +50,21 @@ record Tenant(InternalClient client) implements AutoCloseable {
     assertEquals("", error(subject, body, headers));
   }
 
+  /** A busy cluster may answer with 10008, after which a client asks again. */
+  private void createStream(String name, String config) {
+    String[] error = {""};
+    Await.until(
+        name + " is decided",
+        () -> {
+          error[0] = error("$JS.API.STREAM.CREATE." + name, config);
+          return !error[0].startsWith("10008");
+        });
+    assertEquals("", error[0]);
+  }
+
   void createBucket(int replicas) {
-    send(
-        "$JS.API.STREAM.CREATE.KV_schemas",
+    createStream(
+        "KV_schemas",
         "{'name':'KV_schemas','subjects':['$KV.schemas.>'],'max_msgs_per_subject':5,"
             + "'allow_direct':true,'num_replicas':%d}".formatted(replicas));
   }
@@ -62,7 +75,7 @@ record Tenant(InternalClient client) implements AutoCloseable {
 
   /** Creates a stream on the subjects below its name. */
   void create(String stream, String schema, String fields) {
-    send("$JS.API.STREAM.CREATE." + stream, config(stream, schema, fields));
+    createStream(stream, config(stream, schema, fields));
   }
 
   static String config(String stream, String schema, String fields) {

@@ -35,7 +35,9 @@ class LargeMessagesTest {
   static void start(@TempDir Path store) {
     server =
         EmbeddedServer.start(
-            "max_payload: 8MB, jetstream { store_dir: '" + store + "', max_buffered_size: 1MB }",
+            "port: -1, max_payload: 8MB, jetstream { store_dir: '"
+                + store
+                + "', max_buffered_size: 1MB }",
             builder -> builder.memoryBudget(HEAP).plugin("jetstream", new JetStreamPlugin()));
   }
 
@@ -69,7 +71,7 @@ class LargeMessagesTest {
 
   @Test
   void shouldRefuseGetsOfWhatWasStoredUnderALargerHeap(@TempDir Path store) throws IOException {
-    String config = "max_payload: 8MB, jetstream { store_dir: '" + store + "' }";
+    String config = "port: -1, max_payload: 8MB, jetstream { store_dir: '" + store + "' }";
     for (int heap : new int[] {4 * HEAP, HEAP}) {
       try (EmbeddedServer own =
               EmbeddedServer.start(
