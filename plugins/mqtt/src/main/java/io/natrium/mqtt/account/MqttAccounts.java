@@ -111,8 +111,7 @@ public final class MqttAccounts {
 
   /** Bytes of the largest payload whose copies fit. One that a stream takes has more of them. */
   public long largestPublish(boolean isStored) {
-    long total = heap;
-    return isStored ? MemoryBudget.largestStoredMessage(total) : total / 4;
+    return isStored ? MemoryBudget.largestStoredMessage(heap) : heap / 4;
   }
 
   /** See {@link Sessions#hasRoomToSend}. */
