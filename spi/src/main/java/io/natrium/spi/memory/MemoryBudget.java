@@ -63,7 +63,6 @@ public final class MemoryBudget implements Registration {
    *
    * @since 1.5
    */
-  @Preview
   public static long largestStoredMessage(long total) {
     long forDefaultPayload = Math.min(total / 12, (1 << 20) + (64 << 10));
     return Math.clamp((total - (20 << 20)) / 12, forDefaultPayload, 1 << 30);

@@ -38,7 +38,7 @@ class MemoryBudgetTest {
   @Test
   void shouldRefuseForItsSizeAPublishWhoseCopiesCannotFit(@TempDir Path store) throws IOException {
     try (MqttServer server =
-            MqttServer.start(store, "", "max_payload: 8MB", more -> more.memoryBudget(32 << 20));
+            MqttServer.start(store, "", "max_payload: 8MB", more -> more.memoryBudget(48 << 20));
         MqttPeer device = server.connect(5).open("")) {
       device.send(
           0x33, new MqttPeer.Body().text("image").number(9, 2).raw(new byte[2 << 20]).done());
