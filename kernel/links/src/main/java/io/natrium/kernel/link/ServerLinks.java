@@ -92,16 +92,7 @@ public final class ServerLinks {
   public LinkPort open(LinkSpec spec, StreamChannel channel, Runnable onEnd) {
     OutboundBuffer outbound =
         new OutboundBuffer(environment.blocks(), environment.limits().get().maxPending());
-    Registration protection = environment.blocks().protect(outbound);
-    return open(
-        spec,
-        channel,
-        environment.connections().nextId(),
-        outbound,
-        () -> {
-          protection.close();
-          onEnd.run();
-        });
+    return open(spec, channel, environment.connections().nextId(), outbound, onEnd);
   }
 
   private LinkSession open(

@@ -65,6 +65,8 @@ public abstract class LeafConnection extends LinkConnection {
   /** The queue group in which the servers of a leaf cluster ask for the API of their domain. */
   private static final byte[] API_GROUP = "_jsapi".getBytes(UTF_8);
 
+  private static final byte[] API_ANSWER = "{\"type\":\"io.nats.jetstream.api.".getBytes(UTF_8);
+
   private final LocalServer server;
   private LeafPort port;
   private LinkAccount account;
@@ -306,6 +308,11 @@ public abstract class LeafConnection extends LinkConnection {
       send("-ERR 'Invalid Publish Subject'\r\n".getBytes(UTF_8));
       return;
     }
+    if (message.payloadLength() > port.maxPayload()
+        && !Border.begins(buffer, message.payloadOffset(), message.payloadLength(), API_ANSWER)) {
+      refuseTooLarge();
+      return;
+    }
     if (!taken.allows(buffer, subject, length)
         && !Border.begins(buffer, subject, length, Border.SERVICE_REPLY)) {
       return;
@@ -331,6 +338,7 @@ public abstract class LeafConnection extends LinkConnection {
     boolean mayBeShared = sharedApi != null && buffer[subject] == sharedApi[0];
     return !mayBeShared
             && first.subjectLength() <= LONGEST_NAMES
+            && first.payloadLength() <= port.maxPayload()
             && announced.allows(buffer, subject, first.subjectLength())
         ? account
         : null;
@@ -345,13 +353,22 @@ public abstract class LeafConnection extends LinkConnection {
     }
   }
 
+  /**
+   * Servers add headers to a message of the full size, and a get answers in base64. Half as much
+   * again leaves room for both. The lower limit of an account or user holds exactly.
+   */
   @Override
   public final boolean takes(int size) {
-    if (size <= port.maxPayload()) {
+    int limit = port.maxPayload();
+    if (size <= limit || (limit == server.profile().maxPayload() && size - limit <= limit / 2)) {
       return true;
     }
-    refuse("Maximum Payload Violation", CloseReason.MAX_PAYLOAD_EXCEEDED.text());
+    refuseTooLarge();
     return false;
+  }
+
+  private void refuseTooLarge() {
+    refuse("Maximum Payload Violation", CloseReason.MAX_PAYLOAD_EXCEEDED.text());
   }
 
   // ---- the end

@@ -75,6 +75,27 @@ class HubRulesTest {
   }
 
   @Test
+  void shouldTakeWhatServersAddToAMessageOfTheFullSize() throws IOException {
+    EmbeddedServer hub = servers.start("max_payload: 100", LISTEN);
+    RawClient client = servers.client(hub);
+    client.subscribe("a", "1");
+    client.flush();
+    String answer = "%-150s".formatted("{\"type\":\"io.nats.jetstream.api.v1.");
+    RawClient leaf = servers.rawLeaf(hub, "'headers':true");
+    leaf.send("HMSG a 18 118\r\nNATS/1.0\r\nA: b\r\n\r\n" + "x".repeat(100) + "\r\n");
+    leaf.send("LMSG a 150\r\n" + answer + "\r\n");
+    leaf.flush();
+    assertEquals(2, client.flush().size());
+
+    for (String frame : List.of("LMSG a 101\r\n" + "x".repeat(101), "LMSG a 151", "HMSG a 51 151")) {
+      RawClient other = servers.rawLeaf(hub, "'headers':true");
+      other.send(frame + "\r\n");
+      assertEndsWith("Maximum Payload Violation", other);
+    }
+    assertEquals(List.of(), client.flush());
+  }
+
+  @Test
   void shouldPublishTracesOnlyWhereTheLeafNodeMayPublish() throws IOException {
     EmbeddedServer hub = servers.start(ACCOUNTS, LISTEN);
     try (RawClient client = hub.open()) {
