@@ -21,6 +21,14 @@ class BlockBuffersTest {
   }
 
   @Test
+  void shouldNotDoubleTheBufferOfALargeMessage() {
+    byte[] message = new byte[8 << 20];
+    Bytes buffer = buffers.take();
+    buffer.put(message, 0, message.length);
+    assertEquals(9 << 20, buffer.put(7).array().length);
+  }
+
+  @Test
   void shouldKeepNoMoreThanItsLimit() {
     byte[] megabyte = new byte[1 << 20];
     for (int i = 0; i < 100; i++) {
