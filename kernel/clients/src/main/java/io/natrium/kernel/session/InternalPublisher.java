@@ -27,6 +27,7 @@ import io.natrium.spi.session.SenderHeaders;
 import io.natrium.spi.subject.Subjects;
 import java.util.Arrays;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
  * Publishes for a client inside the server. Owned by one thread; {@link #close} may come from any.
@@ -190,17 +191,27 @@ final class InternalPublisher implements MessagePublisher, Publisher {
 
   @Override
   public boolean hasInterest(byte[] subject) {
-    return hasInterest(account, subject);
+    return follow(account, subject, MatchResult::hasReceivers, true);
   }
 
   @Override
   public boolean hasInterest(String name, byte[] subject) {
     Account other = accounts.byName(name).orElse(null);
-    return other != null && hasInterest(other, subject);
+    return other != null && follow(other, subject, MatchResult::hasReceivers, true);
   }
 
-  /** Follows a reply through service imports. Each step leads to an older reply, so it ends. */
-  private boolean hasInterest(Account first, byte[] subject) {
+  boolean isCongested(byte[] subject) {
+    return follow(account, subject, MatchResult::isCongested, false);
+  }
+
+  /**
+   * Tests the receivers at the end of a reply's way through service imports. Each step leads to an
+   * older reply, so it ends.
+   *
+   * @param ifMapped the result for a mapping on the way, which may lead elsewhere each time
+   */
+  private boolean follow(
+      Account first, byte[] subject, Predicate<MatchResult> test, boolean ifMapped) {
     Account at = first;
     byte[] there = subject;
     while (at.replies().hasMade(there)) {
@@ -211,10 +222,10 @@ final class InternalPublisher implements MessagePublisher, Publisher {
       at = route.requester();
       there = route.subject();
       if (at.mappings() != null && at.mappings().map(there, 0, there.length, probe) != null) {
-        return true; // where a mapping leads may differ with each message
+        return ifMapped;
       }
     }
-    return (at == account ? cache : context.cache(at)).match(there, 0, there.length).hasReceivers();
+    return test.test((at == account ? cache : context.cache(at)).match(there, 0, there.length));
   }
 
   @Override
@@ -240,8 +251,7 @@ final class InternalPublisher implements MessagePublisher, Publisher {
   public boolean hasSpecificInterest(byte[] subject) {
     MatchResult match = cache.match(subject, 0, subject.length);
     for (MatchResult.Target target : match.plain()) {
-      byte[] pattern = target.entry().subjectBytes();
-      if (!Subjects.hasWildcard(pattern, 0, Subjects.tokenEnd(pattern, 0, pattern.length))) {
+      if (target.isSpecific()) {
         return true;
       }
     }

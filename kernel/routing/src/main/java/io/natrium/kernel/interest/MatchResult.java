@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.natrium.kernel.outbound.OutboundBuffer;
 import io.natrium.kernel.subject.Origin;
 import io.natrium.spi.link.LinkRole;
+import io.natrium.spi.subject.Subjects;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -484,6 +485,19 @@ public final class MatchResult {
   }
 
   /**
+   * True if the messages go into a link with a backlog, and no other receiver expects them. One
+   * whose subscription begins with a wildcard only listens in.
+   */
+  public boolean isCongested() {
+    List<Target> all = new ArrayList<>(Arrays.asList(plain));
+    for (QueueGroup group : groups) {
+      Collections.addAll(all, group.members());
+    }
+    return all.removeIf(target -> target.isLink() && target.entry().outbound().hasBacklog())
+        && all.stream().noneMatch(Target::isSpecific);
+  }
+
+  /**
    * True if a run of messages may be delivered receiver by receiver: no queue groups, no limits,
    * and no connection twice, so that each sees the messages of a publisher in order.
    */
@@ -537,6 +551,12 @@ public final class MatchResult {
 
     public int headOffset(boolean headers) {
       return headers || bare != null ? 0 : 1;
+    }
+
+    /** True unless its subscription begins with a wildcard. */
+    public boolean isSpecific() {
+      byte[] pattern = entry.subjectBytes();
+      return !Subjects.hasWildcard(pattern, 0, Subjects.tokenEnd(pattern, 0, pattern.length));
     }
 
     public boolean isLink() {

@@ -1,9 +1,6 @@
 package io.natrium.kernel.outbound;
 
-import io.natrium.spi.Registration;
 import java.nio.ByteBuffer;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntFunction;
 
@@ -45,8 +42,6 @@ public final class BlockPool {
   private final AtomicLong lent = new AtomicLong();
 
   private final AtomicLong held = new AtomicLong();
-
-  private final Set<OutboundBuffer> links = ConcurrentHashMap.newKeySet();
 
   private final long budget;
   private final long comfortable;
@@ -97,12 +92,6 @@ public final class BlockPool {
     return lent.get() > budget;
   }
 
-  /** Has large messages leave room in the buffer of a route or gateway, which all clients share. */
-  public Registration protect(OutboundBuffer link) {
-    links.add(link);
-    return () -> links.remove(link);
-  }
-
   /** What becomes of a large message whose sender can wait. */
   public enum Admission {
     SEND,
@@ -112,24 +101,14 @@ public final class BlockPool {
   }
 
   /**
-   * Decides on a large message. It leaves a quarter of the budget, and half of the limit of each
-   * {@linkplain #protect link}, to senders that cannot wait. When none was admitted for a second,
-   * one may have that quarter, or the place of a slow consumer. After another second, one is
-   * admitted in any case, unless a link is about to overflow.
+   * Decides on a large message. It leaves a quarter of the budget to senders that cannot wait. When
+   * none was admitted for a second, one may have that quarter, or the place of a slow consumer.
+   * After another second, one is admitted in any case.
    *
    * @param now as of {@link System#nanoTime}
    */
   public Admission admit(long bytes, long now) {
-    boolean isCrowded = lent.get() > Math.max(budget / 8, budget / 4 * 3 - bytes);
-    for (OutboundBuffer link : links) {
-      if (link.isHalfFullWith(bytes)) {
-        if (link.stalled()) {
-          return Admission.WAIT;
-        }
-        isCrowded = true;
-      }
-    }
-    if (isCrowded) {
+    if (lent.get() > Math.max(budget / 8, budget / 4 * 3 - bytes)) {
       return admitWithoutRoom(bytes, now);
     }
     return bytes < waitingBytes ? Admission.SEND : send(now);

@@ -399,9 +399,9 @@ public final class OutboundBuffer implements Outbound, Backlog {
     return pending;
   }
 
-  /** Whether more bytes would pass half of its limit, behind a backlog. Thread: any. */
-  boolean isHalfFullWith(long more) {
-    return pendingLately() > Math.max(maxPending / 8, maxPending / 2 - more);
+  /** Whether more than an eighth of its limit is pending. Thread: any. */
+  public boolean hasBacklog() {
+    return pendingLately() > maxPending / 8;
   }
 
   /** The number of blocks with pending bytes. Thread: any. */

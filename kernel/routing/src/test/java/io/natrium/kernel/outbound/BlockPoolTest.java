@@ -8,7 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.natrium.kernel.outbound.BlockPool.Admission;
-import io.natrium.spi.Registration;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -220,29 +219,6 @@ class BlockPoolTest {
     assertEquals(
         List.of(Admission.SHED, Admission.SHED, Admission.SEND, Admission.WAIT),
         LongStream.range(4, 8).mapToObj(i -> pool.admit(BUDGET, later + i * step)).toList());
-  }
-
-  @Test
-  void shouldLeaveRoomInALinkAlthoughThePoolHasPlenty() {
-    long start = System.nanoTime();
-    long step = 500_000_000;
-    BlockPool ample = new BlockPool(1 << 30);
-    OutboundBuffer link = new OutboundBuffer(ample, 64 * KIB);
-    Registration protection = ample.protect(link);
-    assertEquals(Admission.SEND, ample.admit(48 * KIB, start));
-    link.append(new byte[28 * KIB], 0, 28 * KIB);
-    assertEquals(Admission.SEND, ample.admit(4 * KIB, start));
-    assertEquals(
-        List.of(Admission.WAIT, Admission.WAIT, Admission.SEND),
-        LongStream.range(0, 3).mapToObj(i -> ample.admit(8 * KIB, start + i * step)).toList());
-
-    link.append(new byte[28 * KIB], 0, 28 * KIB);
-    for (int i = 3; i < 20; i++) {
-      assertEquals(Admission.WAIT, ample.admit(8 * KIB, start + i * step));
-    }
-    protection.close();
-    assertEquals(Admission.SEND, ample.admit(8 * KIB, start + 20 * step));
-    link.release();
   }
 
   @Test

@@ -178,6 +178,11 @@ record SessionsView(Sessions sessions, StartScope scope) implements Sessions {
     }
 
     @Override
+    public boolean isCongested(String subject) {
+      return target.isCongested(subject);
+    }
+
+    @Override
     public MessagePublisher publisher() {
       return target.publisher();
     }

@@ -2,6 +2,7 @@ package io.natrium.cluster.server;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.natrium.cluster.ClusterPlugin;
@@ -11,6 +12,8 @@ import io.natrium.spi.link.LinkSpec;
 import io.natrium.spi.link.WriteRule;
 import io.natrium.spi.plugin.PluginContext;
 import io.natrium.spi.plugin.ServerPlugin;
+import io.natrium.spi.session.InternalClient;
+import io.natrium.spi.session.Subscription;
 import io.natrium.spi.transport.Outbound;
 import io.natrium.testkit.Await;
 import io.natrium.testkit.EmbeddedServer;
@@ -94,6 +97,29 @@ class SlowRouteTest {
       log.await(LATE.formatted("300ms"));
       Await.until("its memory is back", () -> server.statistics().outboundMemory() == 0);
       assertTrue(read(route.getInputStream(), Long.MAX_VALUE) < (long) COUNT * BLOCK.length());
+    }
+  }
+
+  @Test
+  void shouldCallOnlySubjectsBehindARouteWithABacklogCongested() throws IOException {
+    try (EmbeddedServer server = start("1m", "");
+        Socket route = subscribe(server, 1 << 16);
+        InternalClient client = server.server().client()) {
+      assertFalse(client.isCongested("flood"));
+      for (int i = 0; i < COUNT; i++) {
+        client.publish("flood", BLOCK.getBytes(US_ASCII));
+      }
+      assertTrue(client.isCongested("flood"));
+      assertFalse(client.isCongested("other"));
+
+      client.subscribe(">", null, message -> {});
+      assertTrue(client.isCongested("flood"), "a wildcard only listens in");
+      Subscription local = client.subscribe("flood", null, message -> {});
+      assertFalse(client.isCongested("flood"), "a local reader does not wait for the route");
+      client.unsubscribe(local);
+
+      expectMessages(new DataInputStream(new BufferedInputStream(route.getInputStream())), COUNT);
+      Await.until("the backlog is gone", () -> !client.isCongested("flood"));
     }
   }
 

@@ -69,12 +69,15 @@ final class ApiQueue<T extends Supplier<CompletionStage<?>>> {
     }
   }
 
-  /** The gets that wait for one archive, or for heap. */
+  /** The gets that wait for one archive, or those of one account that wait for heap. */
   private static final class Stalled {
-    final Deque<Runnable> waiting = new ArrayDeque<>();
+    final Deque<StalledGet> waiting = new ArrayDeque<>();
     long bytes;
     int busy;
+    double busyFraction;
   }
+
+  private record StalledGet(long bytes, double fraction, Supplier<CompletionStage<?>> answer) {}
 
   private final Executor executor;
   private final long maxAtATime;
@@ -154,45 +157,63 @@ final class ApiQueue<T extends Supplier<CompletionStage<?>>> {
     return dropped;
   }
 
-  /** Adds a get to a side queue; false if too many wait there. */
-  boolean addStalled(String name, int length, Supplier<CompletionStage<?>> answer) {
+  /**
+   * Adds a get to a side queue; false if too many wait there.
+   *
+   * @param fraction what it takes of the heap for large answers. One queue has half of that, or a
+   *     single get, so that those of the others need not wait for all of its gets
+   */
+  boolean addStalled(
+      String name, int length, double fraction, Supplier<CompletionStage<?>> answer) {
     long size = 2L * length + OVERHEAD;
-    Stalled gets;
     synchronized (accounts) {
-      gets = stalled.computeIfAbsent(name, any -> new Stalled());
-      if (gets.bytes + size > heap.free() / 2) {
+      Stalled known = stalled.get(name);
+      if ((known == null ? 0 : known.bytes) + size > heap.free() / 2) {
         return false;
       }
+      Stalled gets = stalled.computeIfAbsent(name, any -> new Stalled());
       gets.bytes += size;
       heap.add(size);
-      gets.waiting.add(
-          () -> answer.get().whenComplete((sent, failure) -> endedStalled(gets, size)));
+      gets.waiting.add(new StalledGet(size, fraction, answer));
     }
-    nextStalled(gets);
+    beginStalled(name);
     return true;
   }
 
-  private void nextStalled(Stalled gets) {
-    Runnable get;
-    synchronized (accounts) {
-      if (gets.waiting.isEmpty() || gets.busy >= maxAtATime / 2) {
-        return;
+  private void beginStalled(String name) {
+    while (true) {
+      StalledGet get;
+      synchronized (accounts) {
+        Stalled gets = stalled.get(name);
+        get = gets == null ? null : gets.waiting.peek();
+        if (get == null
+            || gets.busy >= maxAtATime / 2
+            || (gets.busy > 0 && gets.busyFraction + get.fraction() > 0.5)) {
+          return;
+        }
+        gets.waiting.remove();
+        gets.busy++;
+        gets.busyFraction += get.fraction();
       }
-      gets.busy++;
-      get = gets.waiting.remove();
+      executor.execute(
+          () -> get.answer().get().whenComplete((sent, failure) -> endedStalled(name, get)));
     }
-    executor.execute(get);
   }
 
-  private void endedStalled(Stalled gets, long size) {
+  private void endedStalled(String name, StalledGet get) {
     CompletableFuture<Void> reached;
     synchronized (accounts) {
+      Stalled gets = stalled.get(name);
       gets.busy--;
-      gets.bytes -= size;
-      reached = heap.add(-size) == 0 ? idle : null;
+      gets.busyFraction -= get.fraction();
+      gets.bytes -= get.bytes();
+      if (gets.bytes == 0) {
+        stalled.remove(name);
+      }
+      reached = heap.add(-get.bytes()) == 0 ? idle : null;
     }
     if (reached == null) {
-      nextStalled(gets);
+      beginStalled(name);
     } else {
       reached.complete(null);
     }

@@ -53,6 +53,7 @@ final class ClusterResponder implements Responder {
 
   private static final String MAX_STALL = "max_stall_millis";
   private static final String ROUTINE = "routine";
+  private static final String CALLER = "caller";
 
   /** A server that sends it also takes the data of a message as an attachment. */
   private static final String ROOM = "room";
@@ -237,7 +238,7 @@ final class ClusterResponder implements Responder {
         .thenApply(ClusterResponder::reply);
   }
 
-  private static Map<String, Object> fields(ApiAccount account, ApiRequest request) {
+  private Map<String, Object> fields(ApiAccount account, ApiRequest request) {
     return Map.of(
         "account",
         account.name(),
@@ -251,6 +252,8 @@ final class ClusterResponder implements Responder {
         Math.min(MAX_STALL_MILLIS, request.maxStallMillis()),
         ROOM,
         request.room(),
+        CALLER,
+        cluster.peers().self(),
         ReadLimit.APPLIED,
         true);
   }
@@ -318,6 +321,21 @@ final class ClusterResponder implements Responder {
     return attempt.apply(fields.has(ROOM) ? request : request.withRoom(Integer.MAX_VALUE));
   }
 
+  /** Waits for room to send an answer, but not after its caller has given up. */
+  private CompletionStage<Reply> admitted(Reply reply, String caller) {
+    CompletableFuture<Reply> admitted = new CompletableFuture<>();
+    Deadline deadline = cluster.environment().requestDeadline();
+    admission.complete(
+        admitted,
+        reply,
+        reply.extras().data().length,
+        () -> {
+          ErrorCode.CLUSTER_NOT_AVAILABLE.when(deadline.isOver());
+          return cluster.calls().isCongested(caller);
+        });
+    return admitted;
+  }
+
   private CompletionStage<Map<String, Object>> forwarded(
       JsonObject fields, ApiRequest request, Responder responder) {
     return resolve(fields.text("account"))
@@ -334,12 +352,7 @@ final class ClusterResponder implements Responder {
                   : responder.answer(account, limited, found);
             },
             local.executor())
-        .thenCompose(
-            reply -> {
-              CompletableFuture<Reply> admitted = new CompletableFuture<>();
-              admission.complete(admitted, reply, reply.extras().data().length);
-              return admitted;
-            })
+        .thenCompose(reply -> admitted(reply, fields.text(CALLER)))
         .thenApply(
             reply -> {
               reply.extras().sent();

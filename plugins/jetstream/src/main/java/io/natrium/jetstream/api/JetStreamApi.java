@@ -80,6 +80,10 @@ public final class JetStreamApi {
       return api.answer(this);
     }
 
+    boolean isCongested() {
+      return request.reply() != null && via.client().isCongested(request.reply());
+    }
+
     Queued with(ApiRequest changed) {
       return new Queued(api, account, changed, found, via);
     }
@@ -90,8 +94,8 @@ public final class JetStreamApi {
   /** For about so long a get waits for a stalled archive, with its time in the queue. */
   private static final long MAX_STALL_MILLIS = 60_000;
 
-  /** The side queue of requests that wait for heap. No archive has this name. */
-  private static final String LARGE_ANSWERS = "large answers";
+  /** Begins the name of an account's side queue for heap. No archive has such a name. */
+  private static final String LARGE_ANSWERS = "large answers ";
 
   private final ServerIdentity server;
   private final Sessions sessions;
@@ -440,7 +444,7 @@ public final class JetStreamApi {
           .whenCompleteAsync(
               (reply, failure) -> {
                 if (failure == null) {
-                  admission.complete(result, reply, reply.encodedLength());
+                  admission.complete(result, reply, reply.encodedLength(), queued::isCongested);
                 } else {
                   result.completeExceptionally(failure);
                 }
@@ -466,7 +470,10 @@ public final class JetStreamApi {
     if (size.isPresent()) {
       waits =
           queue.addStalled(
-              LARGE_ANSWERS, request.length(), queued.with(request.withRoom(size.getAsLong())));
+              LARGE_ANSWERS + queued.account().name(),
+              request.length(),
+              large.fractionOf(size.getAsLong()),
+              queued.with(request.withRoom(size.getAsLong())));
     } else if (archive.isPresent()
         && request.maxStallMillis() == 0
         && endpoint.type().equals(MessageEndpoints.GET_TYPE)) {
@@ -477,7 +484,7 @@ public final class JetStreamApi {
             return answer(
                 queued.with(request.withRoom(LargeAnswers.SMALL).withMaxStall(Math.max(1, left))));
           };
-      waits = queue.addStalled(archive.get(), request.length(), again);
+      waits = queue.addStalled(archive.get(), request.length(), 0, again);
     } else {
       return Optional.of(Reply.error(endpoint, failure));
     }

@@ -40,11 +40,13 @@ final class LargeAnswers {
           .withDetail("the server's heap is too small for it");
 
   private final HeapSemaphore heap;
+  private final long share;
   private final long largest;
   private final Executor executor;
 
   LargeAnswers(CountedHeap share, MemoryBudget memory, Executor executor) {
     heap = new HeapSemaphore(share.meter(memory));
+    this.share = share.of(memory.total());
     largest = CappedHeap.FETCHED_MESSAGE.of(memory.total());
     this.executor = executor;
   }
@@ -78,6 +80,11 @@ final class LargeAnswers {
                   ? run(request.withRoom(size.getAsLong()), attempt)
                   : CompletableFuture.failedStage(failure);
             });
+  }
+
+  /** The fraction of the heap for large answers that a message of so many bytes takes. */
+  double fractionOf(long size) {
+    return (double) COPIES * size / share;
   }
 
   /** Makes one attempt, once there is heap for the room of its request; none if there never is. */

@@ -69,8 +69,8 @@ final class AccountOutlet implements Outlet {
   }
 
   @Override
-  public boolean hasRoomToSend(long bytes) {
-    return shard.hasRoomToSend(bytes);
+  public boolean hasRoomToSend(byte[] to, long bytes) {
+    return !outbox().isCongested(to) && shard.hasRoomToSend(bytes);
   }
 
   @Override

@@ -155,37 +155,49 @@ public final class DirectGets implements Receiver, WaitingGets.Answerer {
     if (found != Lookup.FOUND) {
       return found == Lookup.PENDING ? again(request) : status(request, NOT_FOUND);
     }
-    if (!hasRoom()) {
-      return awaitRoom(size(record.message()), waiter, again(request));
+    if (!hasRoom(request)) {
+      return awaitRoom(DirectAnswer.reply(request), waiter, again(request));
     }
     reply(answer.message(request, name, record));
     return null;
   }
 
   /** Whether the message that was just read may be sent now. */
-  private boolean hasRoom() {
+  private boolean hasRoom(Message request) {
+    return size(record.message()) <= LARGE_ANSWER || hasRoom(DirectAnswer.reply(request));
+  }
+
+  private boolean hasRoom(byte[] reply) {
     long size = size(record.message());
     if (size <= LARGE_ANSWER) {
       return true;
     }
     ErrorCode.STREAM_MESSAGE_EXCEEDS_MAXIMUM.when(
         size > CappedHeap.FETCHED_MESSAGE.of(shard.heapSize()));
-    boolean hasRoom = isAdmitted || shard.hasRoomToSend(size);
+    boolean hasRoom = isAdmitted || admits(reply, size);
     isAdmitted = false;
     return hasRoom;
   }
 
+  private boolean admits(byte[] reply, long size) {
+    return !stream.outbox().isCongested(reply) && shard.hasRoomToSend(size);
+  }
+
   /** Goes on once there is room. The work reads its message again, which may have changed. */
-  private Rest awaitRoom(long size, Waiter waiter, Rest work) {
+  private Rest awaitRoom(byte[] reply, Waiter waiter, Rest work) {
+    return awaitRoom(reply, size(record.message()), waiter, work);
+  }
+
+  private Rest awaitRoom(byte[] reply, long size, Waiter waiter, Rest work) {
     if (!waiter.isWaiting()) {
       waiter.suspend();
       CompletableFuture.delayedExecutor(ROOM_CHECK_MILLIS, TimeUnit.MILLISECONDS, shard)
           .execute(waiter.whenLoaded());
     }
     return same -> {
-      isAdmitted = shard.hasRoomToSend(size);
+      isAdmitted = admits(reply, size);
       try {
-        return isAdmitted ? work.resume(same) : awaitRoom(size, same, work);
+        return isAdmitted ? work.resume(same) : awaitRoom(reply, size, same, work);
       } finally {
         isAdmitted = false;
       }
@@ -317,7 +329,7 @@ public final class DirectGets implements Receiver, WaitingGets.Answerer {
   }
 
   private boolean sendPlain(long sequence, Message request) {
-    if (messages.get(sequence, record, cached) != ReadResult.FOUND || !hasRoom()) {
+    if (messages.get(sequence, record, cached) != ReadResult.FOUND || !hasRoom(request)) {
       return false;
     }
     reply(answer.message(request, name, record));
@@ -454,9 +466,9 @@ public final class DirectGets implements Receiver, WaitingGets.Answerer {
     if (DirectLimit.of(message).withholds(record)) {
       return status(message, Reads.status(Reads.refusal(record.sequence())));
     }
-    if (!hasRoom()) {
+    if (!hasRoom(message)) {
       Rest again = ifLatest(message, same -> get(message, request, same));
-      return awaitRoom(size(record.message()), waiter, again);
+      return awaitRoom(DirectAnswer.reply(message), waiter, again);
     }
     byte[] reply = DirectAnswer.reply(message);
     reply(
@@ -523,8 +535,8 @@ public final class DirectGets implements Receiver, WaitingGets.Answerer {
         if (read == ReadResult.PENDING) {
           return this;
         }
-        if (read == ReadResult.FOUND && !hasRoom()) {
-          return awaitRoom(size(record.message()), waiter, this);
+        if (read == ReadResult.FOUND && !hasRoom(reply)) {
+          return awaitRoom(reply, waiter, this);
         }
         // A client would take a gap in the batch for removed messages.
         if (read == ReadResult.FOUND
@@ -623,8 +635,8 @@ public final class DirectGets implements Receiver, WaitingGets.Answerer {
         if (read == ReadResult.PENDING) {
           return this;
         }
-        if (read == ReadResult.FOUND && !hasRoom()) {
-          return awaitRoom(size(record.message()), waiter, this);
+        if (read == ReadResult.FOUND && !hasRoom(reply)) {
+          return awaitRoom(reply, waiter, this);
         }
         passed++;
         if (read == ReadResult.FOUND) {

@@ -74,6 +74,12 @@ public final class AccountClient implements InternalClient {
   }
 
   @Override
+  public boolean isCongested(String subject) {
+    InternalClient now = client;
+    return now != null && now.isCongested(subject);
+  }
+
+  @Override
   public Subscription subscribe(String subject, String queue, MessageSink sink) {
     return add(new Interest(subject, queue, () -> client.subscribe(subject, queue, sink)));
   }

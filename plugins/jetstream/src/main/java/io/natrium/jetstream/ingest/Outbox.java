@@ -1,5 +1,7 @@
 package io.natrium.jetstream.ingest;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.natrium.spi.session.InternalClient;
 import io.natrium.spi.session.Message;
 import io.natrium.spi.session.MessagePublisher;
@@ -70,6 +72,11 @@ public final class Outbox {
   /** Whether anybody is subscribed to a subject in some account. */
   public boolean hasInterest(String account, byte[] subject) {
     return publisher.hasInterest(account, subject);
+  }
+
+  /** See {@link InternalClient#isCongested}. */
+  public boolean isCongested(byte[] subject) {
+    return client.isCongested(new String(subject, UTF_8));
   }
 
   /** See {@link MessagePublisher#hasSubscriber}. */

@@ -119,6 +119,11 @@ public final class PeerCalls {
     avoided = peer;
   }
 
+  /** Whether the route to a server has a backlog. Thread: any. */
+  public boolean isCongested(String peer) {
+    return system.isCongested(peers.subjectOf(peer));
+  }
+
   /** Whether a server owes a result. */
   public boolean awaits(String peer) {
     return pending.values().stream().anyMatch(call -> call.peer().equals(peer));

@@ -136,6 +136,33 @@ class ApiQueueTest {
   }
 
   @Test
+  void shouldLeaveHalfOfTheHeapForLargeAnswersToOtherSideQueues() {
+    for (String name : List.of("A", "A", "A", "A", "B", "B")) {
+      assertTrue(
+          queue.addStalled(
+              name,
+              0,
+              name.equals("A") ? 0.25 : 2,
+              () -> {
+                begun.add(name);
+                unanswered.add(new CompletableFuture<>());
+                return unanswered.getLast();
+              }));
+    }
+    run();
+    assertEquals(List.of("A", "A", "B"), begun);
+
+    CompletableFuture<Void> idle = queue.whenIdle();
+    while (!unanswered.isEmpty()) {
+      assertFalse(idle.isDone());
+      unanswered.remove().complete(null);
+      run();
+    }
+    assertEquals(List.of("A", "A", "B", "A", "A", "B"), begun);
+    assertTrue(idle.isDone());
+  }
+
+  @Test
   void shouldAnswerAnotherAccountWhileOneHasAllPlaces() {
     for (int i = 0; i < 260; i++) {
       add(Lane.REQUEST, "x".repeat(5000));

@@ -20,15 +20,26 @@ class SendAdmissionTest {
 
   @Test
   void shouldSendASmallAnswerWithoutRoom() {
-    new SendAdmission(bytes -> false, timer).complete(result, "small", 1000);
+    new SendAdmission(bytes -> false, timer).complete(result, "small", 1000, () -> true);
     assertEquals("small", result.getNow(null));
   }
 
   @Test
   void shouldHoldALargeAnswerUntilThereIsRoom() {
-    new SendAdmission(bytes -> polls.incrementAndGet() == 3, timer).complete(result, "big", LARGE);
+    new SendAdmission(bytes -> polls.incrementAndGet() == 3, timer)
+        .complete(result, "big", LARGE, () -> false);
     assertEquals("big", result.join());
     assertEquals(3, polls.get());
+  }
+
+  @Test
+  void shouldClaimNoRoomWhileTheLinkIsCongested() {
+    AtomicInteger claims = new AtomicInteger();
+    new SendAdmission(bytes -> claims.incrementAndGet() > 0, timer)
+        .complete(result, "big", LARGE, () -> polls.incrementAndGet() < 3);
+    assertEquals("big", result.join());
+    assertEquals(3, polls.get());
+    assertEquals(1, claims.get());
   }
 
   @Test
@@ -41,7 +52,7 @@ class SendAdmissionTest {
               return false;
             },
             timer);
-    admission.complete(result, "big", LARGE);
+    admission.complete(result, "big", LARGE, () -> false);
     timer.shutdown();
     assertTrue(timer.awaitTermination(1, TimeUnit.MINUTES));
     assertEquals(1, polls.get());

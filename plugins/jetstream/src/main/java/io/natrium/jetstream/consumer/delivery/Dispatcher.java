@@ -408,7 +408,8 @@ public final class Dispatcher {
   }
 
   private boolean hasRoom(int bytes, long now) {
-    boolean hasRoom = context.outlet().hasRoomToSend(bytes);
+    boolean hasRoom =
+        !receivers.isReady() || context.outlet().hasRoomToSend(receivers.nextSubject(), bytes);
     awaitedRoom = hasRoom ? 0 : bytes;
     heapDue = hasRoom ? NEVER : now + ROOM_RETRY;
     return hasRoom;

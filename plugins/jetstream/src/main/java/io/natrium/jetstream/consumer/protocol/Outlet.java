@@ -33,8 +33,8 @@ public interface Outlet {
     Status.send(this, request.reply().getBytes(UTF_8), status);
   }
 
-  /** Whether the connections have room for a large message. */
-  default boolean hasRoomToSend(long bytes) {
+  /** Whether the connections have room for a large message to a subject. */
+  default boolean hasRoomToSend(byte[] to, long bytes) {
     return true;
   }
 

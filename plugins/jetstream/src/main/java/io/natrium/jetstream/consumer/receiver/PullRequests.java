@@ -322,6 +322,11 @@ public final class PullRequests implements Receivers {
   }
 
   @Override
+  public byte[] nextSubject() {
+    return requireNonNull(first).reply;
+  }
+
+  @Override
   public Outcome send(Message message, byte[] reply, int replyLength, long pending, long now) {
     long length =
         (long) message.subjectLength()

@@ -154,6 +154,11 @@ public final class PushSubscribers implements Receivers {
   }
 
   @Override
+  public byte[] nextSubject() {
+    return subject;
+  }
+
+  @Override
   public Outcome send(Message message, byte[] reply, int replyLength, long pending, long now) {
     if (config.flowControl()
         && !questions.isAnyOpen()

@@ -17,6 +17,9 @@ public interface Receivers {
   /** Whether somebody takes messages now. */
   boolean isReady();
 
+  /** The subject that is first in line for a message. Only while {@link #isReady}. */
+  byte[] nextSubject();
+
   /**
    * Sends a message to one of them.
    *

@@ -94,7 +94,7 @@ public final class Inboxes implements Outlet {
   public boolean hasRoom = true;
 
   @Override
-  public boolean hasRoomToSend(long bytes) {
+  public boolean hasRoomToSend(byte[] to, long bytes) {
     return hasRoom;
   }
 
