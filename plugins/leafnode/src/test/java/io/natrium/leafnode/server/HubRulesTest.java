@@ -87,7 +87,8 @@ class HubRulesTest {
     leaf.flush();
     assertEquals(2, client.flush().size());
 
-    for (String frame : List.of("LMSG a 101\r\n" + "x".repeat(101), "LMSG a 151", "HMSG a 51 151")) {
+    for (String frame :
+        List.of("LMSG a 101\r\n" + "x".repeat(101), "LMSG a 151", "HMSG a 51 151")) {
       RawClient other = servers.rawLeaf(hub, "'headers':true");
       other.send(frame + "\r\n");
       assertEndsWith("Maximum Payload Violation", other);
