@@ -35,9 +35,11 @@ js.put("DOCS", PAYLOAD)
 
 def ask(server: peer.Server, kind: str, name: str) -> peer.Client:
     """Gives the client that will get the message."""
-    subject, body = {"direct get": ("DIRECT.GET.DOCS", {"seq": 1}), "get": ("STREAM.MSG.GET.DOCS", {"seq": 1})}.get(kind, (f"CONSUMER.MSG.NEXT.DOCS.{name}", {"batch": 1}))
     if kind == "consumer":
         js.consumer("DOCS", name, ack_policy="none")
+        subject, body = f"CONSUMER.MSG.NEXT.DOCS.{name}", {"batch": 1}
+    else:
+        subject, body = "STREAM.MSG.GET.DOCS" if kind == "get" else "DIRECT.GET.DOCS", {"seq": 1}
     client = peer.Client(server.port, LOGINS["app"], timeout=60)
     client.sub(f"inbox.{name}.1", 1)
     client.flush()
