@@ -34,18 +34,6 @@ public interface InternalClient extends AutoCloseable {
   }
 
   /**
-   * Whether the receiver of a subject is behind a route, a gateway or a leaf node link that has a
-   * backlog. An overflow would close the link for all who share it, so the sender of a large
-   * message asks again after a few milliseconds if it can wait.
-   *
-   * @see Sessions#hasRoomToSend
-   * @since 1.5
-   */
-  default boolean isCongested(String subject) {
-    return false;
-  }
-
-  /**
    * Subscribes with a sink that is called on the threads of publishers, several at a time, and must
    * not block. This is the way for many messages; most services want an executor.
    *

@@ -69,6 +69,18 @@ public interface MessagePublisher extends AutoCloseable {
   boolean hasSpecificInterest(byte[] subject);
 
   /**
+   * Whether the receiver of a subject is behind a route, a gateway or a leaf node link that has a
+   * backlog. An overflow would close the link for all who share it, so the sender of a large
+   * message asks again after a few milliseconds if it can wait.
+   *
+   * @see Sessions#hasRoomToSend
+   * @since 1.5
+   */
+  default boolean isCongested(byte[] subject) {
+    return false;
+  }
+
+  /**
    * Asks the receivers of everything published so far to send.
    *
    * @return false if a receiver is behind; a publisher that can wait then asks {@link #awaitRoom}

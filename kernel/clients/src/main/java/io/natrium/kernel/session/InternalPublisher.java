@@ -200,7 +200,8 @@ final class InternalPublisher implements MessagePublisher, Publisher {
     return other != null && follow(other, subject, MatchResult::hasReceivers, true);
   }
 
-  boolean isCongested(byte[] subject) {
+  @Override
+  public boolean isCongested(byte[] subject) {
     return follow(account, subject, MatchResult::isCongested, false);
   }
 

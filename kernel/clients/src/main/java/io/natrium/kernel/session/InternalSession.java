@@ -106,11 +106,6 @@ final class InternalSession implements LocalClient, SubscriptionOwner {
   }
 
   @Override
-  public synchronized boolean isCongested(String subject) {
-    return own().isCongested(subject.getBytes(UTF_8));
-  }
-
-  @Override
   public SubscriptionIndex index() {
     return account.index();
   }

@@ -489,12 +489,17 @@ public final class MatchResult {
    * whose subscription begins with a wildcard only listens in.
    */
   public boolean isCongested() {
-    List<Target> all = new ArrayList<>(Arrays.asList(plain));
-    for (QueueGroup group : groups) {
-      Collections.addAll(all, group.members());
+    boolean isCongested = false;
+    for (int group = -1; group < groups.length; group++) {
+      for (Target target : group < 0 ? plain : groups[group].members()) {
+        if (target.isLink() && target.entry().outbound().hasBacklog()) {
+          isCongested = true;
+        } else if (target.isSpecific()) {
+          return false;
+        }
+      }
     }
-    return all.removeIf(target -> target.isLink() && target.entry().outbound().hasBacklog())
-        && all.stream().noneMatch(Target::isSpecific);
+    return isCongested;
   }
 
   /**

@@ -178,11 +178,6 @@ record SessionsView(Sessions sessions, StartScope scope) implements Sessions {
     }
 
     @Override
-    public boolean isCongested(String subject) {
-      return target.isCongested(subject);
-    }
-
-    @Override
     public MessagePublisher publisher() {
       return target.publisher();
     }

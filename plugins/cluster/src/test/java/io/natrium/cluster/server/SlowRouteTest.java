@@ -13,6 +13,7 @@ import io.natrium.spi.link.WriteRule;
 import io.natrium.spi.plugin.PluginContext;
 import io.natrium.spi.plugin.ServerPlugin;
 import io.natrium.spi.session.InternalClient;
+import io.natrium.spi.session.MessagePublisher;
 import io.natrium.spi.session.Subscription;
 import io.natrium.spi.transport.Outbound;
 import io.natrium.testkit.Await;
@@ -104,22 +105,24 @@ class SlowRouteTest {
   void shouldCallOnlySubjectsBehindARouteWithABacklogCongested() throws IOException {
     try (EmbeddedServer server = start("1m", "");
         Socket route = subscribe(server, 1 << 16);
-        InternalClient client = server.server().client()) {
-      assertFalse(client.isCongested("flood"));
+        InternalClient client = server.server().client();
+        MessagePublisher sender = client.publisher()) {
+      byte[] flood = "flood".getBytes(US_ASCII);
+      assertFalse(sender.isCongested(flood));
       for (int i = 0; i < COUNT; i++) {
         client.publish("flood", BLOCK.getBytes(US_ASCII));
       }
-      assertTrue(client.isCongested("flood"));
-      assertFalse(client.isCongested("other"));
+      assertTrue(sender.isCongested(flood));
+      assertFalse(sender.isCongested("other".getBytes(US_ASCII)));
 
       client.subscribe(">", null, message -> {});
-      assertTrue(client.isCongested("flood"), "a wildcard only listens in");
+      assertTrue(sender.isCongested(flood), "a wildcard only listens in");
       Subscription local = client.subscribe("flood", null, message -> {});
-      assertFalse(client.isCongested("flood"), "a local reader does not wait for the route");
+      assertFalse(sender.isCongested(flood), "a local reader does not wait for the route");
       client.unsubscribe(local);
 
       expectMessages(new DataInputStream(new BufferedInputStream(route.getInputStream())), COUNT);
-      Await.until("the backlog is gone", () -> !client.isCongested("flood"));
+      Await.until("the backlog is gone", () -> !sender.isCongested(flood));
     }
   }
 

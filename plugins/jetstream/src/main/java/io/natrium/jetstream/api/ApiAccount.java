@@ -3,6 +3,7 @@ package io.natrium.jetstream.api;
 import io.natrium.jetstream.advisory.Advisories;
 import io.natrium.jetstream.cluster.ApiCounts;
 import io.natrium.jetstream.host.AccountClient;
+import io.natrium.jetstream.peer.CongestionProbe;
 import io.natrium.jetstream.time.Monotonic;
 import io.natrium.spi.session.InternalClient;
 import io.natrium.spi.session.Sessions;
@@ -24,6 +25,7 @@ final class ApiAccount implements AutoCloseable {
   private final Sessions sessions;
   private final Changes changes;
   private final Listings listings = new Listings();
+  private final CongestionProbe congestion = new CongestionProbe();
   private final LongAdder requests = new LongAdder();
   private final LongAdder errors = new LongAdder();
   private final AtomicLong noted = new AtomicLong(Monotonic.nanos() - TimeUnit.SECONDS.toNanos(1));
@@ -58,6 +60,11 @@ final class ApiAccount implements AutoCloseable {
       client = open(true);
     }
     return client;
+  }
+
+  /** Whether an answer to a subject would join the backlog of a link. */
+  boolean isCongested(String reply) {
+    return congestion.isCongested(client(), reply);
   }
 
   /** Sends the server's own requests, and passes on those that have reached the API. */

@@ -81,7 +81,7 @@ public final class JetStreamApi {
     }
 
     boolean isCongested() {
-      return request.reply() != null && via.client().isCongested(request.reply());
+      return request.reply() != null && via.isCongested(request.reply());
     }
 
     Queued with(ApiRequest changed) {

@@ -74,12 +74,6 @@ public final class AccountClient implements InternalClient {
   }
 
   @Override
-  public boolean isCongested(String subject) {
-    InternalClient now = client;
-    return now != null && now.isCongested(subject);
-  }
-
-  @Override
   public Subscription subscribe(String subject, String queue, MessageSink sink) {
     return add(new Interest(subject, queue, () -> client.subscribe(subject, queue, sink)));
   }
@@ -224,6 +218,11 @@ public final class AccountClient implements InternalClient {
     @Override
     public boolean hasSpecificInterest(byte[] subject) {
       return isOpen() && present.hasSpecificInterest(subject);
+    }
+
+    @Override
+    public boolean isCongested(byte[] subject) {
+      return isOpen() && present.isCongested(subject);
     }
 
     @Override

@@ -1,7 +1,5 @@
 package io.natrium.jetstream.ingest;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.natrium.spi.session.InternalClient;
 import io.natrium.spi.session.Message;
 import io.natrium.spi.session.MessagePublisher;
@@ -74,9 +72,9 @@ public final class Outbox {
     return publisher.hasInterest(account, subject);
   }
 
-  /** See {@link InternalClient#isCongested}. */
+  /** See {@link MessagePublisher#isCongested}. */
   public boolean isCongested(byte[] subject) {
-    return client.isCongested(new String(subject, UTF_8));
+    return publisher.isCongested(subject);
   }
 
   /** See {@link MessagePublisher#hasSubscriber}. */

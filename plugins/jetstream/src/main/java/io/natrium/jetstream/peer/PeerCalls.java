@@ -64,6 +64,7 @@ public final class PeerCalls {
   private final InternalClient system;
   private final Peers peers;
   private final Executor control;
+  private final CongestionProbe congestion = new CongestionProbe();
   private final Map<String, Service> services = new ConcurrentHashMap<>();
   private final Map<Long, Pending> pending = new HashMap<>();
 
@@ -121,7 +122,7 @@ public final class PeerCalls {
 
   /** Whether the route to a server has a backlog. Thread: any. */
   public boolean isCongested(String peer) {
-    return system.isCongested(peers.subjectOf(peer));
+    return congestion.isCongested(system, peers.subjectOf(peer));
   }
 
   /** Whether a server owes a result. */
