@@ -108,7 +108,12 @@ public final class MqttAccount {
     retained =
         new RetainedMessages(
             onBehalf, api, server, heap.retained(), clients.retainedCount(), thread);
-    applicationStreams = new ApplicationStreams(api, clients.watcher(), thread);
+    applicationStreams =
+        new ApplicationStreams(
+            api,
+            clients.watcher(),
+            thread,
+            stream -> pubAcks.values().forEach(acks -> acks.onDeleted(stream)));
     rejects = new RejectedPublishes(api);
     groups = new SharedGroups(name, client, api, options, thread);
     queues = new QueueLimits(name, client, api, options, thread, isSandbox);

@@ -20,6 +20,7 @@ import io.natrium.spi.session.PublishResult;
 import io.natrium.spi.session.RoutingGate;
 import java.util.ArrayDeque;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -343,6 +344,19 @@ final class StreamPublishes {
     @Override
     public void unanswered(String why) {
       refuse(new Refusal(stream().name(), why, false, false));
+    }
+
+    /** It may have missed its stream, and needs none unless another has taken the subject. */
+    @Override
+    public void onStreamDeleted(BooleanSupplier endWait) {
+      Runnable settle =
+          () -> {
+            if (streams.find(message) == null && endWait.getAsBoolean()) {
+              become(State.SETTLED);
+              advance();
+            }
+          };
+      streams.search(message).thenRun(() -> client.connection().later(settle));
     }
 
     /** A message with QoS 0 goes on as if it had not waited, so that the stream counts the drop. */

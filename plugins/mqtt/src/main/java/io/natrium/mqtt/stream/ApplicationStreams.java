@@ -19,6 +19,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -38,6 +39,7 @@ public final class ApplicationStreams {
 
   private final StreamApi api;
   private final Executor thread;
+  private final Consumer<String> onDeleted;
   private final StreamSources sources;
   private final Set<String> names = ConcurrentHashMap.newKeySet();
   private final Map<String, ListeningStream> listening = new ConcurrentHashMap<>();
@@ -74,8 +76,11 @@ public final class ApplicationStreams {
    * Makes it, without a stream.
    *
    * @param thread the plugin's
+   * @param onDeleted is told the name of a deleted stream that has listened; must not block
    */
-  public ApplicationStreams(StreamApi api, InterestWatcher watcher, Executor thread) {
+  public ApplicationStreams(
+      StreamApi api, InterestWatcher watcher, Executor thread, Consumer<String> onDeleted) {
+    this.onDeleted = onDeleted;
     this.api = api;
     this.thread = thread;
     sources = new StreamSources(api, thread, watcher, this::askAgain, this::noteFailure);
@@ -271,6 +276,7 @@ public final class ApplicationStreams {
     onDescribed(stream);
     if (listening.remove(stream) != null) {
       version.incrementAndGet();
+      onDeleted.accept(stream);
     }
     if (sources.isFresh(stream)) {
       retryLater();

@@ -7,6 +7,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.ObjIntConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -96,6 +97,16 @@ final class AwaitedPubAcks<T> {
     return number - oldest < 0 || number - next >= 0
         ? null
         : (T) waiters[number & waiters.length - 1];
+  }
+
+  /** Visits all who wait, with their numbers. */
+  void forEach(ObjIntConsumer<T> visitor) {
+    for (int number = oldest, end = next; number != end; number++) {
+      T waiter = get(number);
+      if (waiter != null) {
+        visitor.accept(waiter, number);
+      }
+    }
   }
 
   /** Ends the wait of one that {@link #get} has found, and gives its ticket. */

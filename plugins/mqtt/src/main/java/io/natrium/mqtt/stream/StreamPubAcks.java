@@ -37,6 +37,13 @@ public final class StreamPubAcks implements MessageSink {
 
     /** Nobody knows whether it has. */
     void unanswered(String why);
+
+    /**
+     * The stream is deleted, so its answer may never come. This is no outcome.
+     *
+     * @param endWait ends the wait without one; false if there has been one meanwhile
+     */
+    void onStreamDeleted(BooleanSupplier endWait);
   }
 
   private final AwaitedPubAcks<Listener> awaited;
@@ -79,6 +86,26 @@ public final class StreamPubAcks implements MessageSink {
   /** Waits for the PubAck of a publish. */
   public void await(Listener listener) {
     awaited.add(listener, 0);
+  }
+
+  /** Tells those who wait for a stream that it is deleted. Thread: any. */
+  public void onDeleted(String stream) {
+    awaited.onLoop(
+        () ->
+            awaited.forEach(
+                (listener, number) -> {
+                  if (listener.stream().name().equals(stream)) {
+                    listener.onStreamDeleted(() -> endWait(number));
+                  }
+                }));
+  }
+
+  private boolean endWait(int number) {
+    boolean isAwaited = awaited.get(number) != null;
+    if (isAwaited) {
+      awaited.remove(number);
+    }
+    return isAwaited;
   }
 
   @Override

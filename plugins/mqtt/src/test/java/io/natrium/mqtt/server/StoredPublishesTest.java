@@ -265,6 +265,31 @@ class StoredPublishesTest {
     }
   }
 
+  /** A subscription and a marker on another server stand for interest that is not withdrawn yet. */
+  @Test
+  void shouldStopWaitingForAPubAckWhenTheStreamIsDeleted() throws IOException {
+    app.stream("CREATE", "S", "held.>", ",'placement':{'tags':['t2']}");
+    app.watch("$JSC.PUBACK.held.>", null);
+    List<String> seen = app.watch("held.>", null);
+    try (MqttPeer device = at(1, 4).open("")) {
+      assertEquals(0, reason(device.publish("held/1", "stored", 1, false)));
+      Await.until("the interest has crossed the route", () -> seen.contains("stored"));
+      cluster.server(2).stop();
+      try {
+        send(device, 0x32, "held/1", 9, "late");
+        assertTrue(device.hasNothing(), "no PUBACK comes");
+        Await.until(
+            "the stream is deleted", () -> !app.send("$JS.API.STREAM.DELETE.S", "").has("error"));
+        assertEquals(9, device.until(MqttPeer.PUBACK).at(1));
+        Await.until("subscribers get it", () -> seen.equals(List.of("stored", "late")));
+      } finally {
+        cluster.server(2).start();
+        cluster.awaitHealthy();
+        stream("");
+      }
+    }
+  }
+
   @Test
   void shouldWaitForAStreamWhoseServerIsAwaySinceTheStart() throws IOException {
     app.stream("CREATE", "S", "s.>", ",'placement':{'tags':['t2']}");

@@ -43,7 +43,8 @@ class ApplicationStreamsTest {
           new ApplicationStreams(
               new StreamApi(requests, "", () -> Duration.ofMinutes(1)),
               (subject, listener) -> () -> {},
-              Runnable::run);
+              Runnable::run,
+              deleted -> {});
     }
 
     void reachNextCheck() {
