@@ -19,6 +19,7 @@ import io.natrium.spi.session.Message;
 import io.natrium.spi.session.PublishResult;
 import io.natrium.spi.session.RoutingGate;
 import java.util.ArrayDeque;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.NullMarked;
@@ -223,7 +224,9 @@ final class StreamPublishes {
       if (message.replyLength() == 0) {
         isRouted = true;
         if (!send(to, false)) {
-          refuse(new Refusal(to.name(), "it takes no messages", false, false));
+          stream = to;
+          become(State.OFFERED);
+          missed("it takes no messages");
         }
       } else if (hasRoomForHeaders(to)) {
         become(State.SETTLED); // its PubAck goes to the response topic
@@ -307,8 +310,14 @@ final class StreamPublishes {
       boolean hasReasonCode = client.version() == 5 && messageId.isEmpty();
       if (isPermanent && !hasReasonCode) {
         reject(pubAck.stream(), error.description());
+        return;
+      }
+      Refusal why =
+          new Refusal(pubAck.stream(), error.description(), isCertain(error), isPermanent);
+      if (error.errCode() == ApiError.STREAM_NOT_FOUND) {
+        settleIfDeleted(() -> refuse(why));
       } else {
-        refuse(new Refusal(pubAck.stream(), error.description(), isCertain(error), isPermanent));
+        refuse(why);
       }
     }
 
@@ -344,6 +353,39 @@ final class StreamPublishes {
     @Override
     public void unanswered(String why) {
       refuse(new Refusal(stream().name(), why, false, false));
+    }
+
+    @Override
+    public void missed(String why) {
+      settleIfDeleted(() -> unanswered(why));
+    }
+
+    /** The first search asks for this stream, and the second one for another on the subject. */
+    private void settleIfDeleted(Runnable otherwise) {
+      if (!isAcknowledged || stream().equals(ListeningStream.IMPORTED)) {
+        otherwise.run();
+        return;
+      }
+      streams
+          .search(message)
+          .thenCompose(
+              done ->
+                  streams.find(message) == null
+                      ? streams.search(message)
+                      : CompletableFuture.completedStage(null))
+          .whenComplete(
+              (done, failure) ->
+                  client
+                      .connection()
+                      .later(
+                          () -> {
+                            if (failure == null && streams.find(message) == null) {
+                              become(State.SETTLED);
+                              advance();
+                            } else {
+                              otherwise.run();
+                            }
+                          }));
     }
 
     /** It may have missed its stream, and needs none unless another has taken the subject. */

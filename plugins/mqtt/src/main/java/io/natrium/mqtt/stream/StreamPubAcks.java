@@ -38,6 +38,9 @@ public final class StreamPubAcks implements MessageSink {
     /** Nobody knows whether it has. */
     void unanswered(String why);
 
+    /** The stream had no leader when the message came, or was deleted. */
+    void missed(String why);
+
     /**
      * The stream is deleted, so its answer may never come. This is no outcome.
      *
@@ -137,7 +140,7 @@ public final class StreamPubAcks implements MessageSink {
         listener.refused(PubAck.read(reply.payload()).orElseThrow());
       } else if (ApiResponse.isNoResponders(reply)) {
         awaited.remove(number);
-        listener.unanswered(LoopPublisher.NO_STREAM);
+        listener.missed(LoopPublisher.NO_STREAM);
       }
     }
   }

@@ -16,6 +16,7 @@ import java.net.URI;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -260,6 +261,26 @@ class StoredPublishesTest {
       assertEquals(0, reason(device.publish("s/1", "x", 1, false)));
       assertEquals("s/1 x 1", device.receive().text());
       device.unsubscribe("s/1");
+    } finally {
+      stream("");
+    }
+  }
+
+  @Test
+  void shouldAcknowledgePublishesThatMeetTheDeletionOfTheirStream() throws IOException {
+    try (MqttPeer device = at(1, 5).open("")) {
+      for (int round = 0; round < 10; round++) {
+        stream("");
+        CompletableFuture<JsonObject> deletion =
+            CompletableFuture.supplyAsync(() -> app.api("STREAM.DELETE.S", ""));
+        try {
+          do {
+            assertEquals(0, reason(device.publish("s/1", "x", 1, false)));
+          } while (!deletion.isDone());
+        } finally {
+          deletion.join();
+        }
+      }
     } finally {
       stream("");
     }
