@@ -234,8 +234,15 @@ final class Workload {
       note("is open", site.client().hasInterest(subject));
       return;
     }
-    String answer = Site.text(site.send(Site.message(subject, value, headers)).payload());
-    JsonObject ack = answer.isEmpty() ? Json.EMPTY : JsonObject.read(answer);
+    String[] answer = {""};
+    // A server may need a moment to find a schema whose bucket has just been restored.
+    Await.until(
+        name + " has its schema",
+        () -> {
+          answer[0] = Site.text(site.send(Site.message(subject, value, headers)).payload());
+          return !answer[0].contains("cannot be checked");
+        });
+    JsonObject ack = answer[0].isEmpty() ? Json.EMPTY : JsonObject.read(answer[0]);
     note("publish", ack);
     if (config.has("republish") && ack.number("seq") > 0 && !ack.flag("duplicate")) {
       Await.until(name + " republishes", () -> value.equals(lastValue(name + "_DOWN")));
