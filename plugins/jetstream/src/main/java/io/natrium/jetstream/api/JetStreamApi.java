@@ -39,6 +39,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -80,10 +81,6 @@ public final class JetStreamApi {
       return api.answer(this);
     }
 
-    boolean isCongested() {
-      return request.reply() != null && via.isCongested(request.reply());
-    }
-
     Queued with(ApiRequest changed) {
       return new Queued(api, account, changed, found, via);
     }
@@ -93,6 +90,9 @@ public final class JetStreamApi {
 
   /** For about so long a get waits for a stalled archive, with its time in the queue. */
   private static final long MAX_STALL_MILLIS = 60_000;
+
+  /** Below the five seconds for which the clients of the other gets usually wait. */
+  private static final long MAX_HOLD_NANOS = TimeUnit.SECONDS.toNanos(3);
 
   /** Begins the name of an account's side queue for heap. No archive has such a name. */
   private static final String LARGE_ANSWERS = "large answers ";
@@ -444,7 +444,7 @@ public final class JetStreamApi {
           .whenCompleteAsync(
               (reply, failure) -> {
                 if (failure == null) {
-                  admission.complete(result, reply, reply.encodedLength(), queued::isCongested);
+                  admission.complete(result, reply, reply.encodedLength(), congestion(queued));
                 } else {
                   result.completeExceptionally(failure);
                 }
@@ -455,6 +455,21 @@ public final class JetStreamApi {
         .thenApply(Optional::of)
         .exceptionally(failure -> requeueOrReject(queued, failure))
         .thenAccept(reply -> reply.ifPresent(known -> send(queued, known)));
+  }
+
+  /** Whether an answer waits for its link. It fails if that keeps heap from others for too long. */
+  private BooleanSupplier congestion(Queued queued) {
+    ApiRequest request = queued.request();
+    long start = Monotonic.nanos();
+    return () -> {
+      boolean isCongested = request.reply() != null && queued.via().isCongested(request.reply());
+      ErrorCode.STREAM_TOO_MANY_REQUESTS.when(
+          isCongested
+              && request.room() > LargeAnswers.SMALL
+              && Monotonic.nanos() - start > MAX_HOLD_NANOS
+              && large.hasWaiters());
+      return isCongested;
+    };
   }
 
   /**

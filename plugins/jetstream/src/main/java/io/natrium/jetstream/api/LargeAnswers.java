@@ -82,6 +82,11 @@ final class LargeAnswers {
             });
   }
 
+  /** Whether a request waits for the heap that others hold. */
+  boolean hasWaiters() {
+    return heap.hasWaiters();
+  }
+
   /** The fraction of the heap for large answers that a message of so many bytes takes. */
   double fractionOf(long size) {
     return (double) COPIES * size / share;
