@@ -69,8 +69,13 @@ final class AccountOutlet implements Outlet {
   }
 
   @Override
-  public boolean hasRoomToSend(byte[] to, long bytes) {
-    return !outbox().isCongested(to) && shard.hasRoomToSend(bytes);
+  public boolean hasRoomToSend(long bytes) {
+    return shard.hasRoomToSend(bytes);
+  }
+
+  @Override
+  public boolean isCongested(byte[] subject) {
+    return outbox().isCongested(subject);
   }
 
   @Override

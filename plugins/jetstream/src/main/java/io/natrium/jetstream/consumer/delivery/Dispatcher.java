@@ -83,6 +83,9 @@ public final class Dispatcher {
   /** Bytes of the large message that waits for room, 0 for none. It is not read meanwhile. */
   private int awaitedRoom;
 
+  /** How many messages were to be delivered after that one. */
+  private long behindAwaited;
+
   /** Whether this delivery has got that room. */
   private boolean isAdmitted;
 
@@ -261,7 +264,7 @@ public final class Dispatcher {
       return DeliveryResult.HELD;
     }
     isAdmitted = awaitedRoom > 0;
-    if (isAdmitted && !hasRoom(awaitedRoom, now)) {
+    if (isAdmitted && !hasRoom(awaitedRoom, behindAwaited, now)) {
       return DeliveryResult.HELD;
     }
     long again = redeliveries.first();
@@ -394,7 +397,7 @@ public final class Dispatcher {
     }
     int bytes = message.subjectLength() + message.headerLength() + message.payloadLength();
     if (!pacing.allows(sequence, storedAt, bytes, now)
-        || (bytes > LARGE_MESSAGE && !isAdmitted && !hasRoom(bytes, now))) {
+        || (bytes > LARGE_MESSAGE && !isAdmitted && !hasRoom(bytes, left, now))) {
       return -1;
     }
     ackSubject.write(deliveries, sequence, state.deliveredNumber() + 1, record.time(), left);
@@ -407,10 +410,10 @@ public final class Dispatcher {
     return bytes + reply;
   }
 
-  private boolean hasRoom(int bytes, long now) {
-    boolean hasRoom =
-        !receivers.isReady() || context.outlet().hasRoomToSend(receivers.nextSubject(), bytes);
+  private boolean hasRoom(int bytes, long left, long now) {
+    boolean hasRoom = receivers.chooseUncongested(left) && context.outlet().hasRoomToSend(bytes);
     awaitedRoom = hasRoom ? 0 : bytes;
+    behindAwaited = left;
     heapDue = hasRoom ? NEVER : now + ROOM_RETRY;
     return hasRoom;
   }

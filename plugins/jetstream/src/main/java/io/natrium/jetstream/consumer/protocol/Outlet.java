@@ -33,9 +33,14 @@ public interface Outlet {
     Status.send(this, request.reply().getBytes(UTF_8), status);
   }
 
-  /** Whether the connections have room for a large message to a subject. */
-  default boolean hasRoomToSend(byte[] to, long bytes) {
+  /** Whether the connections have room for a large message. */
+  default boolean hasRoomToSend(long bytes) {
     return true;
+  }
+
+  /** Whether a large message to a subject has to wait for the backlog of a link. */
+  default boolean isCongested(byte[] subject) {
+    return false;
   }
 
   /** Whether anybody is subscribed to a subject. */

@@ -277,7 +277,7 @@ public final class PullRequests implements Receivers {
 
   private void enqueue(PullRequest request) {
     PullRequest before = last;
-    if (config.priorityPolicy() == PriorityPolicy.PRIORITIZED) {
+    if (isPrioritized()) {
       before = null;
       for (PullRequest each = first;
           each != null && each.priority <= request.priority;
@@ -321,9 +321,34 @@ public final class PullRequests implements Receivers {
     return first != null;
   }
 
+  /** A request passes only those of its own priority. */
   @Override
-  public byte[] nextSubject() {
-    return requireNonNull(first).reply;
+  public boolean chooseUncongested(long pending) {
+    PullRequest congested = null;
+    PullRequest before = null;
+    for (PullRequest request = first; request != null; before = request, request = request.next) {
+      if (!pinned.admits(request) || !isOverflowing(request, pending)) {
+        continue;
+      }
+      if (congested != null && isPrioritized() && request.priority > congested.priority) {
+        break;
+      }
+      if (gate.direct().isCongested(request.reply)) {
+        congested = request;
+      } else {
+        if (congested != null) {
+          unlink(before, request);
+          request.next = first;
+          first = request;
+        }
+        return true;
+      }
+    }
+    return congested == null;
+  }
+
+  private boolean isPrioritized() {
+    return config.priorityPolicy() == PriorityPolicy.PRIORITIZED;
   }
 
   @Override

@@ -154,8 +154,8 @@ public final class PushSubscribers implements Receivers {
   }
 
   @Override
-  public byte[] nextSubject() {
-    return subject;
+  public boolean chooseUncongested(long pending) {
+    return !outlet.direct().isCongested(subject);
   }
 
   @Override

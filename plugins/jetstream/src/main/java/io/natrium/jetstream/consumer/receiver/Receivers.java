@@ -17,8 +17,13 @@ public interface Receivers {
   /** Whether somebody takes messages now. */
   boolean isReady();
 
-  /** The subject that is first in line for a message. Only while {@link #isReady}. */
-  byte[] nextSubject();
+  /**
+   * Before a large message, gives the turn to one who is not behind a congested link.
+   *
+   * @param pending as for {@link #send}
+   * @return false if the message has to wait
+   */
+  boolean chooseUncongested(long pending);
 
   /**
    * Sends a message to one of them.

@@ -52,6 +52,24 @@ class ConsumerHeapTest {
   }
 
   @Test
+  void shouldGiveALargeMessageToTheWorkerWhoseLinkIsFree() {
+    Fixture large = new Fixture().consumer(config -> config);
+    String far = large.pull("{\"batch\":3}");
+    String near = large.pull("{\"batch\":2}");
+    large.inboxes.congested.add(far);
+    String payload = "x".repeat(2 << 20);
+    large.publish("a", payload, payload, payload);
+    large.pass(100);
+    assertEquals(2, large.inboxes.take(near).size());
+    assertEquals(List.of(), large.inboxes.take(far));
+
+    large.inboxes.congested.clear();
+    large.pass(5);
+    assertEquals(
+        List.of(3L), large.inboxes.take(far).stream().map(got -> got.numbers()[1]).toList());
+  }
+
+  @Test
   void shouldHoldALargeMessageUntilTheConnectionsHaveRoom() {
     Fixture large = new Fixture().consumer(config -> config);
     large.publish("a", "small", "x".repeat(2 << 20), "behind");

@@ -6,8 +6,10 @@ import io.natrium.spi.session.HeaderBlock;
 import io.natrium.spi.session.Message;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /** The clients of a consumer: what each subject got, as text. */
 public final class Inboxes implements Outlet {
@@ -94,8 +96,16 @@ public final class Inboxes implements Outlet {
   public boolean hasRoom = true;
 
   @Override
-  public boolean hasRoomToSend(byte[] to, long bytes) {
+  public boolean hasRoomToSend(long bytes) {
     return hasRoom;
+  }
+
+  /** The inboxes behind a link with a backlog. */
+  public final Set<String> congested = new HashSet<>();
+
+  @Override
+  public boolean isCongested(byte[] subject) {
+    return congested.contains(new String(subject, UTF_8));
   }
 
   @Override
