@@ -372,10 +372,13 @@ final class ClusterResponder implements Responder {
     return cluster.control();
   }
 
-  /** An account that may have had no client on this server yet. */
+  /**
+   * An account that may have had no client on this server yet. The server has it a moment before
+   * the API is told.
+   */
   CompletionStage<ApiAccount> resolve(String name) {
     return cluster
-        .resolve(name)
+        .resolve(name, () -> accounts.get(name) != null)
         .thenApply(
             known ->
                 Optional.ofNullable(accounts.get(name))

@@ -397,9 +397,13 @@ public final class JetStreamCluster {
         : Optional.empty();
   }
 
-  /** Completes when this server has an account, or with false if no resolver brings it in time. */
-  public CompletionStage<Boolean> resolve(String account) {
-    return control.await(() -> node.local().resolve(account), environment.requestDeadline());
+  /**
+   * Completes when this server has an account, or with false if no resolver brings it in time.
+   *
+   * @param isSetUp whether the caller has learned of it too
+   */
+  public CompletionStage<Boolean> resolve(String account, BooleanSupplier isSetUp) {
+    return control.await(() -> node.local().resolve(account) && isSetUp.getAsBoolean(), environment.requestDeadline());
   }
 
   /** The streams of an account with the configurations of the whole cluster. */
