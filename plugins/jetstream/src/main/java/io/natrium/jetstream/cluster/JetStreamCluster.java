@@ -403,7 +403,9 @@ public final class JetStreamCluster {
    * @param isSetUp whether the caller has learned of it too
    */
   public CompletionStage<Boolean> resolve(String account, BooleanSupplier isSetUp) {
-    return control.await(() -> node.local().resolve(account) && isSetUp.getAsBoolean(), environment.requestDeadline());
+    return control.await(
+        () -> node.local().resolve(account) && isSetUp.getAsBoolean(),
+        environment.requestDeadline());
   }
 
   /** The streams of an account with the configurations of the whole cluster. */

@@ -388,6 +388,7 @@ public final class ClientSubscriptions {
   /** The connection ends: the client gets no more messages. */
   public void stop() {
     deliveries.end();
+    byFilter.values().forEach(LiveSubscription::leaveSources);
     if (retained != null) {
       retained.release();
     }

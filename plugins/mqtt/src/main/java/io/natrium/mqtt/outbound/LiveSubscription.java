@@ -99,8 +99,13 @@ final class LiveSubscription implements MessageSink, StreamSources.Subscriber {
     return subscription.since();
   }
 
-  void close() {
+  /** Ends {@link #sourceStreams}. The account would otherwise keep the whole client in memory. */
+  void leaveSources() {
     client.account().applicationStreams().sources().remove(this);
+  }
+
+  void close() {
+    leaveSources();
     ClientSession session = client.connection().session();
     if (ofSubject != null) {
       session.unsubscribe(ofSubject, 0);
