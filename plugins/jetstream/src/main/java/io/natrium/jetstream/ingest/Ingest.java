@@ -13,6 +13,7 @@ import io.natrium.jetstream.ingest.Publishing.Outcome;
 import io.natrium.shared.log.Packed;
 import io.natrium.shared.log.Record;
 import io.natrium.shared.log.RecordLog;
+import io.natrium.spi.session.HeaderBlock;
 import io.natrium.spi.session.Message;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -61,6 +62,10 @@ public final class Ingest {
 
   private StreamAddress address;
   private Advisories advisories;
+
+  /** The stream's time of creation at the last publish of a device, for other threads. */
+  private volatile long addressedCreated;
+
   private Drops drops = (count, reason) -> {};
 
   /** The sequence of the last message whose publisher gets no answer. */
@@ -197,6 +202,9 @@ public final class Ingest {
         answerError(message, ErrorCode.STREAM_NOT_MATCH.with(), answers);
         return true;
       }
+      if (addressedCreated != stream.shownCreated()) {
+        addressedCreated = stream.shownCreated();
+      }
       clean = address.removeFrom(clean, headers, buffers.unaddressed);
       headers.read(clean);
     }
@@ -289,6 +297,15 @@ public final class Ingest {
     return true;
   }
 
+  /** As {@link #passesStored}, for a message that is turned away. Allocates. Thread: any. */
+  public boolean hasStored(Message publish) {
+    String stored =
+        MqttHeaders.isOfDevice(publish)
+            ? HeaderBlock.value(HeaderBlock.of(publish), "Nats-Expected-Stored")
+            : null;
+    return stored != null && stored.startsWith(stream.name() + ' ' + addressedCreated + ' ');
+  }
+
   /**
    * What a publish must not overtake. Allocates, so it is only for a stream with a stalled read.
    */
@@ -371,7 +388,7 @@ public final class Ingest {
   /** Tells a publisher that too much waits for the stream already. */
   public void refuse(Message publish) {
     if (!answers(publish)) {
-      drops.dropped(1, ErrorCode.STREAM_TOO_MANY_REQUESTS.with().description());
+      countDrop(publish, ErrorCode.STREAM_TOO_MANY_REQUESTS.with().description());
       return;
     }
     byte[] body = new Answer().rejected(ErrorCode.STREAM_TOO_MANY_REQUESTS.with()).body(stream);
@@ -392,7 +409,7 @@ public final class Ingest {
   /** Counts a publish that this server gives up because it no longer leads the stream. */
   public void lostLead(Message publish) {
     if (!answers(publish)) {
-      drops.dropped(1, "this server has stopped leading it");
+      countDrop(publish, "this server has stopped leading it");
     }
   }
 
@@ -407,7 +424,13 @@ public final class Ingest {
       answers.next().rejected(error);
       answers.add(stream, publish);
     } else {
-      drops.dropped(1, error.reason());
+      countDrop(publish, error.reason());
+    }
+  }
+
+  private void countDrop(Message publish, String reason) {
+    if (!hasStored(publish)) {
+      drops.dropped(1, reason);
     }
   }
 

@@ -31,6 +31,11 @@ public interface Receiver {
     return message.replyLength() > 0;
   }
 
+  /** Whether its stream has a message already, so that a drop loses nothing. Thread: any. */
+  default boolean hasStored(Message message) {
+    return false;
+  }
+
   /**
    * Learns of a message that was dropped because too many wait.
    *

@@ -225,6 +225,9 @@ final class Inbox {
   private boolean turnAway(Entrance entrance, Message message, boolean isTooLarge) {
     Mailbox box = entrance.queue.mailbox();
     Receiver receiver = entrance.receiver;
+    if (!receiver.tellsRefusal(message) && receiver.hasStored(message)) {
+      return false;
+    }
     boolean isRefused =
         !hasEnded
             && receiver.tellsRefusal(message)

@@ -122,6 +122,11 @@ final class Intake implements Receiver, Parking.Target {
   }
 
   @Override
+  public boolean hasStored(Message publish) {
+    return stream.ingest().hasStored(publish);
+  }
+
+  @Override
   public void fail(Message publish, ApiError error) {
     stream.ingest().reject(publish, error, answers);
   }

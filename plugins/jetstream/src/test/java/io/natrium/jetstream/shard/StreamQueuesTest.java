@@ -9,6 +9,8 @@ import io.natrium.jetstream.heap.CountedHeap;
 import io.natrium.jetstream.ingest.Receiver;
 import io.natrium.jetstream.work.WorkMeter;
 import io.natrium.shared.log.RecordLog;
+import io.natrium.spi.json.JsonObject;
+import io.natrium.spi.json.JsonOut;
 import io.natrium.spi.memory.MemoryBudget;
 import io.natrium.spi.session.Backpressure;
 import io.natrium.spi.session.Message;
@@ -30,13 +32,14 @@ class StreamQueuesTest {
       new ShardLimits(16 << 20, 32 << 20, 1 << 20, 1 << 20, 8 << 20);
 
   private final WorkMeter work = new WorkMeter();
+  private final StreamDrops drops = new StreamDrops();
   private final StreamQueues queues =
       new StreamQueues(
           LIMITS,
           CountedHeap.STREAM_QUEUES.meter(MemoryBudget.of(1 << 30)),
           LIMITS.spareParcels(MemoryBudget.of(1 << 30)),
           work,
-          new Overload(Backpressure.NONE, new StreamDrops()));
+          new Overload(Backpressure.NONE, drops));
   private final List<Writer> writers = new ArrayList<>();
   private final List<String> passed = new ArrayList<>();
   private boolean isThrottled;
@@ -147,6 +150,32 @@ class StreamQueuesTest {
     } while (round() != RoundRobin.Stop.EMPTY
         || queues.parking().awaitsCommit()
         || queues.waiting() > 0);
+  }
+
+  @Test
+  void shouldNotCountTheDropOfAMessageThatTheStreamHasStored() {
+    Receiver stream =
+        new Receiver() {
+          @Override
+          public void receive(Message message, long time) {}
+
+          @Override
+          public String stream() {
+            return "S";
+          }
+
+          @Override
+          public boolean hasStored(Message message) {
+            return message.subject().equals("stored");
+          }
+        };
+    MessageSink full = queues.entrance(new Writer().number, stream, () -> {}, 0, 0);
+    for (String subject : List.of("stored", "new", "stored")) {
+      full.onMessage(Message.of(subject, null, null, new byte[1]));
+    }
+    JsonOut out = new JsonOut();
+    drops.describe(out);
+    assertEquals(1, JsonObject.read(out.text()).objects("streams").getFirst().number("dropped"));
   }
 
   @Test
