@@ -1,4 +1,4 @@
-"""-t, a start and a reload name the characters that a web page or a chat has put into a configuration. It keeps its meaning."""
+"""-t, a start and a reload name the characters that a web page or a chat has put into a configuration. A value keeps them, and a rule is refused."""
 # case: gate=release seconds=10 cpu=8
 
 import subprocess
@@ -21,9 +21,12 @@ with Server(PASTED, files={"users.conf": USERS % '"admin.>"'}) as server:
     check("the name keeps it", Client(server.port, connect=False).info["server_name"] == "\u00a0branch")
 
     server.write("users.conf", USERS % "\u201cadmin.>\u201d")
-    check("a reload names a typographic quote", server.reload() and "users.conf:2:90: U+201C" in server.log())
+    check("a reload refuses a rule with a typographic quote", not server.reload() and "users.conf:2:90: U+201C" in server.log())
     status, words = verdict(server.conf)
-    check("-t names it and passes", status == 0 and "users.conf:2:90: U+201C" in words, words)
+    check("so does -t", status != 0 and "users.conf:2:90: U+201C" in words, words)
+    server.write("users.conf", USERS % '"admin.>"')
+    status, words = verdict(server.conf)
+    check("-t names a character in a value, and passes", status == 0 and "server.conf:2:13: U+00A0" in words, words)
 
     server.write("server.conf", PASTED.replace("\u00a0", "\u200b"))
     check("a refused reload names the cause", not server.reload() and "U+200B" in server.log())
