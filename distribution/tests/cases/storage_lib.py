@@ -94,6 +94,6 @@ def verify(js, got):
     """After the fault every message is there, or was delivered."""
     for stream, before in got.items():
         everything = sorted({*before, *sequences(js.drain(stream, "one"))})
-        check(f"{stream}: every message is delivered", everything == ALL, len(everything))
+        check(f"{stream}: every message is delivered", everything == ALL, (len(everything), js.info_of(stream, "one")))
     check("INTEREST: the other consumer gets every message", sequences(js.drain("INTEREST", "other")) == ALL)
     check("BACKUP has every message", js.state("BACKUP")["messages"] == COUNT, js.state("BACKUP"))
