@@ -550,7 +550,8 @@ SCENARIOS = [
     Peers("mqtt3", "mqtt", thing()),
     Peers("mqtt5", "mqtt short", thing("stamped", version=5), "stamped", subjects=200),
     Peers("mqtt3_qos1", "mqtt", thing(qos=1), thing(qos=1), subjects=50),
-    Peers("mqtt5_qos2_session", "mqtt short", thing(version=5, qos=2, expiry=3600, will=("will", "w" * MEDIUM, 0, False)), thing(version=5, qos=2), subjects=10),
+    Peers("mqtt5_qos2_session", "mqtt short", thing(version=5, qos=2, expiry=3600, will=("will", "w" * MEDIUM, 0, False)),
+          thing(version=5, qos=2), subjects=10),
     Retainers("mqtt5_retained", "mqtt", thing(version=5, retain=True), subjects=100),
     Peers("mqtt_websocket", "mqtt", lambda site, name: Thing(site.websocket, name, "plain", wrap=lambda sock: WebSocket(sock, "/mqtt")), subjects=200),
 
