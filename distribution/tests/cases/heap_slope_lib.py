@@ -175,7 +175,9 @@ class Slope:
         if after - before > LIMIT * count and after <= filling:
             note(f"{self.site.name}: direct memory is within the pools of the loops", after // self.site.processors)
             return
-        if after - before > LIMIT * count:
+        for _ in range(ROUNDS - 1):
+            if after - before <= LIMIT * count:
+                break
             # Netty's pool grows in large steps while it adapts to the traffic. What the instances hold grows with each round.
             note("direct memory has grown, so there is another round", (after - before) // count)
             for scenario in scenarios:

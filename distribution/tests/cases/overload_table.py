@@ -22,6 +22,7 @@ from rig import http_text
 FAULT, COUNT, DATA = sys.argv[2], 600, os.urandom(20_000)
 MQTT, LEAF, API = port(), port(), port()
 STALL_SECONDS = 8
+PUBACK_SECONDS = 5 if FAULT == "quorum" else 60  # a deposed leader answers nothing, and a device is not read until it has timed out
 
 
 def one_way(peer):
@@ -102,7 +103,7 @@ cluster = Cluster(start=False, accounts=ACCOUNTS % "enabled" + "ping_interval: 1
 cluster.name = "here"
 cluster.launch("b")
 cluster.launch("c")
-cluster.accounts += f"""mqtt {{ listen: "127.0.0.1:{MQTT}", js_api_timeout: "60s" }}
+cluster.accounts += f"""mqtt {{ listen: "127.0.0.1:{MQTT}", js_api_timeout: "{PUBACK_SECONDS}s" }}
     leafnodes {{ listen: "127.0.0.1:{LEAF}" }}
     http_api {{ listen: "127.0.0.1:{API}" }}"""
 cluster.start("a")

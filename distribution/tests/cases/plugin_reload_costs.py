@@ -127,10 +127,12 @@ def check_row(server: Server, plugin: str, admin: Worker, connect: Callable[[], 
 
 def single() -> None:
     websocket, mqtt, api, unused = port(), port(), port(), port()
-    config = COMMON + ACCOUNTS % "enabled" + f"""server_name: one, jetstream {{ store_dir: "@DIR@/store" }}
+    accounts = (ACCOUNTS % "enabled").replace("SYS {", "TRAIL { jetstream: enabled }\n  SYS {")
+    config = COMMON + accounts + f"""server_name: one, jetstream {{ store_dir: "@DIR@/store" }}
       websocket {{ listen: "127.0.0.1:{websocket}", no_tls: true }}, mqtt {{ listen: "127.0.0.1:{mqtt}" }}, http_api {{ listen: "127.0.0.1:{api}" }}
       authorization {{ timeout: 60, auth_callout {{ issuer: {Key("A").public}, account: SYS, auth_users: [sys], allowed_accounts: [SYS] }} }}
       plugins {{
+        audit {{ account: TRAIL }}
         auth-oidc {{ issuers: [{{ issuer: "https://127.0.0.1:{unused}", audience: nats, algorithms: [RS256], rules: [{{ account: APP }}] }}] }}
         opentelemetry {{ endpoint: "http://127.0.0.1:{unused}" }}
         quotas {{ limits: [{{ account: APP, messages_per_second: 100000 }}] }}

@@ -86,7 +86,7 @@ final class LocalStreams implements AccountStreams {
   }
 
   /** Bytes of heap that an empty stream takes. */
-  private static final int EMPTY_STREAM = 12 << 10;
+  private static final int EMPTY_STREAM = 13 << 10;
 
   /** Bytes of an idle Raft group, with the stream's entry in the cluster's metadata. */
   private static final long RAFT_GROUP = 24 << 10;
