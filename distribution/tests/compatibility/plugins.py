@@ -135,6 +135,17 @@ def plugin_id(jar: Path) -> str:
         return str(re.findall(r"Plugin-Id: (\S+)", archive.read("META-INF/MANIFEST.MF").decode())[0])
 
 
+def widened(jar: Path, folder: str) -> Path:
+    """A copy that accepts later SPIs. Natrium's own plugins name only that of their release, so this is their upgrade step."""
+    copy = Path(folder, jar.name)
+    with zipfile.ZipFile(jar) as original, zipfile.ZipFile(copy, "w") as changed:
+        for entry in original.infolist():
+            data = original.read(entry)
+            is_manifest = entry.filename == "META-INF/MANIFEST.MF"
+            changed.writestr(entry, re.sub(rb"(Plugin-Requires: \S+ & <)\S+", rb"\g<1>2.0.0", data) if is_manifest else data)
+    return copy
+
+
 def all_work(executable: str, jars: list[Path], accounts: str, collector_port: int) -> bool:
     ids = [plugin_id(jar) for jar in jars]
     with tempfile.TemporaryDirectory(prefix="compat-") as folder:
@@ -167,7 +178,9 @@ def main() -> int:
         parser.error(f"{options.release} has no examples")
     collector = HTTPServer(("127.0.0.1", 0), Collector)
     threading.Thread(target=collector.serve_forever, daemon=True).start()
-    results = [all_work(options.new, jars, accounts, collector.server_port) for jars, accounts in ((examples, ""), (optional, ACCOUNTS)) if jars]
+    with tempfile.TemporaryDirectory(prefix="compat-") as folder:
+        optional = [widened(jar, folder) for jar in optional]
+        results = [all_work(options.new, jars, accounts, collector.server_port) for jars, accounts in ((examples, ""), (optional, ACCOUNTS)) if jars]
     return 0 if all(results) else 1
 
 
