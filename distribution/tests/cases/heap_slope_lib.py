@@ -184,7 +184,7 @@ class Slope:
                 scenario.grow(self.count, True)
             self.level()
             self.rest()
-            before, after = after, self.settled(lambda: direct(self.site.http), lambda now: now - after <= LIMIT * count)
+            before, after = after, self.settled(lambda: direct(self.site.http), lambda now, after=after: now - after <= LIMIT * count)
         check(f"{self.site.name}: bytes of direct memory for each instance", after - before <= LIMIT * count, (after - before) // count)
 
     def check_return(self, scenarios, first):
