@@ -99,7 +99,7 @@ make_archive() {
 
 lay_out_files() {
   home=$tree/usr/lib/natrium
-  install -D -m 644 -t "$tree/usr/lib/systemd/system" "$here"/natrium{,-follow}.service
+  install -D -m 644 -t "$tree/usr/lib/systemd/system" "$here/natrium.service" "$here/natrium-follow.service"
   install -D -m 640 "$here/natrium.conf" "$tree/etc/natrium/natrium.conf"
   mv "$work/$name" "$home"
   mv "$home/conf/jvm.options" "$tree/etc/natrium"
