@@ -119,7 +119,13 @@ func (w *site) writeKey() {
 	if done[id] = id != ""; err == nil && method == "PUT" {
 		got := decode(&nats.Msg{Data: answer.Content}, nil)
 		demand(got.num("revision") == int(want.Sequence) && (got["duplicate"] == true) == want.Duplicate, "expected %+v, seen %v", *want, got)
-		w.learn(k.tags, strings.Trim(answer.Header.Get("ETag"), `"`), want.Sequence)
+		if tag := strings.Trim(answer.Header.Get("ETag"), `"`); tag != fmt.Sprint(want.Sequence, "-0") {
+			w.learn(k.tags, tag, want.Sequence)
+		} else {
+			// The mark that matches nothing is right only for an entry that is gone.
+			_, err := checked(w.js.Stream(interrupted, "KV_"+k.bucket)).GetMsg(interrupted, want.Sequence)
+			demand(errors.Is(err, jetstream.ErrMsgNotFound), "revision %d has the ETag %s, but is still there: %v", want.Sequence, tag, err)
+		}
 	}
 }
 

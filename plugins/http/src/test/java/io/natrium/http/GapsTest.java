@@ -130,6 +130,25 @@ class GapsTest extends HttpFixture {
   }
 
   @Test
+  void shouldAnswerTheRetryOfAReplacedWriteWithAnETagThatMatchesNothing() throws Exception {
+    start("", USERS);
+    bucket("b", "");
+    api("STREAM.CREATE.KV_m", "{'name':'KV_m','mirror':{'name':'KV_b'}}");
+    call("PUT kv/m/k", "old", "Idempotency-Key: once").is(200);
+    call("PUT kv/m/k", "new").is(200);
+    api("STREAM.PURGE.KV_b", "{'keep':1}");
+    String replaced =
+        call("PUT kv/m/k", "old", "Idempotency-Key: once").is(200).headers().get("ETag");
+    assertEquals("\"1-0\"", replaced);
+    call("PUT kv/m/k", "stale", "If-Match: " + replaced).is(412);
+    api("STREAM.DELETE.KV_b", "");
+    bucket("b", "");
+    call("PUT kv/m/k", "stale", "If-Match: \"0-0\"").is(412);
+    call("PUT kv/m/k", "first again").is(200);
+    call("PUT kv/m/k", "stale", "If-Match: " + replaced).is(412);
+  }
+
+  @Test
   void shouldFindAMirroredKeyWithoutThePermissionForInfo() throws Exception {
     start("", USERS);
     bucket("b", "");

@@ -21,6 +21,12 @@ public final class BucketKey {
   private static final String OPERATION = "KV-Operation";
   private static final int MAX_CONFLICTS = 8;
 
+  /**
+   * Marks an entry that is gone before its write is answered. It matches nothing, whereas a client
+   * without an ETag might write without a condition.
+   */
+  private static final String REPLACED_MARK = "0";
+
   /** A value, and whether the client has it already. */
   public record Value(Message message, String etag, boolean isKnown) {}
 
@@ -195,7 +201,8 @@ public final class BucketKey {
     String ofBucket = MessageId.markOf(info);
     Precondition rest = marksByEntry(info) ? condition : condition.withoutMark(ofBucket);
     return rest.hasMarks()
-        ? markOf(Map.of("last_by_subj", subject)).thenApply(rest::withoutMark)
+        ? markOf(Map.of("last_by_subj", subject))
+            .thenApply(mark -> mark.map(rest::withoutMark).orElse(rest))
         : CompletableFuture.completedFuture(rest);
   }
 
@@ -205,12 +212,15 @@ public final class BucketKey {
       return CompletableFuture.completedFuture(
           Optional.of(uniqueIds ? MessageId.markOf(info) : ""));
     }
-    return StreamClient.orNothing(markOf(Map.of("seq", ack.sequence())).thenApply(Optional::of));
+    return StreamClient.orNothing(
+        markOf(Map.of("seq", ack.sequence()))
+            .thenApply(mark -> Optional.of(mark.orElse(REPLACED_MARK))));
   }
 
-  private CompletableFuture<String> markOf(Map<String, ?> entry) {
+  /** Empty if there is no such entry. */
+  private CompletableFuture<Optional<String>> markOf(Map<String, ?> entry) {
     return StreamClient.messageOf(stream.callAsServer(stream.subject("STREAM.MSG.GET"), entry))
-        .thenApply(found -> MessageId.markOf(found.map(Stored::time).orElse("")));
+        .thenApply(found -> found.map(Stored::time).map(MessageId::markOf));
   }
 
   /** An update or a first put needs no permission to read. */
