@@ -160,9 +160,11 @@ class Measurements:
         self.distance("thin", "-rtt 60ms -mbit 20 -mb 20 upload")
         self.distance("thin", "-rtt 60ms -mbit 20 -mb 20 leaf")
 
-    def scale(self, scenario: str, size: int) -> None:
-        for line in run(["go", "run", ".", "-size", str(size), scenario, *self.labelled * self.rounds], "scale"):
-            self.add(scenario, line.split()[1].removeprefix("server="), re.findall(r"(\w+)=([\d.]+)", line))
+    def scale(self, scenario: str, size: int, reference_options: str = "") -> None:
+        for server in SERVERS * self.rounds:
+            options = reference_options if server == "reference" else ""
+            for line in run(["go", "run", ".", "-size", str(size), "-options", options, scenario, f"{server}={self.programs[server]}"], "scale"):
+                self.add(scenario, server, re.findall(r"(\w+)=([\d.]+)", line))
 
     def add(self, workload: str, server: str, pairs: Iterable[tuple[str, float | str]]) -> None:
         for key, value in pairs:
@@ -239,7 +241,7 @@ def main() -> None:
     measured.everyday("steady", "-sync always -warm 25s -time 15s steady")
     measured.replication()
     measured.bench(f"mqtt --rounds {rounds} --warm 5 --time 1 --modes qos1-stored")
-    measured.scale("uploads", 1)
+    measured.scale("uploads", 1, "max_buffered_size: 1GB")  # else nats-server refuses chunks when its disk falls behind
     measured.scale("keys", 2)
     measured.slow_disk()
     measured.links()
