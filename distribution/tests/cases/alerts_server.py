@@ -48,7 +48,7 @@ prometheus.clear("it is gone")
 must(js.stream("KEYS", subjects=["key.*"]))
 for batch in range(2000):
     for number in range(500):
-        js.pub(f"key.{batch}-{number:0200}")
+        js.pub(f"key.{batch}-{number:0200}", reply="unread")  # a refusal without a reply subject is a drop, which has its own alert
     if "error" in js.ask(f"key.{batch}"):
         break
 prometheus.fires("subjects fill the heap", "NatriumHeapFilling")
