@@ -135,11 +135,20 @@ final class DamagedServer implements AutoCloseable {
    */
   void seal() throws Exception {
     stream("CREATE", "FILLER", ",'metadata':{'natrium.compression':'zstd'}");
+    List<Path> filled = fillNewestSegment();
+    await(() -> filled.stream().allMatch(Files::notExists));
+  }
+
+  /**
+   * Makes the newest segment alone worth sealing, and returns all segments. A checkpoint, such as
+   * that for the key of a deleted stream, may begin another one at any time.
+   */
+  private List<Path> fillNewestSegment() throws IOException {
+    List<Path> before = segments();
     for (int i = 0; i < 5; i++) {
       ask("FILLER.x", "x".repeat(500_000));
     }
-    List<Path> filled = segments();
-    await(() -> filled.stream().allMatch(Files::notExists));
+    return before.equals(segments()) ? before : fillNewestSegment();
   }
 
   /** Erases a message, and waits for the checkpoint that this takes. */
