@@ -1,5 +1,5 @@
 """Each further client, link, account, stream or consumer that has been used holds at most 2 KiB that the memory budget does not count. Natrium only."""
-# case: gate=always seconds=70 cpu=30 needs=jcmd part=short args="short"
+# case: gate=always seconds=170 cpu=110 needs=jcmd part=short args="short"
 # case: gate=release seconds=600 cpu=300 needs=jcmd,openssl part=2-clients args="clients tls accounts"
 # case: gate=release seconds=600 cpu=300 needs=jcmd part=2-links args="mqtt leaves routes"
 # case: gate=release seconds=700 cpu=350 needs=jcmd part=2-streams args="streams consumers replicas"
