@@ -85,11 +85,15 @@ FIGURES = [
 class Measurements:
     """The values of all rounds, by figure and server."""
 
-    def __init__(self, reference: Path, natrium: Path, rounds: int) -> None:
+    def __init__(self, reference: Path, natrium: Path, rounds: int, slowness: int) -> None:
         self.programs = dict(zip(SERVERS, (reference, natrium), strict=True))
         self.labelled = [f"{server}={program}" for server, program in self.programs.items()]
-        self.rounds = rounds
+        self.rounds, self.slowness = rounds, slowness
         self.values: dict[tuple[str, str], list[float]] = defaultdict(list)
+
+    def warm(self, seconds: float) -> str:
+        """The length of a warm-up, in which the JVM has to compile the same code on any machine."""
+        return f"{seconds * self.slowness:g}"
 
     def medians(self, name: str) -> tuple[float, float]:
         reference, natrium = (statistics.median(self.values[name, server]) for server in SERVERS)
@@ -109,7 +113,7 @@ class Measurements:
         return sorted({result["mode"] for result in results})
 
     def core(self) -> None:
-        modes = self.bench(f"compare --rounds {self.rounds} --warm 0.8 --time 0.7 --modes {CORE_MODES}")
+        modes = self.bench(f"compare --rounds {self.rounds} --warm {self.warm(0.8)} --time 0.7 --modes {CORE_MODES}")
         if len(modes) != CORE_COUNT:
             raise SystemExit(f"figures.py: expected {CORE_COUNT} core workloads, but ran {modes}")
         for key in ("rate", "cpu"):
@@ -125,7 +129,7 @@ class Measurements:
                     raise SystemExit(f"figures.py: calls have failed: {line}")
 
     def replication(self) -> None:
-        for line in run(["./replication.py", "--rounds", str(self.rounds), "--warmup", "12", "--time", "1.5", "1x4000,failover", *self.labelled]):
+        for line in run(["./replication.py", "--rounds", str(self.rounds), "--warmup", self.warm(12), "--time", "1.5", "1x4000,failover", *self.labelled]):
             mode, server = line.split()[:2]
             self.add(mode, server, [(unit, value.replace(",", "")) for value, unit in re.findall(r"([\d,.]+) (\S+) \(", line)])
 
@@ -147,10 +151,10 @@ class Measurements:
             library = f"{folder}/slow_fsync.so"
             run(["cc", "-O2", "-shared", "-fPIC", "-o", library, str(SLOW_FSYNC)])
             slow = ("env", "FSYNC_US=5000", f"LD_PRELOAD={library}")
-            self.bench(f"compare --rounds {self.rounds} --warm 5 --time 1 --modes js-pub-4000", "slow", slow)
-            self.everyday("slow serial", "-warm 10s -time 1s -only ^publish$ serial", slow)
-            self.everyday("slow unsynced", "-sync 2m -warm 10s -time 1s -only ^publish$ serial", slow)
-            self.everyday("slow steady", "-warm 25s -time 15s steady", slow)
+            self.bench(f"compare --rounds {self.rounds} --warm {self.warm(5)} --time 1 --modes js-pub-4000", "slow", slow)
+            self.everyday("slow serial", f"-warm {self.warm(10)}s -time 1s -only ^publish$ serial", slow)
+            self.everyday("slow unsynced", f"-sync 2m -warm {self.warm(10)}s -time 1s -only ^publish$ serial", slow)
+            self.everyday("slow steady", f"-warm {self.warm(25)}s -time 15s steady", slow)
 
     def links(self) -> None:
         self.distance("long", "-rtt 60ms -size 4000 -time 20s flood")
@@ -223,24 +227,25 @@ def main() -> None:
     parser.add_argument("reference", type=Path, help="nats-server")
     parser.add_argument("natrium", type=Path, help="bin/nats-server of the full build")
     parser.add_argument("--rounds", type=int, default=3, help="interleaved rounds, whose medians count")
+    parser.add_argument("--slowness", type=int, default=1, help="multiplies the warm-ups for a slow machine, except those that a row names")
     arguments = parser.parse_args()
     rounds, natrium = arguments.rounds, arguments.natrium.absolute()
-    measured = Measurements(arguments.reference.absolute(), natrium, rounds)
+    measured = Measurements(arguments.reference.absolute(), natrium, rounds, arguments.slowness)
     run([str(natrium.with_name("natrium")), "cache"])
     measured.bench(f"startup --runs {2 * rounds + 1} --busy 0 --settle 0.5")
     measured.core()
-    measured.bench(f"compare --rounds {rounds} --warm 3 --time 1 --modes js-(pub-64|pub-4000|workers-100)")
-    measured.everyday("serial", "-warm 10s -time 1s -only ^publish$ serial")
-    measured.everyday("synced", "-sync always -warm 10s -time 1s -only ^publish$ serial")
+    measured.bench(f"compare --rounds {rounds} --warm {measured.warm(3)} --time 1 --modes js-(pub-64|pub-4000|workers-100)")
+    measured.everyday("serial", f"-warm {measured.warm(10)}s -time 1s -only ^publish$ serial")
+    measured.everyday("synced", f"-sync always -warm {measured.warm(10)}s -time 1s -only ^publish$ serial")
     measured.everyday("young", "-sync always -warm 5s -time 1s -only ^publish$ serial")
     measured.everyday("young replicas", "-servers 3 -sync always -warm 15s -time 1s -only ^publish$ serial")
     measured.large_messages("new", 1)
     measured.large_messages("warm", 4)
     measured.distance("near", "-rtt 2ms -size 4000 -time 45s flood")
     measured.distance("near", "-rtt 2ms -size 100000 -mb 400 catchup")
-    measured.everyday("steady", "-sync always -warm 25s -time 15s steady")
+    measured.everyday("steady", f"-sync always -warm {measured.warm(25)}s -time 15s steady")
     measured.replication()
-    measured.bench(f"mqtt --rounds {rounds} --warm 5 --time 1 --modes qos1-stored")
+    measured.bench(f"mqtt --rounds {rounds} --warm {measured.warm(5)} --time 1 --modes qos1-stored")
     measured.scale("uploads", 1, "max_buffered_size: 1GB")  # else nats-server refuses chunks when its disk falls behind
     measured.scale("keys", 2)
     measured.slow_disk()
