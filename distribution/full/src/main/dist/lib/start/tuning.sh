@@ -58,6 +58,10 @@ if ! is_decided CompileThresholdScaling; then
   for package in io net.openhft sun.nio.ch; do
     tuning="$tuning -XX:CompileCommand=CompileThresholdScaling,$package.*::*,$ours"
   done
+  # Of our code, only a start or a reload runs these. The last command that matches a method counts.
+  for package in kernel.plugin.classpath kernel.plugin.lifecycle kernel.plugin.pf4j spi.config shared.config; do
+    tuning="$tuning -XX:CompileCommand=CompileThresholdScaling,io.natrium.$package.*::*,1.0"
+  done
 fi
 
 # The threads of all plugins stay in these methods for life. Compiled, they can refer to a class of one

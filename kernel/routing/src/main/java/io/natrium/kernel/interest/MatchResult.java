@@ -9,7 +9,6 @@ import io.natrium.spi.subject.Subjects;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -30,12 +29,6 @@ public final class MatchResult {
   private static final int LIGHT = 1 << 10;
   private static final Target[] NOBODY = {};
   private static final QueueGroup[] NO_GROUPS = {};
-
-  /** Sinks last; receivers with the same head together, so that frames are encoded once for all. */
-  private static final Comparator<SubscriptionEntry> WIRES_BY_SID =
-      Comparator.comparing(SubscriptionEntry::isWire)
-          .reversed()
-          .thenComparing(SubscriptionEntry::sid, Arrays::compare);
 
   /** Holds the subject: the head of a lone receiver does, and is touched anyhow. */
   private final byte[] key;
@@ -146,7 +139,7 @@ public final class MatchResult {
     List<SubscriptionEntry> entries = plainEntries(collector, subject);
     boolean eachOnce = isEachOnce(entries);
     if (eachOnce && entries.size() > 1) {
-      entries.sort(WIRES_BY_SID);
+      entries.sort(MatchResult::compareWiresBySid);
     }
     Target[] plain = plainTargets(subject, entries);
     QueueGroup[] groups = queueGroups(subject, collector);
@@ -188,6 +181,12 @@ public final class MatchResult {
       }
     }
     return (int) Math.min(Integer.MAX_VALUE, bytes);
+  }
+
+  /** Sinks last; receivers with the same head together, so that frames are encoded once for all. */
+  private static int compareWiresBySid(SubscriptionEntry one, SubscriptionEntry other) {
+    int wiresFirst = Boolean.compare(other.isWire(), one.isWire());
+    return wiresFirst != 0 ? wiresFirst : Arrays.compare(one.sid(), other.sid());
   }
 
   private static long weigh(Target[] targets) {

@@ -67,7 +67,8 @@ public final class PluginMeter {
 
   /** What 99 of 100 calls did not exceed, a quarter too high at most; zero without calls. */
   public Duration p99() {
-    return Duration.ofNanos(Math.min(times.percentile(99), longest.get()));
+    long most = longest.get();
+    return most == 0 ? Duration.ZERO : Duration.ofNanos(Math.min(times.percentile(99), most));
   }
 
   /** The longest call. */

@@ -74,6 +74,17 @@ public final class PluginDirectoryWatcher implements AutoCloseable {
     boolean isSameBuild(@Nullable Stamp other) {
       return other != null && size == other.size && modified == other.modified;
     }
+
+    /** Written out, because each start would have to generate it. */
+    @Override
+    public boolean equals(@Nullable Object other) {
+      return other instanceof Stamp stamp && isSameBuild(stamp) && Objects.equals(key, stamp.key);
+    }
+
+    @Override
+    public int hashCode() {
+      return Objects.hash(size, modified, key);
+    }
   }
 
   private enum State {
@@ -134,6 +145,7 @@ public final class PluginDirectoryWatcher implements AutoCloseable {
 
   /** Takes what is there now as what the host has already seen. */
   public void adopt() {
+    List<PluginControl.Status> plugins = host.plugins();
     look()
         .forEach(
             (jar, stamp) -> {
@@ -141,8 +153,9 @@ public final class PluginDirectoryWatcher implements AutoCloseable {
               file.stamp = stamp;
               file.polls = SAME_POLLS;
               file.handled = stamp;
-              file.id = idOf(jar).orElseGet(() -> idIn(jar));
-              file.state = idOf(jar).isEmpty() ? State.REFUSED : State.TRIED;
+              Optional<String> id = idOf(jar, plugins);
+              file.id = id.orElseGet(() -> idIn(jar));
+              file.state = id.isEmpty() ? State.REFUSED : State.TRIED;
               seen.put(jar, file);
             });
     publish();
@@ -400,7 +413,11 @@ public final class PluginDirectoryWatcher implements AutoCloseable {
   }
 
   private Optional<String> idOf(Path jar) {
-    return host.plugins().stream()
+    return idOf(jar, host.plugins());
+  }
+
+  private static Optional<String> idOf(Path jar, List<PluginControl.Status> plugins) {
+    return plugins.stream()
         .filter(plugin -> plugin.source().equals(jar.toString()))
         .map(PluginControl.Status::id)
         .findFirst();

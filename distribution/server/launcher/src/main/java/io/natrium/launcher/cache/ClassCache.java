@@ -79,15 +79,15 @@ public final class ClassCache {
     try {
       PluginCopies.hold();
       boolean exists = Files.exists(cache);
+      if (exists) {
+        Thread.sleep(FIRST_CLIENTS.toMillis());
+      }
       Optional<String> lack = TrainingRoom.ofThisMachine().lack(TrainingRoom.freeBytes(cache));
       if (lack.isPresent()) {
         if (!exists) {
           LOG.warn("Starts are slow without a class cache: {}", lack.get());
         }
         return;
-      }
-      if (exists) {
-        Thread.sleep(FIRST_CLIENTS.toMillis());
       }
       refresh();
     } catch (IOException e) {
