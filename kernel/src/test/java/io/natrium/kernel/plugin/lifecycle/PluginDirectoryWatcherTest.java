@@ -7,6 +7,8 @@ import io.natrium.kernel.plugin.PluginState;
 import io.natrium.system.operations.PluginDirectoryWatcher;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -191,6 +193,22 @@ class PluginDirectoryWatcherTest {
       assertTrue(kit.host.plugin("alpha").isEmpty());
     }
     watcher.poll();
+    assertEquals(PluginState.ACTIVE, kit.state("alpha"));
+  }
+
+  @Test
+  @DisabledOnOs(value = OS.WINDOWS, disabledReason = "files have no key there")
+  void shouldNoticeAnotherFileWithTheSameSizeAndDate(@TempDir Path aside) throws Exception {
+    SourceJar.of("alpha", "").write(aside, "a.jar");
+    Path whole = aside.resolve("a.jar");
+    Path broken = Files.write(directory.resolve("a.jar"), new byte[(int) Files.size(whole)]);
+    FileTime built = FileTime.fromMillis(1_000_000);
+    Files.setLastModifiedTime(whole, built);
+    Files.setLastModifiedTime(broken, built);
+    settle();
+    assertTrue(kit.host.plugins().isEmpty());
+    Files.move(whole, broken, StandardCopyOption.REPLACE_EXISTING);
+    settle();
     assertEquals(PluginState.ACTIVE, kit.state("alpha"));
   }
 
