@@ -23,6 +23,8 @@ OWN_NETWORK = ["unshare", "--net", "sh", "-c", 'ip link set lo up && exec "$@"',
 CORES = os.cpu_count() or 1
 # The cases that run together may use this many cores on average. The rest is for their peaks.
 MAX_LOAD = 0.7 * CORES
+# The machine's slowness is measured as if cases had already used so many seconds of CPU time as declared.
+CPU_TAKEN_ON_TRUST = 30.0
 
 
 class Missing(Exception):
@@ -37,7 +39,13 @@ class Case:
         self.name = script.stem + (f":{part}" if part else "")
         self.needs = needs.split(",") if needs else []
         self.seconds = max(1, int(seconds))
-        self.load = float("inf") if "idle" in self.needs else int(cpu) / self.seconds
+        self.cpu = int(cpu)
+
+    def load(self, slowness: float) -> float:
+        """The cores that it uses on a machine that needs so many times its declared CPU time. Its waits stay as long."""
+        if "idle" in self.needs:
+            return float("inf")
+        return slowness * self.cpu / (self.seconds + (slowness - 1) * min(self.cpu, self.seconds))
 
     def matches(self, pattern: str) -> bool:
         return pattern == self.gate or any(fnmatch.fnmatch(name, pattern) for name in (self.name, self.script.stem))
@@ -135,14 +143,18 @@ def run_all(cases: list[Case], server: str, jobs: int) -> Counter[str]:
             print(f"not tried {case.name}: needs {missing}", flush=True)
             outcomes["skipped"] += 1
     running: list[Run] = []
+    used_cpu = declared_cpu = CPU_TAKEN_ON_TRUST
     try:
         while waiting or running:
+            slowness = max(1, used_cpu / declared_cpu)
             for case in list(waiting):
-                if not running or (len(running) < jobs and case.load + sum(run.case.load for run in running) <= MAX_LOAD):
+                load = case.load(slowness) + sum(run.case.load(slowness) for run in running)
+                if not running or (len(running) < jobs and load <= MAX_LOAD):
                     running.append(Run(case, server, waiting.pop(case)))
             time.sleep(0.1)
             for run in [run for run in running if run.has_ended()]:
                 running.remove(run)
+                used_cpu, declared_cpu = used_cpu + run.cpu, declared_cpu + run.case.cpu
                 outcomes[run.report()] += 1
     finally:
         for run in running:
