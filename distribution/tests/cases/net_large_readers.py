@@ -31,12 +31,15 @@ else:
     js = linked([near, far])[0]
     js.stream("DOCS", allow_direct=True)
 js.put("DOCS", PAYLOAD)
+# In advance, because a new consumer waits for the meta leader, which may be behind the slow link.
+for place in ("far", "slow", "near"):
+    for each in range(READERS):
+        js.consumer("DOCS", f"{place}{KINDS.index('consumer')}_{each}", ack_policy="none")
 
 
 def ask(server: peer.Server, kind: str, name: str) -> peer.Client:
     """Gives the client that will get the message."""
     if kind == "consumer":
-        js.consumer("DOCS", name, ack_policy="none")
         subject, body = f"CONSUMER.MSG.NEXT.DOCS.{name}", {"batch": 1}
     else:
         subject, body = "STREAM.MSG.GET.DOCS" if kind == "get" else "DIRECT.GET.DOCS", {"seq": 1}

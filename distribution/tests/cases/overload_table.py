@@ -133,7 +133,10 @@ threading.Thread(target=watch, args=(watcher, reached), daemon=True).start()
 
 with ThreadPoolExecutor(len(ROWS)) as pool:
     with fault():
-        floods = {row: pool.submit(publish, row) for row, publish in ROWS.items()}
+        floods = {"route": pool.submit(ROWS["route"], "route")}
+        if FAULT == "quorum":  # it must arrive within the lease, because a deposed leader counts only its own clients' messages
+            floods["route"].result()
+        floods |= {row: pool.submit(publish, row) for row, publish in ROWS.items() if row != "route"}
         end, slowest = time.monotonic() + STALL_SECONDS, 0.0
         while time.monotonic() < end:
             began = time.monotonic()

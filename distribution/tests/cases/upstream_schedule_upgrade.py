@@ -47,5 +47,6 @@ js = cluster.client("a")
 assert js.whole("S") and js.lead("c", "S")
 check("it stays ended after a crash", not fires(js, "new", 2.5))
 check("one from before the upgrade still fires", fires(js, "old", 10))
+assert js.api("STREAM.PURGE.S", {"filter": "s.old"})["success"]  # or it would fire between the counts of two replicas
 check("the replicas agree", until(lambda: len(set(cluster.counts("S"))), 1) == 1)
 done()

@@ -70,7 +70,6 @@ var trials = map[string]trial{
 	"activation of a stream":  activation(jwt.Stream),
 	"activation of a service": activation(jwt.Service),
 	"token position":          position,
-	"fleet":                   fleet,
 	"deletion":                deletion(false),
 }
 
@@ -94,6 +93,7 @@ func outcomes(exe string) map[string]string {
 	s := start(exe)
 	defer s.stop()
 	found := map[string]string{"kill": outcome(s, afterKill), "plugin reload": outcome(s, afterPluginReload), "deletion and kill": outcome(s, deletion(true))}
+	found["fleet"] = outcome(s, fleet) // alone: its logins would hold up those of tokens that last only seconds
 	var lock sync.Mutex
 	var all sync.WaitGroup
 	for name, try := range trials {
