@@ -16,6 +16,10 @@ def dropped():
     return cluster.http("a", "/varz")["stream_drops"]["total"]
 
 
+def stored():
+    return js.state("TICKS")["messages"] - 1
+
+
 def routes():
     return {route["remote_name"] for route in cluster.http("a", "/routez")["routes"]}
 
@@ -31,8 +35,7 @@ while "leader" not in (known := js.ask("$JS.API.STREAM.INFO.TICKS", "", None, 0.
     js.pub("TICKS", "tick")
     sent += 1
     time.sleep(0.02)
-stored = js.state("TICKS")["messages"] - 1
-check("the gap is long enough to lose messages", stored < sent, (stored, sent))
-check("all is stored or counted", until(lambda: stored + dropped() >= sent, True, 5), (stored, dropped(), sent))
+check("all is stored or counted", until(lambda: stored() + dropped() >= sent, True, 5), (stored(), dropped(), sent))
+check("the gap is long enough to lose messages", stored() < sent, (stored(), sent))
 check("the log names the stream", cluster.running["a"].wait_for('messages for stream "TICKS" of account "APP": it has no leader'))
 done()
