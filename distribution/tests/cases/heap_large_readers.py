@@ -175,7 +175,7 @@ def single() -> None:
             "key": by_http("kv/direct/key"),
             "key without direct gets": by_http("kv/api/key"),
             "object": by_http("objects/files/file"),
-            "request": by_http("request/$JS.API.STREAM.MSG.GET.DOCS?timeout=60s", lambda response: of_get(response.read()), '{"seq":1}'),
+            "request": by_http("request/$JS.API.STREAM.MSG.GET.DOCS", lambda response: of_get(response.read()), '{"seq":1}'),
             "retained in the stream": by_mqtt("firmware/0", 0),
             "retained in the cache": by_mqtt("firmware/3", 1),
         }

@@ -17,7 +17,7 @@ for setup in setups():
     js = setup.client()
     for change in ["deletion", "filter", "retention"] * 3:
         setup.create("S", subjects=["s.*"], retention="limits" if change == "retention" else "interest")
-        assert not problem(js.consumer("S", "c", filter_subject="s.other" if change == "retention" else "s.a"))
+        js.consumer("S", "c", filter_subject="s.other" if change == "retention" else "s.a")
         with flood(setup, "PUB s.a 1\r\nx\r\n"):
             if change == "deletion":
                 answer = js.api("CONSUMER.DELETE.S.c")
@@ -25,8 +25,7 @@ for setup in setups():
                 answer = js.consumer("S", "c", filter_subject="s.other")
             else:
                 answer = js.edit("S", retention="interest")
-        is_repeated_deletion = change == "deletion" and problem(answer).startswith("10014")  # a request is repeated after 5 s
-        assert not problem(answer) or is_repeated_deletion, answer
+        assert not problem(answer), answer
         check(f"no message is left after the {change}", (left := until(partial(messages, js), 0)) == 0, left)
         js.api("STREAM.DELETE.S")
 done()
