@@ -31,37 +31,40 @@ prefer -XX:-AOTAdapterCaching
 
 prefer -XX:+UseCompactObjectHeaders -XX:TrimNativeHeapInterval=10000
 
-# Half of a start's processor time would go into compiling code of the JDK that only a start runs.
-# So the compilers wait ten times as long as usual, except for our code, Netty, MicroRaft, and
-# what each commit runs of Chronicle Queue and FileChannel.
 # With less inlining the optimizing compiler takes half the time, and its code is as fast.
 prefer -XX:FreqInlineSize=120 -XX:MaxInlineLevel=7 -XX:InlineSmallCode=1000
-others=10 ours=0.1
+tuning="$tuning -XX:CompileCommand=quiet"
 if [ -n "$make" ]; then
-  # A training starts a dozen servers, and every server compiles at once what the training has compiled.
-  others=100 ours=0.01
   # Every server optimizes at once what the training has optimized, so that is the hottest code only.
   prefer -XX:Tier4InvocationThreshold=300000 -XX:Tier4CompileThreshold=600000
   prefer -XX:Tier4BackEdgeThreshold=1000000
-elif [ "$role" = jetstream ] && ! is_decided CompileThresholdScaling; then
-  # Watches, commits and uploads run much code a few times a second. Interpreted, it holds up other clients.
-  others=4 ours=0.25
-  prefer -XX:Tier3InvocationThreshold=20 -XX:Tier3MinInvocationThreshold=5 -XX:Tier3CompileThreshold=400
-  prefer -XX:Tier0InvokeNotifyFreqLog=4 -XX:Tier0ProfileDelayFactor=1
+  # Every server also compiles at once what the training has compiled, and a training starts a dozen servers.
+  # So it waits 100 times as long, except for our code, Netty, MicroRaft, and what each commit runs of
+  # Chronicle Queue and FileChannel. A server must not get such patterns: see docs/internals/jvm.md.
+  if ! is_decided CompileThresholdScaling; then
+    tuning="$tuning -XX:CompileThresholdScaling=100"
+    for package in io net.openhft sun.nio.ch; do
+      tuning="$tuning -XX:CompileCommand=CompileThresholdScaling,$package.*::*,0.01"
+    done
+    # Of our code, only a start or a reload runs these. The last command that matches a method counts.
+    for package in kernel.plugin.classpath kernel.plugin.lifecycle kernel.plugin.pf4j spi.config shared.config; do
+      tuning="$tuning -XX:CompileCommand=CompileThresholdScaling,io.natrium.$package.*::*,1.0"
+    done
+  fi
 else
+  # Half of a start's processor time would go into compiling code that only a start runs.
+  prefer -XX:CompileThresholdScaling=4
+  # A method that has stopped running leaves the compiler's queue, which is searched for each compilation.
+  prefer -XX:TieredOldPercentage=100000
   # What was cold in the training would stay slow for 100 to 250 times as many calls as usual.
-  prefer -XX:Tier0ProfileDelayFactor=1 -XX:Tier2ProfileDelayFactor=25
-fi
-tuning="$tuning -XX:CompileCommand=quiet"
-if ! is_decided CompileThresholdScaling; then
-  tuning="$tuning -XX:CompileThresholdScaling=$others"
-  for package in io net.openhft sun.nio.ch; do
-    tuning="$tuning -XX:CompileCommand=CompileThresholdScaling,$package.*::*,$ours"
-  done
-  # Of our code, only a start or a reload runs these. The last command that matches a method counts.
-  for package in kernel.plugin.classpath kernel.plugin.lifecycle kernel.plugin.pf4j spi.config shared.config; do
-    tuning="$tuning -XX:CompileCommand=CompileThresholdScaling,io.natrium.$package.*::*,1.0"
-  done
+  prefer -XX:Tier0ProfileDelayFactor=1
+  if [ "$role" = jetstream ] && ! is_decided CompileThresholdScaling; then
+    # Watches, commits and uploads run much code a few times a second. Interpreted, it holds up other clients.
+    prefer -XX:Tier3InvocationThreshold=20 -XX:Tier3MinInvocationThreshold=5 -XX:Tier3CompileThreshold=400
+    prefer -XX:Tier0InvokeNotifyFreqLog=4 -XX:Tier2ProfileDelayFactor=60
+  else
+    prefer -XX:Tier2ProfileDelayFactor=6
+  fi
 fi
 
 # The threads of all plugins stay in these methods for life. Compiled, they can refer to a class of one
