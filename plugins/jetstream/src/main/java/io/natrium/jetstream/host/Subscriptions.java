@@ -45,12 +45,6 @@ final class Subscriptions implements StreamTable.Listener {
   private static final String READERS = "_sys_";
 
   /**
-   * A subscription to this and a subject tells the routers of all servers that a PubAck answers
-   * publishes there. They hold the replies of plain subscribers behind it.
-   */
-  private static final String PUB_ACK_MARKER = "$JSC.PUBACK.";
-
-  /**
    * MQTT leaves the messages on a stream's subjects to that stream, so it must know them at once.
    */
   private static final String NEW_SUBJECTS = "$MQTT.sub.subjects";
@@ -85,7 +79,9 @@ final class Subscriptions implements StreamTable.Listener {
       }
       if (replica == null || replica.takesPublishes()) {
         if (!config.noAck()) {
-          config.subjects().forEach(subject -> wanted.put(PUB_ACK_MARKER + subject, IGNORES));
+          config
+              .subjects()
+              .forEach(subject -> wanted.put(Outbox.PUB_ACK_MARKER + subject, IGNORES));
         }
         config.subjects().forEach(subject -> wanted.put(subject, publishes));
       }
@@ -168,8 +164,6 @@ final class Subscriptions implements StreamTable.Listener {
     Map<String, Subscription> present = interest.bySubject();
     Map<String, MessageSink> wanted = interest.wanted(stream);
 
-    observe(client, stream, interest.observing());
-
     boolean hasNewSubject =
         stream.config().subjects().stream()
             .anyMatch(it -> wanted.containsKey(it) && !present.containsKey(it));
@@ -188,6 +182,8 @@ final class Subscriptions implements StreamTable.Listener {
       StreamConfigJson.write(stream.config(), notice.name("config"));
       client.publish(NEW_SUBJECTS, notice.endObject().bytes());
     }
+    // Between the two, so that each publish is either taken or counted.
+    observe(client, stream, interest.observing());
     for (String subject : List.copyOf(present.keySet())) {
       if (!wanted.containsKey(subject)) {
         end(client, stream, present.remove(subject));

@@ -11,6 +11,12 @@ import io.natrium.spi.session.PublishResult;
  */
 public final class Outbox {
 
+  /**
+   * A subscription to this and a subject tells the routers of all servers that a PubAck answers
+   * publishes there. They hold the replies of plain subscribers behind it.
+   */
+  public static final String PUB_ACK_MARKER = "$JSC.PUBACK.";
+
   private final InternalClient client;
   private final MessagePublisher publisher;
   private boolean isTouched;

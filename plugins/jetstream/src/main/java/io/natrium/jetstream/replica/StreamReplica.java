@@ -94,10 +94,9 @@ final class StreamReplica implements ReplicatedState, Replica {
   private IndexPrefetch prefetch;
   private RelaySender sender;
   private RelayReceiver receiver;
+  private LeaderWatch leaderWatch;
   private Role role = Role.FOLLOWER;
   private Exit exit = Exit.NONE;
-  private Optional<LeaderlessDrops> leaderless = Optional.empty();
-  private String leader = "";
   private long ticketsGiven;
 
   StreamReplica(Shard shard, Group group, Replicas.Listener listener, GroupHost.Limits limits) {
@@ -118,6 +117,7 @@ final class StreamReplica implements ReplicatedState, Replica {
     sender =
         new RelaySender(shard, given, group, relayBytes, this::unsubscribe, this::noResponders);
     receiver = new RelayReceiver(shard, given, group.succession());
+    leaderWatch = new LeaderWatch(given, group.succession(), () -> shard.table().announce(given));
     given.replica(this);
     group.account(given.account());
     given.messages().losses().repairBy(group);
@@ -158,19 +158,12 @@ final class StreamReplica implements ReplicatedState, Replica {
 
   @Override
   public Optional<LeaderlessDrops> leaderless() {
-    return leaderless;
+    return leaderWatch.drops();
   }
 
-  /** The group misses its leader only after an election timeout, and publishes are lost at once. */
   @Override
   public void routeChanged(String peer, boolean isOpen) {
-    if (peer.equals(leader)) {
-      leaderless =
-          isOpen
-              ? Optional.empty()
-              : Optional.of(new LeaderlessDrops(stream.ingest().drops(), true));
-      shard.table().announce(stream);
-    }
+    leaderWatch.routeChanged(peer, isOpen);
   }
 
   @Override
@@ -443,7 +436,7 @@ final class StreamReplica implements ReplicatedState, Replica {
     leaving = 0;
     boolean isDeposed = decides() && group.takesPart();
     if (isDeposed) {
-      leaderless = Optional.of(new LeaderlessDrops(stream.ingest().drops(), true));
+      leaderWatch.leaderGone();
     }
     become(Role.FOLLOWER);
     sender.deposed();
@@ -487,15 +480,8 @@ final class StreamReplica implements ReplicatedState, Replica {
   @Override
   public void changed(GroupStatus status) {
     if (stream != null) {
-      leader = status.leader();
-      boolean hasChanged = status.leader().isEmpty() != leaderless.isPresent();
-      if (hasChanged) {
-        leaderless =
-            leaderless.isPresent()
-                ? Optional.empty()
-                : Optional.of(new LeaderlessDrops(stream.ingest().drops(), false));
-      }
-      if (hasChanged || sharesGets()) {
+      leaderWatch.leaderChanged(status.leader());
+      if (sharesGets()) {
         shard.table().announce(stream);
       }
       listener.changed(stream.account(), stream.name(), status);

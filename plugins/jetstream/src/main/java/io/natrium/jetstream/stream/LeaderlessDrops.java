@@ -28,9 +28,14 @@ public final class LeaderlessDrops implements MessageSink {
     countsFrom = Monotonic.nanos() + (isGone ? 0 : FOLLOWER_GRACE.toNanos());
   }
 
+  /** Whether the grace period is over. */
+  public boolean isCounting() {
+    return Monotonic.nanos() - countsFrom >= 0;
+  }
+
   @Override
   public void onMessage(Message message) {
-    if (message.replyLength() == 0 && Monotonic.nanos() - countsFrom >= 0) {
+    if (message.replyLength() == 0 && isCounting()) {
       drops.dropped(1, "it has no leader");
     }
   }
