@@ -130,11 +130,11 @@ final class StreamEndpoints {
   /** The server itself creates the streams of MQTT, so they go on behind lost ones. */
   private CompletionStage<StreamInfo> create(ApiCall call, StreamConfig config) {
     AccountStreams streams = call.served().streams();
-    StreamConfig first =
-        config.name().startsWith(MqttQueues.STREAM_PREFIX)
-                && streams.config(config.name()).isEmpty()
-            ? hosted.succeeding(call.account().name(), config)
-            : config;
+    if (!config.name().startsWith(MqttQueues.STREAM_PREFIX)
+        || streams.config(config.name()).isPresent()) {
+      return streams.create(config);
+    }
+    StreamConfig first = hosted.succeeding(call.account().name(), config);
     return first.equals(config)
         ? streams.create(config)
         : streams.create(first).thenCompose(info -> streams.update(config).thenApply(same -> info));

@@ -24,7 +24,11 @@ final class DelaySurvey {
   private record Found(ScheduledConsumer consumer, Delay delay) {}
 
   private static final Comparator<Found> WORST_FIRST =
-      Comparator.comparing(Found::delay, Delay.WORST_FIRST);
+      Comparator.comparing(
+          Found::delay,
+          Comparator.comparingInt(Delay::severity)
+              .thenComparingDouble(delay -> (double) delay.age() / delay.max())
+              .reversed());
 
   private final int shown;
   private final List<Found> worst = new ArrayList<>();

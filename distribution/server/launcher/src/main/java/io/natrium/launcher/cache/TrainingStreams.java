@@ -29,7 +29,7 @@ final class TrainingStreams {
 
   private static final String WATCH =
       """
-      {"stream_name":"KV_B","config":{"deliver_policy":"last_per_subject","ack_policy":"none",\
+      {"stream_name":"%s","config":{"deliver_policy":"last_per_subject","ack_policy":"none",\
       "ack_wait":79200000000000,"max_deliver":1,"filter_subject":"%s",\
       "replay_policy":"instant","flow_control":true,"idle_heartbeat":5000000000,\
       "deliver_subject":"watch","num_replicas":1,"mem_storage":true}}""";
@@ -95,7 +95,7 @@ final class TrainingStreams {
       client.request("$JS.API.DIRECT.GET.S", "{\"seq\":" + i + "}");
       client.request("$JS.API.DIRECT.GET.S.S." + i, "");
       client.request("$JS.API.CONSUMER.MSG.NEXT.S.C", "{\"batch\":1}");
-      watch("W" + i, i == messages ? "$KV.B.>" : "$KV.B.key");
+      watch("KV_B", "W" + i, i == messages ? "$KV.B.>" : "$KV.B.key");
       if (i % 10 == 1) {
         client.publishBatches("S.batches");
         client.request("$KV.B.key", "value");
@@ -103,6 +103,7 @@ final class TrainingStreams {
         client.request("M.a", "Nats-Msg-Id: " + i, "hello");
       }
     }
+    watch("S", "W", "S.*"); // as in a bucket with a history
     client.request("$JS.API.STREAM.INFO.S", "");
     client.request("$JS.API.STREAM.PURGE.KV_B", "{\"filter\":\"$KV.B.new1\"}");
     client.request("$JS.API.STREAM.PURGE.M", "");
@@ -156,8 +157,10 @@ final class TrainingStreams {
   }
 
   /** A server sees too few watches to compile their code soon. */
-  private void watch(String name, String keys) throws IOException {
-    client.request("$JS.API.CONSUMER.CREATE.KV_B." + name + "." + keys, WATCH.formatted(keys));
-    client.request("$JS.API.CONSUMER.DELETE.KV_B." + name, "");
+  private void watch(String stream, String name, String keys) throws IOException {
+    client.request(
+        "$JS.API.CONSUMER.CREATE." + stream + "." + name + "." + keys,
+        WATCH.formatted(stream, keys));
+    client.request("$JS.API.CONSUMER.DELETE." + stream + "." + name, "");
   }
 }

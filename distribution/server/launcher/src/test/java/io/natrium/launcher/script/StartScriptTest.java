@@ -266,6 +266,17 @@ class StartScriptTest extends ScriptFixture {
         "the JVM ignores a method that has been renamed");
   }
 
+  @ParameterizedTest
+  @CsvSource({"-js", "-D"})
+  void scalesTheCompileThresholdsOfAServerWithoutPatterns(String flag) throws Exception {
+    useJdk("25.0.3");
+    assertEquals(
+        List.of("-XX:CompileThresholdScaling=4"),
+        run(flag).lines().stream()
+            .filter(line -> line.contains("CompileThresholdScaling"))
+            .toList());
+  }
+
   @Test
   void sendsASignalWithoutAJvm() throws Exception {
     useJdk("25");

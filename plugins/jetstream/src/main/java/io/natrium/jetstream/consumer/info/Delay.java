@@ -1,6 +1,5 @@
 package io.natrium.jetstream.consumer.info;
 
-import java.util.Comparator;
 import java.util.OptionalLong;
 
 /**
@@ -27,11 +26,6 @@ public record Delay(
     Risk risk,
     OptionalLong removalIn,
     long missed) {
-
-  public static final Comparator<Delay> WORST_FIRST =
-      Comparator.comparingInt(Delay::severity)
-          .thenComparingDouble(delay -> (double) delay.age / delay.max)
-          .reversed();
 
   /** What a consumer does about its messages. */
   public enum Verdict {
