@@ -39,31 +39,30 @@ if [ -n "$make" ]; then
   prefer -XX:Tier4InvocationThreshold=300000 -XX:Tier4CompileThreshold=600000
   prefer -XX:Tier4BackEdgeThreshold=1000000
   # Every server also compiles at once what the training has compiled, and a training starts a dozen servers.
-  # So it waits 100 times as long, except for our code, Netty, MicroRaft, and what each commit runs of
+  # So it waits 1,000 times as long, except for our code, Netty, MicroRaft, and what each commit runs of
   # Chronicle Queue and FileChannel. A server must not get such patterns: see docs/internals/jvm.md.
   if ! is_decided CompileThresholdScaling; then
-    tuning="$tuning -XX:CompileThresholdScaling=100"
+    tuning="$tuning -XX:CompileThresholdScaling=1000"
     for package in io net.openhft sun.nio.ch; do
-      tuning="$tuning -XX:CompileCommand=CompileThresholdScaling,$package.*::*,0.01"
+      tuning="$tuning -XX:CompileCommand=CompileThresholdScaling,$package.*::*,0.001"
     done
     # Of our code, only a start or a reload runs these. The last command that matches a method counts.
     for package in kernel.plugin.classpath kernel.plugin.lifecycle kernel.plugin.pf4j spi.config shared.config; do
-      tuning="$tuning -XX:CompileCommand=CompileThresholdScaling,io.natrium.$package.*::*,1.0"
+      tuning="$tuning -XX:CompileCommand=CompileThresholdScaling,io.natrium.$package.*::*,0.1"
     done
   fi
 else
-  # Half of a start's processor time would go into compiling code that only a start runs.
-  prefer -XX:CompileThresholdScaling=4
   # A method that has stopped running leaves the compiler's queue, which is searched for each compilation.
   prefer -XX:TieredOldPercentage=100000
   # What was cold in the training would stay slow for 100 to 250 times as many calls as usual.
   prefer -XX:Tier0ProfileDelayFactor=1
+  # Without a scaling, half of a start's processor time would go into compiling code that only a start runs.
   if [ "$role" = jetstream ] && ! is_decided CompileThresholdScaling; then
     # Watches, commits and uploads run much code a few times a second. Interpreted, it holds up other clients.
     prefer -XX:Tier3InvocationThreshold=20 -XX:Tier3MinInvocationThreshold=5 -XX:Tier3CompileThreshold=400
-    prefer -XX:Tier0InvokeNotifyFreqLog=4 -XX:Tier2ProfileDelayFactor=60
+    prefer -XX:Tier0InvokeNotifyFreqLog=4 -XX:Tier2ProfileDelayFactor=60 -XX:CompileThresholdScaling=4
   else
-    prefer -XX:Tier2ProfileDelayFactor=6
+    prefer -XX:Tier2ProfileDelayFactor=4 -XX:CompileThresholdScaling=6
   fi
 fi
 

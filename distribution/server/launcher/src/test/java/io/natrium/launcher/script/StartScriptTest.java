@@ -267,11 +267,12 @@ class StartScriptTest extends ScriptFixture {
   }
 
   @ParameterizedTest
-  @CsvSource({"-js", "-D"})
-  void scalesTheCompileThresholdsOfAServerWithoutPatterns(String flag) throws Exception {
+  @CsvSource({"-js, 4", "-D, 6"})
+  void scalesTheCompileThresholdsOfAServerWithoutPatterns(String flag, int scaling)
+      throws Exception {
     useJdk("25.0.3");
     assertEquals(
-        List.of("-XX:CompileThresholdScaling=4"),
+        List.of("-XX:CompileThresholdScaling=" + scaling),
         run(flag).lines().stream()
             .filter(line -> line.contains("CompileThresholdScaling"))
             .toList());
