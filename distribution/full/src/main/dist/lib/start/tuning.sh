@@ -33,37 +33,44 @@ prefer -XX:+UseCompactObjectHeaders -XX:TrimNativeHeapInterval=10000
 
 # With less inlining the optimizing compiler takes half the time, and its code is as fast.
 prefer -XX:FreqInlineSize=120 -XX:MaxInlineLevel=7 -XX:InlineSmallCode=1000
-tuning="$tuning -XX:CompileCommand=quiet"
+
+# Half of a start's processor time would go into compiling code that only a start runs. So the compilers
+# wait $others times as long as usual, except for our code, Netty, MicroRaft, and what each commit runs
+# of Chronicle Queue and FileChannel.
+others=10 ours=0.1 profile_delay=4 start_only=''
 if [ -n "$make" ]; then
+  # A training starts a dozen servers, and every server compiles at once what the training has compiled.
+  others=1000 ours=0.001
+  start_only='kernel.plugin.classpath kernel.plugin.lifecycle kernel.plugin.pf4j spi.config shared.config'
   # Every server optimizes at once what the training has optimized, so that is the hottest code only.
   prefer -XX:Tier4InvocationThreshold=300000 -XX:Tier4CompileThreshold=600000
   prefer -XX:Tier4BackEdgeThreshold=1000000
-  # Every server also compiles at once what the training has compiled, and a training starts a dozen servers.
-  # So it waits 1,000 times as long, except for our code, Netty, MicroRaft, and what each commit runs of
-  # Chronicle Queue and FileChannel. A server must not get such patterns: see docs/internals/jvm.md.
-  if ! is_decided CompileThresholdScaling; then
-    tuning="$tuning -XX:CompileThresholdScaling=1000"
-    for package in io net.openhft sun.nio.ch; do
-      tuning="$tuning -XX:CompileCommand=CompileThresholdScaling,$package.*::*,0.001"
-    done
-    # Of our code, only a start or a reload runs these. The last command that matches a method counts.
-    for package in kernel.plugin.classpath kernel.plugin.lifecycle kernel.plugin.pf4j spi.config shared.config; do
-      tuning="$tuning -XX:CompileCommand=CompileThresholdScaling,io.natrium.$package.*::*,0.1"
-    done
-  fi
-else
-  # A method that has stopped running leaves the compiler's queue, which is searched for each compilation.
+elif [ "$role" = jetstream ] && ! is_decided CompileThresholdScaling; then
+  # Watches, commits and uploads run much code a few times a second. Interpreted, it holds up other clients.
+  others=4 ours=0.25 profile_delay=60
+  prefer -XX:Tier3InvocationThreshold=20 -XX:Tier3MinInvocationThreshold=5 -XX:Tier3CompileThreshold=400
+  prefer -XX:Tier0InvokeNotifyFreqLog=4
+elif [ -n "$use" ]; then
+  others=6
+fi
+if [ -n "$use" ]; then
+  # The cache queues thousands of methods, and the JVM matches each exception against all of them for each
+  # compilation. So there are no exceptions, and a method that has stopped running leaves the queue.
+  ours=''
   prefer -XX:TieredOldPercentage=100000
   # What was cold in the training would stay slow for 100 to 250 times as many calls as usual.
-  prefer -XX:Tier0ProfileDelayFactor=1
-  # Without a scaling, half of a start's processor time would go into compiling code that only a start runs.
-  if [ "$role" = jetstream ] && ! is_decided CompileThresholdScaling; then
-    # Watches, commits and uploads run much code a few times a second. Interpreted, it holds up other clients.
-    prefer -XX:Tier3InvocationThreshold=20 -XX:Tier3MinInvocationThreshold=5 -XX:Tier3CompileThreshold=400
-    prefer -XX:Tier0InvokeNotifyFreqLog=4 -XX:Tier2ProfileDelayFactor=60 -XX:CompileThresholdScaling=4
-  else
-    prefer -XX:Tier2ProfileDelayFactor=4 -XX:CompileThresholdScaling=6
-  fi
+  prefer -XX:Tier0ProfileDelayFactor=1 "-XX:Tier2ProfileDelayFactor=$profile_delay"
+fi
+tuning="$tuning -XX:CompileCommand=quiet"
+if ! is_decided CompileThresholdScaling; then
+  tuning="$tuning -XX:CompileThresholdScaling=$others"
+  for package in ${ours:+net.openhft sun.nio.ch io}; do
+    tuning="$tuning -XX:CompileCommand=CompileThresholdScaling,$package.*::*,$ours"
+  done
+  # The last command that matches a method counts.
+  for package in $start_only; do
+    tuning="$tuning -XX:CompileCommand=CompileThresholdScaling,io.natrium.$package.*::*,0.1"
+  done
 fi
 
 # The threads of all plugins stay in these methods for life. Compiled, they can refer to a class of one

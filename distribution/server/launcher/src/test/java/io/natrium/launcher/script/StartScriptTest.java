@@ -268,9 +268,13 @@ class StartScriptTest extends ScriptFixture {
 
   @ParameterizedTest
   @CsvSource({"-js, 4", "-D, 6"})
-  void scalesTheCompileThresholdsOfAServerWithoutPatterns(String flag, int scaling)
-      throws Exception {
+  void hasNoCompileThresholdsByPackageWithAClassCache(String flag, int scaling) throws Exception {
     useJdk("25.0.3");
+    Result without = run(flag);
+    assertTrue(
+        without.startingWith("-XX:CompileCommand=CompileThresholdScaling") != null, "" + without);
+    Files.createDirectories(cache(without).getParent());
+    Files.createFile(cache(without));
     assertEquals(
         List.of("-XX:CompileThresholdScaling=" + scaling),
         run(flag).lines().stream()
