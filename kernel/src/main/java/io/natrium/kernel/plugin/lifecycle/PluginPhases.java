@@ -59,11 +59,10 @@ final class PluginPhases {
     return kernel != null;
   }
 
-  /** Notes which plugins lack what; the others can be opened. */
-  void resolve(Collection<HostedPlugin> candidates, Predicate<HostedPlugin> failing) {
-    table
-        .plan()
-        .failed()
+  /** Notes which plugins lack what; the others can be opened. Returns their order. */
+  List<String> resolve(Collection<HostedPlugin> candidates, Predicate<HostedPlugin> failing) {
+    StartOrder.Plan plan = table.plan();
+    plan.failed()
         .forEach(
             (id, why) -> {
               HostedPlugin plugin = table.find(id).orElseThrow();
@@ -71,6 +70,7 @@ final class PluginPhases {
                 plugin.lack(why, failing.test(plugin));
               }
             });
+    return (plan.failed().isEmpty() ? plan : table.plan()).order();
   }
 
   /** Opens and declares what can be, each after what it depends on. */
@@ -124,8 +124,7 @@ final class PluginPhases {
 
   /** Starts those of the candidates that can and want to, each after what it needs. */
   void start(Collection<HostedPlugin> candidates, Predicate<HostedPlugin> failing) {
-    resolve(candidates, failing);
-    List<String> order = table.plan().order();
+    List<String> order = resolve(candidates, failing);
     Set<String> wanted = table.wanted(order);
     for (String id : order) {
       HostedPlugin plugin = table.find(id).orElse(null);

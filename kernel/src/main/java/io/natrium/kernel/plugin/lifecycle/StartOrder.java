@@ -106,11 +106,17 @@ final class StartOrder {
   }
 
   private List<String> providers(String id, boolean requiredOnly) {
-    return needs.get(id).stream()
-        .filter(need -> need.required() || !requiredOnly)
-        .flatMap(need -> needs.keySet().stream().filter(need.anyOf()::contains))
-        .filter(this::isHealthy)
-        .toList();
+    List<String> providers = new ArrayList<>();
+    for (Need need : needs.get(id)) {
+      if (need.required() || !requiredOnly) {
+        for (String other : needs.keySet()) {
+          if (need.anyOf().contains(other) && isHealthy(other)) {
+            providers.add(other);
+          }
+        }
+      }
+    }
+    return providers;
   }
 
   /** All that a plugin needs, directly or not; itself if it is in a circle. */
