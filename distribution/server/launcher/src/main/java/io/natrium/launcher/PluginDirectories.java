@@ -2,6 +2,7 @@ package io.natrium.launcher;
 
 import io.natrium.launcher.cli.UsageException;
 import java.io.IOException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
@@ -79,13 +80,21 @@ record PluginDirectories(List<Path> all, @Nullable Path changeable, Map<Path, St
       Path real = beside.toRealPath();
       // The unpacked installation belongs to the user, which the file has checked.
       Optional<String> doubt = doubt(beside, real, attribute(own.resolveSibling("."), "uid"));
-      if (doubt.isEmpty()) {
+      if (doubt.isEmpty() && !isOfAnInstallation(beside)) {
         return with(own, real);
       }
-      reason = doubt.get();
+      reason = doubt.orElse("it belongs to an installation; move the file to another directory");
       warnings.accept("ignoring " + beside + ": " + reason);
     }
     return new PluginDirectories(List.of(own), beside).skipping(beside, reason);
+  }
+
+  /** Whether it is that of a full installation, which has the plugins of the file once more. */
+  private static boolean isOfAnInstallation(Path plugins) throws IOException {
+    try (DirectoryStream<Path> tcp =
+        Files.newDirectoryStream(plugins, "natrium-plugin-tcp-*.jar")) {
+      return tcp.iterator().hasNext() && Files.exists(plugins.resolveSibling("bin/natrium"));
+    }
   }
 
   private static Path besideOf(Path file) throws IOException {

@@ -50,6 +50,28 @@ class PluginDirectoriesTest {
   }
 
   @Test
+  void skipsThePluginsOfTheInstallationInWhichAFileLies() throws IOException {
+    Path own = Files.createDirectory(folder.resolve("own"));
+    Path file = Files.createFile(folder.resolve("natrium"));
+    Path beside = Files.createDirectory(folder.resolve("plugins")).toRealPath();
+    Files.setPosixFilePermissions(beside, PosixFilePermissions.fromString("rwxr-xr-x"));
+    Path tcp = Files.createFile(beside.resolve("natrium-plugin-tcp-0.8.0.jar"));
+    assertEquals(List.of(own, beside), PluginDirectories.beside(file, own, warnings::add).all());
+
+    Files.createFile(Files.createDirectory(folder.resolve("bin")).resolve("natrium"));
+    PluginDirectories directories = PluginDirectories.beside(file, own, warnings::add);
+    assertEquals(List.of(own), directories.all());
+    assertEquals(
+        Map.of(beside, "it belongs to an installation; move the file to another directory"),
+        directories.skipped());
+    assertEquals(1, warnings.size());
+
+    // The edge build and small bundles have only the user's plugins there.
+    Files.delete(tcp);
+    assertEquals(List.of(own, beside), PluginDirectories.beside(file, own, warnings::add).all());
+  }
+
+  @Test
   void refusesANamedDirectoryThatIsMissing() {
     assertThrows(UsageException.class, () -> PluginDirectories.of(folder + "/typo", warnings::add));
   }
